@@ -123,6 +123,7 @@ public interface IMetadataStore
     ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token);
 
     /// <summary>All versions and delete markers, by name and newest first.</summary>
+    /// <remarks>Long entries are cut as in <see cref="ListObjectsAsync"/>.</remarks>
     ValueTask<VersionListPage> ListVersionsAsync(
         BucketRecord bucket, VersionListQuery query, CancellationToken token);
 

@@ -26,6 +26,15 @@ internal interface IShardState : IAsyncDisposable
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, int limit, CancellationToken token);
 
     /// <summary>
+    /// Scans items that may be large. Each item comes as it is stored or as the scan's projection leaves it.
+    /// </summary>
+    async ValueTask<ScannedPage> ScanPageAsync(PageScan scan, CancellationToken token)
+    {
+        var items = await ScanAsync(scan.From, scan.To, scan.Limit, token);
+        return new ScannedPage(items, items.Count == scan.Limit);
+    }
+
+    /// <summary>
     /// The first item with <paramref name="from"/> ≤ key &lt; <paramref name="to"/>, null when there is none; its value
     /// may be cut short behind <see cref="PeekedBytes"/>. Cheaper than a scan for who steps far at a time.
     /// </summary>

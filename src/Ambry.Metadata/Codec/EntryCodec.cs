@@ -25,6 +25,16 @@ internal static class EntryCodec
         return reader.AtEnd;
     }
 
+    /// <summary>Decodes without copying or decoding the parts. The entry refers to the bytes, which must not change.
+    /// </summary>
+    public static bool TryDecodeInPlace(ReadOnlyMemory<byte> stored, out ObjectEntry entry)
+    {
+        var reader = new RecordReader(stored.Span);
+        byte version = reader.VersionUpTo(Newest);
+        entry = Read(ref reader, ReadKind(ref reader), version, stored);
+        return reader.AtEnd;
+    }
+
     /// <summary>Whether a stored entry is a delete marker; decodes no more than that.</summary>
     public static bool IsDeleteMarker(ReadOnlySpan<byte> stored) =>
         stored.Length > 1 && stored[1] == (byte)EntryKind.DeleteMarker;
@@ -65,11 +75,11 @@ internal static class EntryCodec
     }
 
     /// <summary>
-    /// What a listing shows of a stored entry, as one: nothing of its parts, which are nearly all of a large object's,
-    /// nor of what stands behind them. They are not even looked at. What does not decode comes back as it is, for
-    /// others to say so.
+    /// Cuts a stored entry to the fields that a listing shows: no parts, upload, tags or fields. An entry that does
+    /// not decode is returned unchanged, so that its reader reports the damage.
     /// </summary>
-    public static ReadOnlyMemory<byte> ForListing(ReadOnlyMemory<byte> stored)
+    /// <param name="withVersion">Keeps the flag of the null version, which is stored behind the parts.</param>
+    public static ReadOnlyMemory<byte> ForListing(ReadOnlyMemory<byte> stored, bool withVersion = false)
     {
         var reader = new RecordReader(stored.Span);
         byte version = reader.VersionUpTo(Newest);
@@ -94,11 +104,18 @@ internal static class EntryCodec
             reader.Bool();
         }
 
-        // No parts and no upload; of the newer form also: the null version, no tags, no fields.
-        ReadOnlySpan<byte> end = version == Old ? [0, 0] : [0, 0, 1, 0, 0];
-        return reader.Failed
-            ? stored
-            : (byte[])[.. stored.Span[..(stored.Length - reader.Remaining)], .. end];
+        var head = stored.Span[..^reader.Remaining];
+        bool isNull = true;
+        if (withVersion && version != Old)
+        {
+            PackedParts.Skip(ref reader, out _);
+            reader.OptionalId();
+            isNull = reader.Bool();
+        }
+
+        // No parts and no upload; of the newer form also: the null flag, no tags, no fields.
+        ReadOnlySpan<byte> end = version == Old ? [0, 0] : [0, 0, isNull ? (byte)1 : (byte)0, 0, 0];
+        return reader.Failed ? stored : (byte[])[.. head, .. end];
     }
 
     /// <exception cref="ArgumentException">A field is out of its bounds, or the old form has no place for it.
@@ -140,30 +157,31 @@ internal static class EntryCodec
     }
 
     public static ObjectEntry Read(ref RecordReader reader, byte version) =>
-        Read(ref reader, ReadKind(ref reader), version);
+        Read(ref reader, ReadKind(ref reader), version, stored: default);
 
     private static bool HasHandle(EntryKind kind, byte version) => kind == EntryKind.Object || version == Old;
 
     // In the order of the fields. Made in one go: every look-up and every row of a listing comes by here.
-    private static ObjectEntry Read(ref RecordReader reader, EntryKind kind, byte version) => new()
-    {
-        Kind = kind,
-        Version = reader.Number(),
-        HolderId = reader.Id(),
-        Handle = HasHandle(kind, version) ? FieldCodec.ReadHandle(ref reader) : ObjectEntry.NoHandle,
-        SizeBytes = reader.NumberUpTo(long.MaxValue),
-        ETag = reader.Text(),
-        LastModified = reader.Time(),
-        Owner = reader.Text(),
-        Headers = FieldCodec.ReadPairs(ref reader),
-        UserMetadata = FieldCodec.ReadPairs(ref reader),
-        Checksum = reader.Bool() ? FieldCodec.ReadChecksum(ref reader) : null,
-        Parts = PackedParts.Read(ref reader),
-        UploadId = reader.OptionalId(),
-        IsNull = version == Old || reader.Bool(),
-        Tags = version == Old ? [] : FieldCodec.ReadPairs(ref reader),
-        Fields = version == Old ? [] : FieldCodec.ReadFields(ref reader),
-    };
+    private static ObjectEntry Read(
+        ref RecordReader reader, EntryKind kind, byte version, ReadOnlyMemory<byte> stored) => new()
+        {
+            Kind = kind,
+            Version = reader.Number(),
+            HolderId = reader.Id(),
+            Handle = HasHandle(kind, version) ? FieldCodec.ReadHandle(ref reader) : ObjectEntry.NoHandle,
+            SizeBytes = reader.NumberUpTo(long.MaxValue),
+            ETag = reader.Text(),
+            LastModified = reader.Time(),
+            Owner = reader.Text(),
+            Headers = FieldCodec.ReadPairs(ref reader),
+            UserMetadata = FieldCodec.ReadPairs(ref reader),
+            Checksum = reader.Bool() ? FieldCodec.ReadChecksum(ref reader) : null,
+            Parts = stored.IsEmpty ? PackedParts.Read(ref reader) : PackedParts.ReadInPlace(ref reader, stored),
+            UploadId = reader.OptionalId(),
+            IsNull = version == Old || reader.Bool(),
+            Tags = version == Old ? [] : FieldCodec.ReadPairs(ref reader),
+            Fields = version == Old ? [] : FieldCodec.ReadFields(ref reader),
+        };
 
     private static EntryKind ReadKind(ref RecordReader reader)
     {

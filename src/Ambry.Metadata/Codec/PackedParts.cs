@@ -1,4 +1,5 @@
 using System.Collections;
+using Ambry.Log;
 
 namespace Ambry.Metadata.Codec;
 
@@ -8,10 +9,10 @@ namespace Ambry.Metadata.Codec;
 /// </summary>
 internal sealed class PackedParts : IReadOnlyList<PartSummary>
 {
-    private readonly byte[] _stored;
+    private readonly ReadOnlyMemory<byte> _stored;
     private PartSummary[]? _parts;
 
-    private PackedParts(byte[] stored, int count)
+    private PackedParts(ReadOnlyMemory<byte> stored, int count)
     {
         _stored = stored;
         Count = count;
@@ -20,7 +21,7 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
     public int Count { get; }
 
     /// <summary>Without their number in front.</summary>
-    public ReadOnlySpan<byte> Stored => _stored;
+    public ReadOnlySpan<byte> Stored => _stored.Span;
 
     public PartSummary this[int index] => All()[index];
 
@@ -42,9 +43,56 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
         return count == 0 || reader.Failed ? [] : new PackedParts(source[..^reader.Remaining].ToArray(), count);
     }
 
+    /// <summary>Refers to the parts within a stored value, which passed <see cref="Read"/> when it was written.
+    /// </summary>
+    /// <param name="stored">The bytes that the reader reads.</param>
+    public static IReadOnlyList<PartSummary> ReadInPlace(ref RecordReader reader, ReadOnlyMemory<byte> stored)
+    {
+        int count = Skip(ref reader, out int bytes);
+        return count == 0 || reader.Failed ? [] : new PackedParts(stored[..^reader.Remaining][^bytes..], count);
+    }
+
+    /// <summary>Moves behind the parts and returns their number.</summary>
+    public static int Skip(ref RecordReader reader, out int bytes)
+    {
+        int count = reader.Count(RecordLimits.Parts);
+        var rest = reader.Rest;
+        int at = 0;
+        for (int i = 0; i < count && at <= rest.Length; i++)
+        {
+            // A part is its number, its size, a flag and, if that is set, a checksum with its length in front.
+            at = BehindNumber(rest, BehindNumber(rest, at)) + 1;
+            if (at <= rest.Length && rest[at - 1] != 0)
+            {
+                at = at < rest.Length && rest[at] < 0x80 ? at + 1 + rest[at] : BehindLongText(rest, at);
+            }
+        }
+
+        reader.Skip(at);
+        bytes = at;
+        return count;
+    }
+
     public IEnumerator<PartSummary> GetEnumerator() => ((IEnumerable<PartSummary>)All()).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private static int BehindNumber(ReadOnlySpan<byte> bytes, int at)
+    {
+        while (at < bytes.Length && bytes[at] >= 0x80)
+        {
+            at++;
+        }
+
+        return at + 1;
+    }
+
+    private static int BehindLongText(ReadOnlySpan<byte> bytes, int at)
+    {
+        var reader = new RecordReader(bytes[at..]);
+        reader.SkipText();
+        return reader.Failed ? bytes.Length + 1 : bytes.Length - reader.Remaining;
+    }
 
     private PartSummary[] All()
     {
@@ -53,7 +101,7 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
             return known;
         }
 
-        var reader = new RecordReader(_stored);
+        var reader = new RecordReader(Stored);
         var parts = new PartSummary[Count];
         for (int i = 0; i < parts.Length; i++)
         {
@@ -61,6 +109,6 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
                 reader.Count(RecordLimits.Parts), reader.NumberUpTo(long.MaxValue), reader.OptionalText());
         }
 
-        return _parts = parts;
+        return _parts = reader.AtEnd ? parts : throw new CorruptRecordException("An object's parts do not decode.");
     }
 }

@@ -161,6 +161,8 @@ internal ref struct RecordReader(ReadOnlySpan<byte> source)
         }
     }
 
+    public void Skip(int bytes) => Take(bytes);
+
     public string? OptionalText() => Bool() ? Text() : null;
 
     public ulong? OptionalNumber() => Bool() ? Number() : null;

@@ -10,6 +10,7 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
     private PackedRun? _cached;
     private LeafFilter? _filter;
     private LeafSteps? _steps;
+    private LeafSummary? _summary;
 
     public int Id { get; } = id;
 
@@ -51,6 +52,13 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
     {
         get => Volatile.Read(ref _steps);
         set => Volatile.Write(ref _steps, value);
+    }
+
+    /// <summary>Set by scans on any thread; outlives the cached run.</summary>
+    public LeafSummary? Summary
+    {
+        get => Volatile.Read(ref _summary);
+        set => Volatile.Write(ref _summary, value);
     }
 
     public void SetCached(PackedRun? run) => Volatile.Write(ref _cached, run);

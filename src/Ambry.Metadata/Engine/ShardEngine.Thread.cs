@@ -233,10 +233,10 @@ internal sealed partial class ShardEngine
         return value;
     }
 
-    private IReadOnlyList<ShardItem> ScanHere(ScanRange range)
+    private ScannedPage ScanHere(ScanRange range)
     {
-        ShardReader.TryScan(_view, range, Fetch, out var items);
-        return items;
+        ShardReader.TryScan(_view, range, Fetch, out var page);
+        return page;
     }
 
     private PackedRun Fetch(LeafRef leaf)

@@ -105,15 +105,12 @@ internal sealed partial class ShardEngine : IShardState
             : new ValueTask<ReadOnlyMemory<byte>?>(FetchAsync(key, token));
     }
 
-    public ValueTask<IReadOnlyList<ShardItem>> ScanAsync(
-        ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, int limit, CancellationToken token)
-    {
-        ThrowIfFailed();
-        var range = new ScanRange(from, to, limit);
-        return ShardReader.TryScan(Volatile.Read(ref _view), range, Cached, out var items)
-            ? new ValueTask<IReadOnlyList<ShardItem>>(items)
-            : new ValueTask<IReadOnlyList<ShardItem>>(FetchAsync(range, token));
-    }
+    public async ValueTask<IReadOnlyList<ShardItem>> ScanAsync(
+        ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, int limit, CancellationToken token) =>
+        (await ScanAsync(new ScanRange(from, to, limit), token).ConfigureAwait(false)).Items;
+
+    public ValueTask<ScannedPage> ScanPageAsync(PageScan scan, CancellationToken token) =>
+        ScanAsync(new ScanRange(scan.From, scan.To, scan.Limit, PageScan.BytesMax, scan.Projection), token);
 
     public ValueTask<ShardItem?> PeekAsync(
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, CancellationToken token)
@@ -267,17 +264,25 @@ internal sealed partial class ShardEngine : IShardState
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private ValueTask<ScannedPage> ScanAsync(ScanRange range, CancellationToken token)
+    {
+        ThrowIfFailed();
+        return ShardReader.TryScan(Volatile.Read(ref _view), range, Cached, out var page)
+            ? new ValueTask<ScannedPage>(page)
+            : new ValueTask<ScannedPage>(FetchAsync(range, token));
+    }
+
     // Apart from their callers, so that a read answered from memory does not pay for these closures.
     private Task<ReadOnlyMemory<byte>?> FetchAsync(ReadOnlyMemory<byte> key, CancellationToken token) =>
         _thread.RunAsync(() => Guarded(() => GetHere(key)), token);
 
-    private Task<IReadOnlyList<ShardItem>> FetchAsync(ScanRange range, CancellationToken token) =>
+    private Task<ScannedPage> FetchAsync(ScanRange range, CancellationToken token) =>
         _thread.RunAsync(() => Guarded(() => ScanHere(range)), token);
 
     private async Task<ShardItem?> FetchFirstAsync(ScanRange range, CancellationToken token)
     {
         var found = await FetchAsync(range, token).ConfigureAwait(false);
-        return found.Count > 0 ? found[0] : null;
+        return found.Items.Count > 0 ? found.Items[0] : null;
     }
 
     private bool TryEraseRemains()

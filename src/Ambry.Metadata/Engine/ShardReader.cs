@@ -35,26 +35,29 @@ internal static class ShardReader
         return true;
     }
 
-    public static bool TryScan(
-        ShardView view, ScanRange range, LeafSource source, out List<ShardItem> items)
+    public static bool TryScan(ShardView view, ScanRange range, LeafSource source, out ScannedPage page)
     {
-        items = [];
+        page = default;
+        List<ShardItem> items = [];
         var active = new OverlayCursor(view.Active, range);
         var frozen = new OverlayCursor(view.Frozen, range);
-        var leaves = new LeafCursor(view.Directory, range, source);
-        while (items.Count < range.Limit)
+        var leaves = new LeafCursor(
+            view.Directory, range, range.Projection is { } projection ? LeafSummary.Over(source, projection) : source);
+        long bytes = 0;
+        bool hasMore = true;
+        while (hasMore && items.Count < range.Limit && bytes < range.BytesMax)
         {
             if (!leaves.TryLoad())
             {
                 return false;
             }
 
-            if (!Step(ref active, ref frozen, ref leaves, items))
-            {
-                break;
-            }
+            int count = items.Count;
+            hasMore = Step(ref active, ref frozen, ref leaves, items);
+            bytes += items.Count > count ? items[^1].Key.Length + items[^1].Value.Length : 0;
         }
 
+        page = new ScannedPage(items, hasMore);
         return true;
     }
 
@@ -254,7 +257,12 @@ internal static class ShardReader
 }
 
 /// <summary>From ≤ key &lt; To, at most Limit; an empty To is no bound.</summary>
-internal readonly record struct ScanRange(ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> To, int Limit)
+internal readonly record struct ScanRange(
+    ReadOnlyMemory<byte> From,
+    ReadOnlyMemory<byte> To,
+    int Limit,
+    long BytesMax = long.MaxValue,
+    IScanProjection? Projection = null)
 {
     public bool IsBelowEnd(ReadOnlyMemory<byte> key) => To.IsEmpty || ByteOrder.Compare(key, To) < 0;
 }

@@ -17,9 +17,6 @@ internal static class NameLister
     /// <summary>Older versions of one name that are stepped over before the walk seeks past all of them.</summary>
     private const int StepsOverVersions = 4;
 
-    /// <summary>Longer entries are cut to what a listing shows: most have a few hundred bytes.</summary>
-    private const int PassedOnBytes = 1024;
-
     /// <summary>Room made for rows before there are any.</summary>
     private const int RowsAtFirst = 512;
 
@@ -121,9 +118,8 @@ internal static class NameLister
             return true;
         }
 
-        bool isLong = query is { Table: StateKeys.ObjectTable, WithVersions: false }
-            && item.Value.Length > PassedOnBytes;
-        rows.Add(new ShardRow(item.Key, isLong ? EntryCodec.ForListing(item.Value) : item.Value));
+        var listed = ListingProjection.Of(query)?.Cut(item) ?? item;
+        rows.Add(new ShardRow(listed.Key, listed.Value));
         cursor.Advance();
         return true;
     }

@@ -71,11 +71,13 @@ internal sealed class ShardCursor(IShardState state, NamesQuery query, int first
     {
         IsWhole = true;
         _isBehindSeek = false;
-        _page = query.WithVersions
-            ? await VersionWalk.ReadAsync(state, _next, query.To, _pageSize, token)
-            : await state.ScanAsync(_next, query.To, _pageSize, token);
+        var scan = new PageScan(_next, query.To, _pageSize, ListingProjection.Of(query));
+        var page = query.WithVersions
+            ? await VersionWalk.ReadAsync(state, scan, token)
+            : await state.ScanPageAsync(scan, token);
+        _page = page.Items;
         _at = 0;
-        _isEnded = _page.Count < _pageSize;
+        _isEnded = !page.IsTruncated;
         _pageSize = Math.Min(_pageSize * 2, MaxPage);
         if (_page.Count > 0)
         {

@@ -18,26 +18,25 @@ internal static class VersionWalk
 
     /// <summary>As a scan of the state; from among the older versions of a name, with its current one if that belongs
     /// there.</summary>
-    public static async ValueTask<IReadOnlyList<ShardItem>> ReadAsync(
-        IShardState state, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> end, int limit, CancellationToken token)
+    public static async ValueTask<ScannedPage> ReadAsync(IShardState state, PageScan scan, CancellationToken token)
     {
-        if (StateKeys.CurrentOf(from.Span) is not { } at)
+        if (StateKeys.CurrentOf(scan.From.Span) is not { } at)
         {
-            return await state.ScanAsync(from, end, limit, token);
+            return await state.ScanPageAsync(scan, token);
         }
 
         var current = await state.GetAsync(at, token);
         for (int i = 1; ; i++)
         {
-            var page = await state.ScanAsync(from, end, limit, token);
+            var page = await state.ScanPageAsync(scan, token);
             var before = current;
             current = await state.GetAsync(at, token);
 
             // With the same one before and after, none that the walk has not passed moved out of the page's way.
             if (NumberOf(before) == NumberOf(current) || i == MaxTries)
             {
-                return current is { } value && !IsIn(page, PlaceOf(at, value).Span, from.Span)
-                    ? [new ShardItem(at, value), .. page]
+                return current is { } value && !IsIn(page.Items, PlaceOf(at, value).Span, scan.From.Span)
+                    ? page with { Items = [new ShardItem(at, value), .. page.Items] }
                     : page;
             }
         }

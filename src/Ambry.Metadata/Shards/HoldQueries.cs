@@ -26,7 +26,7 @@ internal static class HoldQueries
         int looks = 0;
         while (phase >= 0 && phase < phases.Length)
         {
-            var items = await state.ScanAsync(next, phases[phase].To, ScanPage, token);
+            var (items, isTruncated) = await state.ScanPageAsync(new PageScan(next, phases[phase].To, ScanPage), token);
             foreach (var item in items)
             {
                 var held = phases[phase].Read(item);
@@ -37,7 +37,7 @@ internal static class HoldQueries
             }
 
             looks += items.Count;
-            bool isPhaseDone = items.Count < ScanPage;
+            bool isPhaseDone = !isTruncated;
             phase += isPhaseDone ? 1 : 0;
             next = !isPhaseDone ? (byte[])[.. items[^1].Key.Span, 0]
                 : phase < phases.Length ? phases[phase].From

@@ -163,6 +163,19 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
             ? UsingAsync(engine, new ScanRange(from, to, limit), token)
             : ScanLaterAsync(new ScanRange(from, to, limit), token);
 
+    public async ValueTask<ScannedPage> ScanPageAsync(PageScan scan, CancellationToken token)
+    {
+        var engine = TryEnter() ?? await EnterAsync(token).ConfigureAwait(false);
+        try
+        {
+            return await engine.ScanPageAsync(scan, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            Leave();
+        }
+    }
+
     public async ValueTask<ShardItem?> PeekAsync(
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, CancellationToken token)
     {

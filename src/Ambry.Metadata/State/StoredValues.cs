@@ -9,7 +9,7 @@ namespace Ambry.Metadata.State;
 internal static class StoredValues
 {
     public static ObjectEntry Entry(ReadOnlyMemory<byte> bytes) =>
-        EntryCodec.TryDecode(bytes.Span, out var entry) ? entry : throw Corrupt("version of an object");
+        EntryCodec.TryDecodeInPlace(bytes, out var entry) ? entry : throw Corrupt("version of an object");
 
     /// <summary>The number of a version, without the rest of it.</summary>
     public static ulong Version(ReadOnlyMemory<byte> bytes) =>

@@ -67,6 +67,31 @@ public sealed class LargeEntryTests
         Encode(read, EntryCodec.Newest).ShouldBe(stored);
     }
 
+    [Fact]
+    public void A_look_up_does_not_copy_the_parts()
+    {
+        var entry = Entry(parts: 10_000);
+        byte[] stored = EntryCodec.Encode(entry);
+        StoredValues.Entry(stored);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        var read = StoredValues.Entry(stored);
+        (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(4096);
+        read.Parts.ShouldBe(entry.Parts);
+        EntryCodec.Encode(read).ShouldBe(stored);
+    }
+
+    [Fact]
+    public void Decoding_in_place_refuses_every_prefix()
+    {
+        PartSummary[] parts = [new(1, 0, null), new(200, 1L << 32, new string('c', 200)), new(10_000, 1, "")];
+        byte[] stored = EntryCodec.Encode(Entry(parts: 0) with { Parts = parts });
+        StoredValues.Entry(stored).Parts.ShouldBe(parts);
+        for (int length = 0; length < stored.Length; length++)
+        {
+            EntryCodec.TryDecodeInPlace(stored.AsMemory(0, length), out _).ShouldBeFalse();
+        }
+    }
+
     /// <summary>Measured in memory, which grows with every version that is stepped over.</summary>
     [Fact]
     public async Task Deleting_versions_as_they_are_listed_costs_the_same_for_each()
