@@ -65,7 +65,7 @@ public sealed class BlobRouter : IBlobRouter
         var chooser = new PartitionChooser(_services);
         _writer = new ChunkWriter(_services, chooser, selector, BackgroundDeleter);
         _writes = new WriteWatch(_services, chooser, _writer, BackgroundDeleter);
-        metrics.Watch(_services.Budget, BackgroundDeleter);
+        metrics.Watch(_services.Budget, _services.UploadShares, BackgroundDeleter);
     }
 
     /// <summary>Takes back what failed puts left behind.</summary>

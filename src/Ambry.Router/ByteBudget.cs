@@ -1,11 +1,10 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// Bytes that all operations of the process may hold together. Callers queue when it is used up, in a bounded line, as
-/// long as bytes are given back: a slow link gives them back slowly. Who will hold them for long, because its client is
-/// slow, has a line of its own and leaves a quarter to the others, who go first. What was reserved ahead of need is
-/// called back for those who wait, the oldest first: it belongs to the slowest clients. Thread safe: <c>_gate</c>
-/// guards everything, the nodes of reservations too; nothing foreign is called under it.
+/// Bytes that operations may hold together. Callers queue in order when the budget is used up, and keep waiting while
+/// bytes are released: a slow link releases them slowly. Bytes that were reserved ahead of need are called back for
+/// waiters, the oldest first, because those belong to the slowest clients. Thread safe: <c>_gate</c> guards everything,
+/// the nodes of reservations too; no callback runs under it.
 /// </summary>
 internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan maxWait, TimeProvider time)
 {
@@ -14,7 +13,6 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
 
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _line = new();
-    private readonly LinkedList<Waiter> _lastingLine = new();
     private readonly LinkedList<AheadReservation> _ahead = new();
     private long _inUseBytes;
     private long _aheadBytes;
@@ -38,12 +36,12 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         {
             lock (_gate)
             {
-                return _line.Count + _lastingLine.Count;
+                return _line.Count;
             }
         }
     }
 
-    /// <summary>From 0 to 8; all of them while somebody waits who would soon be done.</summary>
+    /// <summary>From 0 to 8; 8 while a caller waits.</summary>
     public int EighthsInUse
     {
         get
@@ -62,7 +60,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         {
             lock (_gate)
             {
-                return _line.Count + _lastingLine.Count > 0 || _inUseBytes > capacityBytes / 3;
+                return _line.Count > 0 || _inUseBytes > capacityBytes / 3;
             }
         }
     }
@@ -71,19 +69,18 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     /// Takes bytes when nobody waits in line and they are free, or become free at once by what was reserved ahead. That
     /// is not called back for who could not have the bytes even so.
     /// </summary>
-    /// <param name="isLasting">They will be held for as long as a slow client takes.</param>
-    public bool TryReserve(int bytes, bool isLasting = false)
+    public bool TryReserve(int bytes)
     {
         List<AheadReservation> called;
         lock (_gate)
         {
-            if (TryReserveLocked(bytes, isLasting))
+            if (TryReserveLocked(bytes))
             {
                 return true;
             }
 
-            long missingBytes = _inUseBytes + bytes - LimitOf(isLasting);
-            if (MustLineUpLocked(isLasting) || _aheadBytes < missingBytes)
+            long missingBytes = _inUseBytes + bytes - capacityBytes;
+            if (_line.Count > 0 || _aheadBytes < missingBytes)
             {
                 return false;
             }
@@ -94,7 +91,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         CallBack(called);
         lock (_gate)
         {
-            return TryReserveLocked(bytes, isLasting);
+            return TryReserveLocked(bytes);
         }
     }
 
@@ -107,7 +104,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         lock (_gate)
         {
             if (_inUseBytes + reservation.Bytes > capacityBytes / 2
-                || !TryReserveLocked(reservation.Bytes, isLasting: false))
+                || !TryReserveLocked(reservation.Bytes))
             {
                 return false;
             }
@@ -127,7 +124,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         bool isNeeded;
         lock (_gate)
         {
-            isNeeded = _line.Count + _lastingLine.Count > 0;
+            isNeeded = _line.Count > 0;
             reservation.Node = isNeeded ? null : _ahead.AddLast(reservation);
             _aheadBytes += isNeeded ? 0 : reservation.Bytes;
         }
@@ -168,28 +165,26 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     }
 
     /// <summary>Takes bytes; false when they did not become free in time. A cancelled token throws.</summary>
-    /// <param name="isLasting">They will be held for as long as a slow client takes.</param>
-    public ValueTask<bool> ReserveAsync(int bytes, CancellationToken token, bool isLasting = false)
+    public ValueTask<bool> ReserveAsync(int bytes, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         Waiter waiter;
         List<AheadReservation> called;
         lock (_gate)
         {
-            if (TryReserveLocked(bytes, isLasting))
+            if (TryReserveLocked(bytes))
             {
                 return ValueTask.FromResult(true);
             }
 
-            LinkedList<Waiter> line = isLasting ? _lastingLine : _line;
-            if (line.Count >= maxWaiters || bytes > LimitOf(isLasting))
+            if (_line.Count >= maxWaiters || bytes > capacityBytes)
             {
                 return ValueTask.FromResult(false);
             }
 
             waiter = new Waiter(this, bytes, time.GetTimestamp());
-            waiter.Node = line.AddLast(waiter);
-            called = CallBackLocked(NeededLocked(bytes, isLasting));
+            waiter.Node = _line.AddLast(waiter);
+            called = CallBackLocked(bytes);
         }
 
         CallBack(called);
@@ -201,24 +196,16 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         lock (_gate)
         {
             _inUseBytes -= bytes;
-            _releasedAt = bytes > 0 && _line.Count + _lastingLine.Count > 0 ? time.GetTimestamp() : _releasedAt;
-            ServeLocked(_line, isLasting: false);
-            ServeLocked(_lastingLine, isLasting: true);
+            _releasedAt = bytes > 0 && _line.Count > 0 ? time.GetTimestamp() : _releasedAt;
+            while (_line.First is { } first && _inUseBytes + first.Value.Bytes <= capacityBytes)
+            {
+                _line.RemoveFirst();
+                first.Value.Node = null;
+                _inUseBytes += first.Value.Bytes;
+                first.Value.Answer.TrySetResult(true);
+            }
         }
     }
-
-    private void ServeLocked(LinkedList<Waiter> line, bool isLasting)
-    {
-        while (line.First is { } first && _inUseBytes + first.Value.Bytes <= LimitOf(isLasting))
-        {
-            line.RemoveFirst();
-            first.Value.Node = null;
-            _inUseBytes += first.Value.Bytes;
-            first.Value.Answer.TrySetResult(true);
-        }
-    }
-
-    private long LimitOf(bool isLasting) => isLasting ? capacityBytes - (capacityBytes / 4) : capacityBytes;
 
     private static void CallBack(List<AheadReservation> called)
     {
@@ -245,13 +232,6 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         return granted;
     }
 
-    /// <summary>
-    /// As much as one caller needs: those before it have called back their own share. Who may use less than all has to
-    /// wait for more.
-    /// </summary>
-    private long NeededLocked(int bytes, bool isLasting) =>
-        isLasting ? Math.Max(bytes, _inUseBytes + bytes - LimitOf(isLasting)) : bytes;
-
     private List<AheadReservation> CallBackLocked(long bytes)
     {
         var called = new List<AheadReservation>();
@@ -268,9 +248,9 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         return called;
     }
 
-    private bool TryReserveLocked(int bytes, bool isLasting)
+    private bool TryReserveLocked(int bytes)
     {
-        if (MustLineUpLocked(isLasting) || _inUseBytes + bytes > LimitOf(isLasting))
+        if (_line.Count > 0 || _inUseBytes + bytes > capacityBytes)
         {
             return false;
         }
@@ -278,9 +258,6 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         _inUseBytes += bytes;
         return true;
     }
-
-    private bool MustLineUpLocked(bool isLasting) =>
-        _line.Count > 0 || (isLasting && _lastingLine.Count > 0);
 
     /// <summary>How long a waiter may go on: until nothing was given back for so long; zero when it is over.</summary>
     private TimeSpan GetWaitLeft(long since)

@@ -27,31 +27,35 @@ internal sealed class ChunkBuffer : IDisposable
     /// <summary>Bytes filled so far.</summary>
     public int Length { get; set; }
 
+    /// <summary>Null for a short-lived buffer. The buffer owns it.</summary>
+    public UploadShares.Share? Share { get; set; }
+
     /// <summary>Null when the budget has no room in time.</summary>
-    /// <param name="isLasting">A slow client will fill it.</param>
     public static async ValueTask<ChunkBuffer?> RentAsync(
-        ByteBudget budget, MemoryPool<byte> pool, int capacityBytes, CancellationToken token, bool isLasting = false)
+        ByteBudget budget, MemoryPool<byte> pool, int capacityBytes, CancellationToken token)
     {
-        return await budget.ReserveAsync(capacityBytes, token, isLasting)
+        return await budget.ReserveAsync(capacityBytes, token)
             ? new ChunkBuffer(budget, pool.Rent(capacityBytes), capacityBytes)
             : null;
     }
 
     /// <summary>Null when the budget has no room at once.</summary>
-    /// <param name="isLasting">A slow client will fill it.</param>
-    public static ChunkBuffer? TryRent(
-        ByteBudget budget, MemoryPool<byte> pool, int capacityBytes, bool isLasting = false) =>
-        budget.TryReserve(capacityBytes, isLasting)
+    public static ChunkBuffer? TryRent(ByteBudget budget, MemoryPool<byte> pool, int capacityBytes) =>
+        budget.TryReserve(capacityBytes)
             ? new ChunkBuffer(budget, pool.Rent(capacityBytes), capacityBytes)
             : null;
 
-    /// <summary>Ends this buffer; what is in it goes into a larger one, if there is one.</summary>
+    /// <summary>Ends this buffer. A larger one gets its content, and its share unless it has one.</summary>
     public void MoveTo(ChunkBuffer? larger)
     {
         if (larger is not null)
         {
             Memory[..Length].CopyTo(larger.Memory);
             larger.Length = Length;
+            if (larger.Share is null)
+            {
+                (larger.Share, Share) = (Share, null);
+            }
         }
 
         Dispose();
@@ -60,6 +64,7 @@ internal sealed class ChunkBuffer : IDisposable
     /// <summary>Others may ask for the memory back from now on; it still has to be disposed.</summary>
     public void Lend(Action callBack)
     {
+        Share?.Dispose();
         _lent = new AheadReservation(_reservedBytes, callBack);
         _budget.Lend(_lent);
     }
@@ -72,6 +77,7 @@ internal sealed class ChunkBuffer : IDisposable
             owner.Dispose();
             _budget.TakeBack(_lent);
             _budget.Release(_reservedBytes);
+            Share?.Dispose();
         }
     }
 }

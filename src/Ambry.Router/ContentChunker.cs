@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Ambry.Router;
 
 /// <summary>
@@ -7,10 +5,9 @@ namespace Ambry.Router;
 /// upload that stands still holds little: 64 KiB at first, then at most four times what it sent. Growing copies a
 /// third of a byte for each byte of a whole chunk. When the budget is too short to grow, a chunk ends early: so no
 /// upload sits on memory while it waits for more, and under pressure chunks become small and are soon written. Large
-/// and slow uploads leave a part of the budget to those who are soon done. Not thread safe.
+/// and slow uploads stay within their <see cref="UploadShares"/>. Not thread safe.
 /// </summary>
-internal sealed class ContentChunker(
-    Stream content, long? sizeHint, int chunkSizeBytes, ByteBudget budget, MemoryPool<byte> pool, TimeProvider time)
+internal sealed class ContentChunker(RouterServices services, Stream content, long? sizeHint)
 {
     private const int SmallestBufferBytes = 4 * 1024;
 
@@ -42,8 +39,13 @@ internal sealed class ContentChunker(
     private bool _ended;
     private long _consumedBytes;
 
-    // For the client, since the chunk was begun.
+    // The client's rate: the time spent waiting for it, and the bytes it sent. Both are halved with each chunk.
     private TimeSpan _waited;
+    private long _receivedBytes;
+
+    private int ChunkSizeBytes => services.Options.ChunkSizeBytes;
+
+    private bool IsLarge => !(sizeHint <= SmallContentBytes);
 
     /// <summary>Whether the content has been read to its end.</summary>
     public async ValueTask<bool> IsAtEndAsync(CancellationToken token)
@@ -63,15 +65,16 @@ internal sealed class ContentChunker(
     /// </summary>
     public async ValueTask<ChunkBuffer?> NextAsync(CancellationToken token)
     {
-        ChunkBuffer? buffer = await ChunkBuffer.RentAsync(budget, pool, FirstCapacity(), token);
-        _waited = TimeSpan.Zero;
+        ChunkBuffer? buffer = await ChunkBuffer.RentAsync(services.Budget, services.Pool, FirstCapacity(), token);
         bool handedOver = false;
         try
         {
-            while (buffer is not null && !await FillAsync(buffer, token) && buffer.Memory.Length < chunkSizeBytes)
+            while (buffer is not null && !await FillAsync(buffer, token) && buffer.Memory.Length < ChunkSizeBytes)
             {
                 ChunkBuffer small = buffer;
-                ChunkBuffer? larger = await RentLargerAsync(small, token);
+                ChunkBuffer? larger = small.Length < EarlyEndBytesMin
+                    ? await RentLargerAsync(small, token)
+                    : TryRentLarger(small);
                 if (larger is null && small.Length >= EarlyEndBytesMin)
                 {
                     break;
@@ -83,6 +86,8 @@ internal sealed class ContentChunker(
 
             handedOver = true;
             _consumedBytes += buffer?.Length ?? 0;
+            _waited /= 2;
+            _receivedBytes /= 2;
             return buffer;
         }
         finally
@@ -107,40 +112,80 @@ internal sealed class ContentChunker(
 
         while (buffer.Length < buffer.Memory.Length && !_ended)
         {
-            long asked = time.GetTimestamp();
+            long asked = services.Time.GetTimestamp();
             int read = await content.ReadAsync(buffer.Memory[buffer.Length..], token);
-            _waited += time.GetElapsedTime(asked);
+            _waited += services.Time.GetElapsedTime(asked);
             _ended = read == 0;
             buffer.Length += read;
+            _receivedBytes += read;
         }
 
         // A whole chunk is sent on its way before anybody waits for what follows it.
-        return buffer.Memory.Length < chunkSizeBytes && await IsAtEndAsync(token);
+        return buffer.Memory.Length < ChunkSizeBytes && await IsAtEndAsync(token);
     }
 
-    /// <summary>Waits only with a small buffer in hand: memory that waits for memory can stop everybody.</summary>
+    /// <summary>
+    /// Waits only with a small buffer in hand: memory that waits for memory can stop everybody. For the same reason the
+    /// share is taken once, for the smallest chunk that can be written.
+    /// </summary>
     private async ValueTask<ChunkBuffer?> RentLargerAsync(ChunkBuffer small, CancellationToken token)
     {
-        int capacity = NextCapacity(small.Length);
-        bool isLasting = !(sizeHint <= SmallContentBytes)
-            || _waited * ((double)capacity / small.Length) > SlowFrom;
-        return small.Length < EarlyEndBytesMin
-            ? await ChunkBuffer.RentAsync(budget, pool, capacity, token, isLasting)
-            : ChunkBuffer.TryRent(budget, pool, capacity, isLasting);
+        int shareBytes = small.Length;
+        do
+        {
+            shareBytes = NextCapacity(shareBytes);
+        }
+        while (shareBytes < Math.Min(EarlyEndBytesMin, ChunkSizeBytes) && shareBytes != sizeHint - _consumedBytes);
+
+        bool isSlow = IsSlow(shareBytes);
+        if (small.Share is null && (isSlow || IsLarge))
+        {
+            small.Share = await services.UploadShares.TakeAsync(shareBytes, isSlow, token);
+            if (small.Share is null)
+            {
+                return null;
+            }
+        }
+
+        return await ChunkBuffer.RentAsync(services.Budget, services.Pool, NextCapacity(small.Length), token);
     }
+
+    private ChunkBuffer? TryRentLarger(ChunkBuffer small)
+    {
+        int capacity = NextCapacity(small.Length);
+        bool isSlow = IsSlow(capacity);
+        UploadShares.Share? share = null;
+        if ((isSlow || IsLarge) && (share = services.UploadShares.TryTake(capacity, isSlow)) is null)
+        {
+            return null;
+        }
+
+        if (ChunkBuffer.TryRent(services.Budget, services.Pool, capacity) is not { } larger)
+        {
+            share?.Dispose();
+            return null;
+        }
+
+        larger.Share = share;
+        return larger;
+    }
+
+    /// <summary>One round trip before the first bytes does not make a client slow.</summary>
+    private bool IsSlow(int capacityBytes) =>
+        _waited > SlowFrom / Growth && _waited * ((double)capacityBytes / Math.Max(1, _receivedBytes)) > SlowFrom;
 
     private int FirstCapacity()
     {
         long expected = sizeHint - _consumedBytes ?? FirstBufferBytes;
         bool beyondHint = _consumedBytes > 0 && expected <= 0;
-        int first = Math.Min(budget.IsTight ? FirstBufferBytesTight : FirstBufferBytes, chunkSizeBytes);
+        int first = Math.Min(services.Budget.IsTight ? FirstBufferBytesTight : FirstBufferBytes, ChunkSizeBytes);
         return beyondHint ? first : (int)Math.Clamp(expected, Math.Min(SmallestBufferBytes, first), first);
     }
 
     /// <summary>No more than was announced, as long as no more than that came.</summary>
     private int NextCapacity(int filledBytes)
     {
-        int next = (int)Math.Min((long)filledBytes * Growth, chunkSizeBytes);
+        int next = (int)Math.Min((long)filledBytes * Growth, ChunkSizeBytes);
         long expected = sizeHint - _consumedBytes ?? 0;
         return expected > filledBytes ? (int)Math.Min(expected, next) : next;
     }

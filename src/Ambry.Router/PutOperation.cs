@@ -9,9 +9,7 @@ namespace Ambry.Router;
 internal sealed class PutOperation(
     RouterServices services, ChunkWriter writer, BackgroundDeleter deleter, PutBlobOptions options, Stream content)
 {
-    private readonly ContentChunker _chunker = new(
-        content, options.SizeHint, services.Options.ChunkSizeBytes, services.Budget, services.Pool, services.Time);
-
+    private readonly ContentChunker _chunker = new(services, content, options.SizeHint);
     private readonly Queue<Task<ChunkResult>> _inFlight = new();
     private readonly List<BlobPart> _parts = [];
     private RouterError _error;

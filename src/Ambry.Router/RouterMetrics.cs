@@ -45,7 +45,7 @@ internal sealed class RouterMetrics
 
     /// <summary>From now on a router's budget and queue can be watched; not on <see cref="None"/>, which would keep
     /// them for ever.</summary>
-    public void Watch(ByteBudget budget, BackgroundDeleter deleter)
+    public void Watch(ByteBudget budget, UploadShares shares, BackgroundDeleter deleter)
     {
         if (ReferenceEquals(this, None))
         {
@@ -62,7 +62,7 @@ internal sealed class RouterMetrics
             () => (IEnumerable<Measurement<long>>)
             [
                 new(deleter.Count, new KeyValuePair<string, object?>("queue", "background_deletes")),
-                new(budget.WaiterCount, new KeyValuePair<string, object?>("queue", "memory")),
+                new(budget.WaiterCount + shares.WaiterCount, new KeyValuePair<string, object?>("queue", "memory")),
             ],
             "{item}",
             "Blobs that wait for the background deleter, operations that wait for memory");

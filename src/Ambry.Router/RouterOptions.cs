@@ -102,6 +102,9 @@ public sealed class RouterOptions
     /// <summary>When a node, disk or replica counts as down.</summary>
     public FailureDetectorOptions FailureDetector { get; set; } = new();
 
+    internal ByteBudget CreateBudget(long capacityBytes, TimeProvider time) =>
+        new(capacityBytes, MemoryWaitersMax, MemoryWaitMax + SlowLink.TimeOf(ChunkSizeBytes), time);
+
     /// <exception cref="ArgumentOutOfRangeException">A value is out of its range.</exception>
     internal void Validate()
     {

@@ -22,11 +22,9 @@ internal sealed record RouterServices(
 {
     public FailureDetector FailureDetector { get; } = new(Options.FailureDetector, Time);
 
-    public ByteBudget Budget { get; } = new(
-        Options.MemoryBudgetBytes,
-        Options.MemoryWaitersMax,
-        Options.MemoryWaitMax + SlowLink.TimeOf(Options.ChunkSizeBytes),
-        Time);
+    public ByteBudget Budget { get; } = Options.CreateBudget(Options.MemoryBudgetBytes, Time);
+
+    public UploadShares UploadShares { get; } = new(Options, Time);
 
     public WriteTurns WriteTurns { get; } = new(Time);
 

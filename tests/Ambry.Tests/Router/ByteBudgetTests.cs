@@ -35,25 +35,6 @@ public class ByteBudgetTests
     }
 
     [Fact]
-    public async Task Who_holds_bytes_for_long_leaves_a_quarter_to_the_others_who_go_first()
-    {
-        _budget.TryReserve(75, isLasting: true).ShouldBeTrue();
-        _budget.TryReserve(1, isLasting: true).ShouldBeFalse();
-        (await _budget.ReserveAsync(76, default, isLasting: true)).ShouldBeFalse();
-        Task<bool> lasting = _budget.ReserveAsync(40, default, isLasting: true).AsTask();
-
-        (await _budget.ReserveAsync(20, default)).ShouldBeTrue();
-        Task<bool> brief = _budget.ReserveAsync(30, default).AsTask();
-        _budget.Release(30);
-
-        (await brief).ShouldBeTrue();
-        lasting.IsCompleted.ShouldBeFalse();
-        _budget.Release(60);
-        (await lasting).ShouldBeTrue();
-        _budget.InUseBytes.ShouldBe(75);
-    }
-
-    [Fact]
     public async Task A_waiter_gives_up_in_time_and_those_behind_it_move_up()
     {
         _budget.TryReserve(90).ShouldBeTrue();
@@ -155,7 +136,7 @@ public class ByteBudgetTests
         _budget.TryReserveAhead(new AheadReservation(10, () => calls++)).ShouldBeTrue();
         _budget.TryReserve(80).ShouldBeTrue();
 
-        _budget.TryReserve(5, isLasting: true).ShouldBeFalse();
+        _budget.TryReserve(25).ShouldBeFalse();
 
         calls.ShouldBe(0);
     }
