@@ -29,8 +29,13 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
 
     /// <summary>What a list lists; its bytes are read even when it is deleted, if that is asked for.</summary>
     /// <param name="isNested">It was found in another list.</param>
+    public Task<PartListResult> FetchPartsAsync(
+        BlobId id, bool includeDeleted, bool isNested, CancellationToken token) =>
+        FetchPartsAsync(id, includeDeleted, isNested, (0, long.MaxValue), token);
+
+    /// <summary>Fetches a list and keeps only the parts around a range of its content.</summary>
     public async Task<PartListResult> FetchPartsAsync(
-        BlobId id, bool includeDeleted, bool isNested, CancellationToken token)
+        BlobId id, bool includeDeleted, bool isNested, (long Start, long End) range, CancellationToken token)
     {
         FetchResult result = await FetchAsync(
             new GetBlobRequest(id, IncludeDeleted: includeDeleted, IncludeExpired: includeDeleted), null, 0, token);
@@ -41,9 +46,9 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         }
 
         int listsBelow = CompositeFormat.ListsBelow(id.Kind, isNested);
-        if (CompositeFormat.TryRead(response.Content.Span, listsBelow, out BlobPart[] parts))
+        if (CompositeFormat.TryRead(response.Content.Span, listsBelow, range, out BlobPart[] parts, out long skipped))
         {
-            return new PartListResult(RouterError.None, parts);
+            return new PartListResult(RouterError.None, parts, SkippedBytes: skipped);
         }
 
         Log.BadComposite(services.Logger, id);
@@ -56,4 +61,6 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
 internal readonly record struct FetchResult(RouterError Error, GetBlobResponse? Response, bool IsAbsent = false);
 
 /// <param name="IsAbsent">Enough replicas testified that nobody has the list.</param>
-internal readonly record struct PartListResult(RouterError Error, BlobPart[] Parts, bool IsAbsent = false);
+/// <param name="SkippedBytes">The content before the first of the parts.</param>
+internal readonly record struct PartListResult(
+    RouterError Error, BlobPart[] Parts, bool IsAbsent = false, long SkippedBytes = 0);

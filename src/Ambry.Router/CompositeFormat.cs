@@ -62,32 +62,47 @@ internal static class CompositeFormat
 
     /// <summary>Reads the whole list; false when the bytes are not exactly one, or the sizes do not add up.</summary>
     /// <param name="listsBelow">See <see cref="ListsBelow"/>.</param>
-    public static bool TryRead(ReadOnlySpan<byte> source, int listsBelow, out BlobPart[] parts)
+    public static bool TryRead(ReadOnlySpan<byte> source, int listsBelow, out BlobPart[] parts) =>
+        TryRead(source, listsBelow, (0, long.MaxValue), out parts, out _);
+
+    /// <summary>Checks all sizes, but decodes only the parts that overlap or border a range of the content.</summary>
+    /// <param name="skippedBytes">The content before the first part that is returned.</param>
+    public static bool TryRead(
+        ReadOnlySpan<byte> source,
+        int listsBelow,
+        (long Start, long End) range,
+        out BlobPart[] parts,
+        out long skippedBytes)
     {
-        parts = [];
+        (parts, skippedBytes) = ([], 0);
         if (!TryReadHeader(source, out long totalBytes, out int partCount) || source.Length != EncodedLength(partCount))
         {
             return false;
         }
 
-        var read = new BlobPart[partCount];
-        long sum = 0;
-        for (int i = 0; i < read.Length; i++)
+        (int first, int count, long sum) = (0, 0, 0);
+        for (int i = 0; i < partCount; i++)
         {
-            ReadOnlySpan<byte> entry = source.Slice(EncodedLength(i), EntryLength);
-            long sizeBytes = BinaryPrimitives.ReadInt64LittleEndian(entry);
-            if (!BlobId.TryRead(entry[8..], out BlobId id) || !IsPart(id.Kind, sizeBytes, listsBelow)
-                || sizeBytes > totalBytes - sum)
+            long sizeBytes = BinaryPrimitives.ReadInt64LittleEndian(source[EncodedLength(i)..]);
+            if (sizeBytes < 0 || sizeBytes > totalBytes - sum)
             {
                 return false;
             }
 
+            if (sum + sizeBytes < range.Start)
+            {
+                (first, skippedBytes) = (i + 1, sum + sizeBytes);
+            }
+            else if (sum <= range.End)
+            {
+                count++;
+            }
+
             sum += sizeBytes;
-            read[i] = new BlobPart(id, sizeBytes);
         }
 
-        parts = read;
-        return sum == totalBytes;
+        parts = new BlobPart[count];
+        return sum == totalBytes && TryReadEntries(source[EncodedLength(first)..], listsBelow, parts);
     }
 
     /// <summary>How many lists may lie between one of this kind and the content.</summary>
@@ -101,4 +116,21 @@ internal static class CompositeFormat
         BlobKind.Loan => listsBelow >= 2,
         _ => sizeBytes <= BlobLimits.MaxContentBytes,
     };
+
+    private static bool TryReadEntries(ReadOnlySpan<byte> entries, int listsBelow, Span<BlobPart> parts)
+    {
+        for (int i = 0; i < parts.Length; i++)
+        {
+            ReadOnlySpan<byte> entry = entries.Slice(i * EntryLength, EntryLength);
+            long sizeBytes = BinaryPrimitives.ReadInt64LittleEndian(entry);
+            if (!BlobId.TryRead(entry[8..], out BlobId id) || !IsPart(id.Kind, sizeBytes, listsBelow))
+            {
+                return false;
+            }
+
+            parts[i] = new BlobPart(id, sizeBytes);
+        }
+
+        return true;
+    }
 }

@@ -125,15 +125,16 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
     private async ValueTask<OpenBlobResult> OpenCompositeAsync(
         BlobId id, long offset, long length, bool includeDeleted, CancellationToken token)
     {
-        PartListResult list = await fetcher.FetchPartsAsync(id, includeDeleted, isNested: false, token);
+        long end = length > long.MaxValue - offset ? long.MaxValue : offset + length;
+        PartListResult list = await fetcher.FetchPartsAsync(id, includeDeleted, isNested: false, (offset, end), token);
         if (list.Error != RouterError.None)
         {
             Remember(id, list.IsAbsent);
             return new OpenBlobResult(list.Error, null);
         }
 
-        long end = length > long.MaxValue - offset ? long.MaxValue : offset + length;
-        var cursor = new CompositeCursor(fetcher, list.Parts, offset, end, GetStepMax);
+        var cursor = new CompositeCursor(
+            fetcher, list.Parts, offset - list.SkippedBytes, end - list.SkippedBytes, GetStepMax);
         var reader = new CompositeBlobReader(services, fetcher, cursor);
         RouterError error = RouterError.Internal;
         try
