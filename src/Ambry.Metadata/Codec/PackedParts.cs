@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections;
 using Ambry.Log;
 
@@ -61,11 +62,12 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
         for (int i = 0; i < count && at <= rest.Length; i++)
         {
             // A part is its number, its size, a flag and, if that is set, a checksum with its length in front.
-            at = BehindNumber(rest, BehindNumber(rest, at)) + 1;
-            if (at <= rest.Length && rest[at - 1] != 0)
-            {
-                at = at < rest.Length && rest[at] < 0x80 ? at + 1 + rest[at] : BehindLongText(rest, at);
-            }
+            int start = at;
+            int flag = BehindNumber(rest, BehindNumber(rest, at));
+            at = flag < rest.Length && rest[flag] != 0 ? BehindText(rest, flag + 1) : flag + 1;
+            int alike = CountAlike(rest[start..], flag - start, at - start, count - i - 1);
+            i += alike;
+            at += alike * (at - start);
         }
 
         reader.Skip(at);
@@ -77,6 +79,34 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
+    /// <summary>
+    /// Counts the parts behind the first one whose fields have the same lengths, as nearly all of an upload's have.
+    /// That takes one masked comparison a part: the continuation bits of both numbers, and the flag.
+    /// </summary>
+    private static int CountAlike(ReadOnlySpan<byte> parts, int flag, int stride, int max)
+    {
+        int last = parts.Length - sizeof(ulong) - 1;
+        if (flag >= sizeof(ulong) || stride >= 0x80 || stride > last)
+        {
+            return 0;
+        }
+
+        ulong mask = (0x8080_8080_8080_8080 & ((1UL << (8 * flag)) - 1)) | (0xFFUL << (8 * flag));
+        ulong shape = BinaryPrimitives.ReadUInt64LittleEndian(parts) & mask;
+        int textLength = parts[flag] == 0 ? flag : flag + 1;
+        int alike = 0;
+        for (int at = stride; alike < max && at <= last; at += stride, alike++)
+        {
+            if ((BinaryPrimitives.ReadUInt64LittleEndian(parts[at..]) & mask) != shape
+                || parts[at + textLength] != parts[textLength])
+            {
+                break;
+            }
+        }
+
+        return alike;
+    }
+
     private static int BehindNumber(ReadOnlySpan<byte> bytes, int at)
     {
         while (at < bytes.Length && bytes[at] >= 0x80)
@@ -87,7 +117,7 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
         return at + 1;
     }
 
-    private static int BehindLongText(ReadOnlySpan<byte> bytes, int at)
+    private static int BehindText(ReadOnlySpan<byte> bytes, int at)
     {
         var reader = new RecordReader(bytes[at..]);
         reader.SkipText();

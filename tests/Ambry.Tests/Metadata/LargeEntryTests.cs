@@ -81,6 +81,26 @@ public sealed class LargeEntryTests
     }
 
     [Fact]
+    public void Decoding_in_place_finds_the_end_of_any_runs_of_parts()
+    {
+        for (int seed = 0; seed < 300; seed++)
+        {
+            var random = new Random(seed);
+            var parts = new List<PartSummary>();
+            for (int runs = random.Next(8); runs > 0; runs--)
+            {
+                long size = 1L << (7 * random.Next(7));
+                string? checksum = random.Next(3) == 0 ? null : new string('c', 44 * random.Next(5));
+                parts.AddRange(Enumerable.Range(parts.Count + 1, random.Next(60))
+                    .Select(number => new PartSummary(number, size + random.Next(9), checksum)));
+            }
+
+            var read = StoredValues.Entry(EntryCodec.Encode(Entry(parts: 0) with { Parts = parts }));
+            read.Parts.SequenceEqual(parts).ShouldBeTrue($"seed {seed}");
+        }
+    }
+
+    [Fact]
     public void Decoding_in_place_refuses_every_prefix()
     {
         PartSummary[] parts = [new(1, 0, null), new(200, 1L << 32, new string('c', 200)), new(10_000, 1, "")];
