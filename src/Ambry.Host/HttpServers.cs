@@ -19,6 +19,12 @@ namespace Ambry.Host;
 /// <summary>Kestrel servers without the framework's configuration sources, routing and signal handling.</summary>
 internal static class HttpServers
 {
+    /// <summary>
+    /// Bytes that a connection receives before its request reads them. The transport's default is 1 MiB, whatever
+    /// Kestrel's MaxRequestBufferSize says, and every upload that waits for the disk fills it.
+    /// </summary>
+    internal const int ReadAheadBytesMax = 128 * 1024;
+
     /// <param name="certificate">Null for a listener without TLS.</param>
     /// <param name="places">Null for no limit.</param>
     public static WebApplication Create(
@@ -36,8 +42,11 @@ internal static class HttpServers
             Listen(kestrel, address, listen => Secure(listen, certificate, places));
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, TransportPools>();
-        builder.Services.Configure<SocketTransportOptions>(
-            sockets => sockets.CreateBoundListenSocket = UnsentBytes.Listen);
+        builder.Services.Configure<SocketTransportOptions>(sockets =>
+        {
+            sockets.CreateBoundListenSocket = UnsentBytes.Listen;
+            sockets.MaxReadBufferSize = ReadAheadBytesMax;
+        });
         builder.Logging.AddSimpleConsole(console =>
         {
             console.SingleLine = true;

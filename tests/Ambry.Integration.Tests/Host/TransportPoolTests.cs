@@ -51,6 +51,30 @@ public sealed class TransportPoolTests
     }
 
     [Fact]
+    public async Task A_listener_receives_little_ahead_of_a_request_that_reads_slowly()
+    {
+        await using WebApplication app =
+            HttpServers.Create(new ListenAddress("127.0.0.1", 0), _ => { }, LogLevel.None);
+        long most = 0;
+        app.Run(async context =>
+        {
+            while (await context.Request.BodyReader.ReadAsync() is { Buffer.IsEmpty: false } read)
+            {
+                most = Math.Max(most, read.Buffer.Length);
+                context.Request.BodyReader.AdvanceTo(read.Buffer.GetPosition(Math.Min(128, read.Buffer.Length)));
+                await Task.Yield();
+            }
+        });
+        await app.StartAsync();
+
+        using var client = new HttpClient();
+        using var answer = await client.PutAsync(app.Urls.Single(), new ByteArrayContent(new byte[2 << 20]));
+
+        answer.StatusCode.ShouldBe(HttpStatusCode.OK);
+        most.ShouldBeInRange(1, HttpServers.ReadAheadBytesMax + TransportPool.LargeBytes);
+    }
+
+    [Fact]
     public async Task A_listener_receives_bodies_in_large_blocks()
     {
         const int BodyBytes = 4 * TransportPool.LargeBytes;
