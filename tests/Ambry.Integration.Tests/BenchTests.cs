@@ -65,11 +65,25 @@ public sealed class BenchTests
         }
     }
 
-    /// <summary>68 slow readers once made every other GET and PUT fail.</summary>
+    /// <summary>The cases fail by themselves when a request fails or a deleted version is listed.</summary>
+    [Fact]
+    public async Task Many_parts_versions_and_delete_markers_are_listed_and_deleted()
+    {
+        (int exit, string output) = await RunAsync(
+            "listings", "--quick", "--dir", Path.GetTempPath(), "--binary", Built("src/Ambry.Host", "ambry"));
+
+        exit.ShouldBe(0, output);
+        output.ShouldContain("| parts | 32 listings at once, with / without |");
+        output.ShouldContain("| versions | start after kill -9 |");
+        output.ShouldContain("| markers | listing, with / without |");
+    }
+
     [Theory]
-    [InlineData("readers-4")]
-    [InlineData("uploads-slow")]
-    public async Task A_hundred_slow_clients_are_served_and_shut_nobody_out(string crowd)
+    [InlineData("readers-4", "100")]
+    [InlineData("readers-64", "100")]
+    [InlineData("uploads-slow", "100")]
+    [InlineData("uploads-fast", "30.0")]
+    public async Task A_crowd_is_served_and_shuts_nobody_out(string crowd, string clients)
     {
         string folder = Directory.CreateTempSubdirectory("ambry-bench-").FullName;
         try
@@ -79,7 +93,7 @@ public sealed class BenchTests
 
             exit.ShouldBe(0, output);
             output.ShouldContain($"| {crowd} | requests that failed | 0.00 |");
-            output.ShouldContain($"| {crowd} | clients of the crowd that were served | 100 |");
+            output.ShouldContain($"| {crowd} | clients of the crowd that were served | {clients} |");
             output.ShouldContain($"| {crowd} | of them cut off | 0.00 |");
             Directory.EnumerateFileSystemEntries(folder).ShouldBeEmpty();
         }

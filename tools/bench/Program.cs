@@ -3,6 +3,7 @@ using Ambry.Bench;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Crowd;
 using Ambry.Bench.Engine;
+using Ambry.Bench.Listings;
 using Ambry.Bench.Mapping;
 using Ambry.Bench.S3;
 
@@ -10,7 +11,7 @@ var root = new RootCommand(
     "Loads an S3 endpoint, a cluster, or the storage engine or the mapping alone, and says how it bore it.")
 {
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MappingCommand.Create(), LoadCommand.Create(),
-    CrowdCommand.Create(),
+    CrowdCommand.Create(), ListingsCommand.Create(),
     ChildCommand.Create(), MappingChildCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();

@@ -30,13 +30,16 @@ internal sealed class LocalCluster : IAsyncDisposable
     public int GatewayProcess { get; }
 
     public static async Task<LocalCluster> StartAsync(
-        string repository, string folder, int nodes, CancellationToken token)
+        string repository, string folder, int nodes, CancellationToken token, bool build = true)
     {
         string script = Path.Combine(repository, "tools", "local-cluster");
         string listen = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{FreePort()}");
         await RunAsync(
             script,
-            ["start", "--nodes", nodes.ToString(CultureInfo.InvariantCulture), "--dir", folder, "--listen", listen],
+            [
+                "start", "--nodes", nodes.ToString(CultureInfo.InvariantCulture), "--dir", folder, "--listen", listen,
+                .. build ? Array.Empty<string>() : ["--no-build"],
+            ],
             token);
         using var keys = JsonDocument.Parse(
             await File.ReadAllTextAsync(Path.Combine(folder, "credentials.json"), token));

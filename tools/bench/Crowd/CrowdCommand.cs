@@ -12,21 +12,18 @@ internal static class CrowdCommand
     /// <summary>What a quick run has of everything, to show that it runs.</summary>
     private const int QuickPart = 10;
 
+    private static readonly TimeSpan QuickLength = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BeginLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
     private static readonly Option<string> Dir = BenchOptions.Dir();
+    private static readonly Option<string?> Binary = BenchOptions.Binary();
     private static readonly Option<bool> Quick = BenchOptions.Quick();
     private static readonly Option<string[]> Only = BenchOptions.Only(CrowdShape.All.Select(shape => shape.Name));
 
-    private static readonly Option<string?> Binary = new("--binary")
-    {
-        Description = "The ambry to measure; without it the Release build of the source tree in this folder.",
-    };
-
     private static readonly Option<bool> Cluster = new("--cluster")
     {
-        Description = "Through a gateway with three nodes of the source tree in this folder, instead of `ambry dev`.",
+        Description = "Through a gateway with three nodes of the Release build in this folder, instead of `ambry dev`.",
     };
 
     private static readonly Option<double> Seconds = new("--seconds")
@@ -52,7 +49,7 @@ internal static class CrowdCommand
                 string[] only = parsed.GetValue(Only) ?? [];
                 var shapes = CrowdShape.All.Where(shape => only.Length == 0 || only.Contains(shape.Name))
                     .Select(shape => quick ? shape with { Clients = shape.Clients / QuickPart } : shape);
-                var length = TimeSpan.FromSeconds(quick ? 2 : parsed.GetValue(Seconds));
+                var length = quick ? QuickLength : TimeSpan.FromSeconds(parsed.GetValue(Seconds));
                 var report = new Report();
                 report.Note(Machine.Describe(folder));
                 foreach (var shape in shapes)
@@ -76,7 +73,7 @@ internal static class CrowdCommand
     {
         if (parsed.GetValue(Cluster))
         {
-            var cluster = await LocalCluster.StartAsync(".", folder, 3, token);
+            var cluster = await LocalCluster.StartAsync(".", folder, 3, token, build: false);
             return new CrowdServer(cluster, cluster.Target, cluster.Admin, cluster.GatewayProcess);
         }
 
@@ -100,8 +97,8 @@ internal static class CrowdCommand
             await Filling.PutAsync(server.Target, paths.Distinct(), new byte[shape.ObjectBytes], token);
         }
 
-        // The compiler's time is not the store's.
-        await ordinary.RunAsync(length / 3, token);
+        // Until the runtime has optimized the server's code, the idle figures are too high and flatter the ratios.
+        await ordinary.RunAsync(length > QuickLength ? 2 * length : length / 3, token);
         var alone = await ordinary.RunAsync(length, token);
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
@@ -112,16 +109,21 @@ internal static class CrowdCommand
                 new CrowdMember(server.Target.Endpoint, shape, signer.Sign(method, path, ""), number))];
         Task running = Task.WhenAll(crowd.Select(member => member.RunAsync(stop.Token)));
         await AwaitBeginAsync(crowd, token);
-        var peak = WatchAsync(server.ProcessId, stop.Token);
+        var peak = ProcessUse.WatchPeakAsync(server.ProcessId, stop.Token);
+        long movedBefore = crowd.Sum(member => member.MovedBytes);
         var beside = await ordinary.RunAsync(length, token);
+        double moved = (crowd.Sum(member => member.MovedBytes) - movedBefore) / (double)(1 << 20);
+        TimeSpan part = await ordinary.PutLargeAsync(token);
         int begun = crowd.Count(member => member.HasBegun);
         await stop.CancelAsync();
         await running;
 
         Add(report, shape, alone, beside);
+        report.Add(shape.Name, "one PUT of 8 MiB", "s", [part.TotalSeconds]);
         report.Add(shape.Name, "requests that failed", "", [ordinary.Failures.Values.Sum()], Target.Below(1));
         report.Add(shape.Name, "clients of the crowd that were served", "", [begun], Target.Above(shape.Clients));
         report.Add(shape.Name, "of them cut off", "", [crowd.Count(one => one.Failure is not null)], Target.Below(1));
+        report.Add(shape.Name, "moved by the crowd", "MiB/s", [moved / length.TotalSeconds]);
         report.Add(shape.Name, "resident, peak", "MiB", [await peak], Target.Below(768));
         foreach ((string reason, int count) in ordinary.Failures)
         {
@@ -158,17 +160,5 @@ internal static class CrowdCommand
         {
             await Task.Delay(LookEvery, token);
         }
-    }
-
-    private static async Task<double> WatchAsync(int process, CancellationToken token)
-    {
-        double peak = 0;
-        while (!token.IsCancellationRequested)
-        {
-            peak = Math.Max(peak, ProcessUse.Of(process).ResidentMebibytes);
-            await Task.Delay(LookEvery, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        return peak;
     }
 }

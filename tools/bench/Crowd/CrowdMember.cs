@@ -28,6 +28,8 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
     /// <summary>Whether it moves bytes: a client that waits for its turn does not yet.</summary>
     public bool HasBegun { get; private set; }
 
+    public long MovedBytes { get; private set; }
+
     /// <summary>Reads or writes until cancelled.</summary>
     public async Task RunAsync(CancellationToken token)
     {
@@ -75,6 +77,7 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
 
                 step += read;
                 rest -= read;
+                MovedBytes += read;
             }
         }
     }
@@ -99,6 +102,7 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
             }
 
             rest -= step;
+            MovedBytes += step;
             HasBegun = true;
         }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Ambry.Bench.Cluster;
 using Ambry.Bench.Mapping;
 
 namespace Ambry.Bench.Crowd;
@@ -60,6 +61,16 @@ internal sealed class OrdinaryClient : IDisposable
         var loops = kinds.Select(kind => RepeatAsync(kind.Key, kind.Value, length, token)).ToList();
         await Task.WhenAll(loops);
         return kinds.Keys.Zip(loops).ToDictionary(pair => pair.First, pair => pair.Second.Result);
+    }
+
+    /// <summary>Times an upload of the size that the aws CLI gives its parts. It shares the disks with the crowd.
+    /// </summary>
+    public async Task<TimeSpan> PutLargeAsync(CancellationToken token)
+    {
+        long begun = TimeProvider.System.GetTimestamp();
+        using var content = new ByteArrayContent(new byte[8 << 20]);
+        await Buckets.PutAsync(_target, $"/{Bucket}/large", content, token);
+        return TimeProvider.System.GetElapsedTime(begun);
     }
 
     public void Dispose() => _http.Dispose();

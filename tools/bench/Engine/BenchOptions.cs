@@ -11,6 +11,11 @@ internal static class BenchOptions
         DefaultValueFactory = _ => ".",
     };
 
+    public static Option<string?> Binary() => new("--binary")
+    {
+        Description = "The ambry to measure; without it the Release build of the source tree in this folder.",
+    };
+
     public static Option<bool> Quick() => new("--quick")
     {
         Description = "Little data and one round: shows that everything runs. Its figures mean nothing.",

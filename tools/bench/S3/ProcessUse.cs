@@ -27,6 +27,20 @@ internal readonly record struct ProcessUse(TimeSpan Processor, double ResidentMe
         return sum;
     }
 
+    /// <summary>Samples the resident memory until cancelled, and returns its peak in MiB.</summary>
+    public static async Task<double> WatchPeakAsync(int process, CancellationToken token)
+    {
+        double peak = Of(process).ResidentMebibytes;
+        while (!token.IsCancellationRequested)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            peak = Math.Max(peak, Of(process).ResidentMebibytes);
+        }
+
+        return peak;
+    }
+
     private static ProcessUse Read(int process)
     {
         string text = File.ReadAllText($"/proc/{process}/stat");

@@ -23,10 +23,7 @@ internal static class S3Command
     private static readonly Option<string[]> Only = BenchOptions.Only(Cases.Select(one => one.Name));
     private static readonly Option<int> Rounds = BenchOptions.Rounds(3);
 
-    private static readonly Option<string?> Binary = new("--binary")
-    {
-        Description = "The ambry to measure; without it the Release build of the source tree in this folder.",
-    };
+    private static readonly Option<string?> Binary = BenchOptions.Binary();
 
     private static readonly Option<double> Seconds = new("--seconds")
     {
