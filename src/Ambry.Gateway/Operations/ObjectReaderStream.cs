@@ -25,6 +25,13 @@ internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, 
         set => throw new NotSupportedException();
     }
 
+    /// <summary>
+    /// Lets others reclaim the block that the reader fetched when it opened. Call it before waiting for memory:
+    /// hundreds of copies that each keep a block while they wait would stall each other.
+    /// </summary>
+    public async ValueTask OfferFirstBlockAsync(CancellationToken token) =>
+        _ = await ReadAsync(Memory<byte>.Empty, token);
+
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (_block.IsEmpty && _position < lengthBytes)
@@ -42,7 +49,7 @@ internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, 
         _position += count;
 
         // Who has these may wait for memory next, and must not do so with more of it in hand.
-        _block = count > 0 && reader.TryLend(count) ? default : _block[count..];
+        _block = !_block.IsEmpty && reader.TryLend(count) ? default : _block[count..];
         return count;
     }
 

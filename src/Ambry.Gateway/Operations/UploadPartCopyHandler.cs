@@ -84,6 +84,7 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
         using var hashes = new ObjectHashes(Checksums.OfParts(upload));
         var opened = await store.OpenReadAsync(source, range.Offset, range.Length, call.Aborted);
         await using var stream = new ObjectReaderStream(opened.Require(call), range.Length, hashes);
+        await stream.OfferFirstBlockAsync(call.Aborted);
         var content = new ObjectContent(stream, range.Length, hashes.Digest);
         var stored = await store.PutPartAsync(call.Path, upload.UploadId, number, content, call.Aborted);
         return stored.Require(call);
