@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Ambry.ClusterMap;
 
 /// <summary>The JSON form of a layout, read with every bound checked.</summary>
@@ -10,14 +8,6 @@ internal static class ClusterLayoutReader
 
     private const string Root = "layout";
 
-    /// <summary>As people write such files.</summary>
-    private static readonly JsonDocumentOptions Lenient = new()
-    {
-        MaxDepth = 16,
-        AllowTrailingCommas = true,
-        CommentHandling = JsonCommentHandling.Skip,
-    };
-
     public static ClusterLayoutResult Read(ReadOnlyMemory<byte> utf8Json)
     {
         if (utf8Json.Length > MaxJsonBytes)
@@ -25,27 +15,14 @@ internal static class ClusterLayoutReader
             return Failed($"{Root}: must not be longer than {MaxJsonBytes} bytes");
         }
 
-        ReadOnlyMemory<byte> text = TextFile.ToUtf8(utf8Json);
-        if (TextFile.FindFault(text.Span) is { } fault)
-        {
-            return Failed($"{Root}: {fault}");
-        }
-
-        try
-        {
-            using var document = JsonDocument.Parse(text, Lenient);
-            return Read(document.RootElement);
-        }
-        catch (JsonException e)
-        {
-            return Failed($"{Root}: is not JSON: {e.Message}");
-        }
+        using JsonFile? file = JsonFile.Parse(utf8Json, out string fault);
+        return file is null ? Failed($"{Root}: {fault}") : Read(file);
     }
 
-    private static ClusterLayoutResult Read(JsonElement root)
+    private static ClusterLayoutResult Read(JsonFile file)
     {
-        var faults = new LayoutFaults();
-        LayoutNode node = new LayoutNode(root, Root, faults).Expect("version", "hardwareLayout", "partitionLayout");
+        var faults = new LayoutFaults(file);
+        var node = new LayoutNode(file.Root, Root, faults).Expect("version", "hardwareLayout", "partitionLayout");
         node.Number("version", 1, ClusterLayout.FormatVersion);
         var layout = new ClusterLayout(
             ReadHardware(node.Child("hardwareLayout")), ReadPartitions(node.Child("partitionLayout")));

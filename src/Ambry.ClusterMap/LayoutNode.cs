@@ -19,7 +19,12 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
     {
         if (element.ValueKind != JsonValueKind.Object)
         {
-            faults.Add(path, "must be an object");
+            // The parent has already reported an absent object.
+            if (element.ValueKind != JsonValueKind.Undefined)
+            {
+                faults.Add(path, "must be an object", element);
+            }
+
             return this;
         }
 
@@ -28,11 +33,11 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
         {
             if (!known.Contains(member.Name))
             {
-                faults.Add($"{path}.{member.Name}", "is not known here");
+                faults.AddUnknown(path, member, [.. known]);
             }
             else if (!seen.Add(member.Name))
             {
-                faults.Add($"{path}.{member.Name}", "is given twice");
+                faults.Add($"{path}.{member.Name}", "is given twice", member.Value);
             }
         }
 
@@ -46,7 +51,7 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
             : null;
         if (text is null || text.Length is 0 or > MaxTextLength)
         {
-            faults.Add($"{path}.{name}", $"must be a text of 1 to {MaxTextLength} characters");
+            Refuse(name, $"must be a text of 1 to {MaxTextLength} characters");
             return string.Empty;
         }
 
@@ -57,13 +62,13 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
 
     public long Number(string name, long min, long max)
     {
-        if (TryMember(name, out JsonElement member) && member.ValueKind == JsonValueKind.Number
-            && member.TryGetInt64(out long value) && value >= min && value <= max)
+        if (TryMember(name, out JsonElement member) && JsonFile.TryGetInteger(member, out long value)
+            && value >= min && value <= max)
         {
             return value;
         }
 
-        faults.Add($"{path}.{name}", $"must be a whole number from {min} to {max}");
+        Refuse(name, $"must be a whole number from {min} to {max}");
         return min;
     }
 
@@ -85,7 +90,7 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
 
         if (text.Length > 0)
         {
-            faults.Add($"{path}.{name}", "must be HOST:PORT of a node");
+            Refuse(name, "must be HOST:PORT of a node");
         }
 
         return null;
@@ -99,12 +104,13 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
             return absent;
         }
 
-        if (member.ValueKind == JsonValueKind.String && LayoutWords<T>.TryGet(member.GetString()!, out T value))
+        if (member.ValueKind == JsonValueKind.String
+            && LayoutWords<T>.TryGet(member.GetString()!.Trim().ToUpperInvariant(), out T value))
         {
             return value;
         }
 
-        faults.Add($"{path}.{name}", $"must be one of {LayoutWords<T>.Known}");
+        Refuse(name, $"must be one of {LayoutWords<T>.Known}");
         return absent;
     }
 
@@ -112,7 +118,7 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
     {
         if (!TryMember(name, out JsonElement member))
         {
-            faults.Add($"{path}.{name}", "is missing");
+            Refuse(name, "must be an object");
         }
 
         return new LayoutNode(member, $"{path}.{name}", faults);
@@ -124,7 +130,7 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
         if (!TryMember(name, out JsonElement member) || member.ValueKind != JsonValueKind.Array
             || member.GetArrayLength() is var count && (count == 0 || count > maxCount))
         {
-            faults.Add($"{path}.{name}", $"must be a list of 1 to {maxCount}");
+            Refuse(name, $"must be a list of 1 to {maxCount}");
             return items;
         }
 
@@ -134,6 +140,18 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
         }
 
         return items;
+    }
+
+    private void Refuse(string name, string rule)
+    {
+        if (TryMember(name, out JsonElement member))
+        {
+            faults.Add($"{path}.{name}", rule + JsonFile.Quote(member), member);
+        }
+        else if (element.ValueKind == JsonValueKind.Object)
+        {
+            faults.AddMissing($"{path}.{name}", rule, element);
+        }
     }
 
     private bool TryMember(string name, out JsonElement member)

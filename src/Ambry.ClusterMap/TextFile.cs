@@ -6,14 +6,28 @@ namespace Ambry.ClusterMap;
 /// <summary>Text as people's editors save it. Pure.</summary>
 public static class TextFile
 {
-    /// <summary>The text without a byte order mark, and in UTF-8 if the mark says that it is in UTF-16.</summary>
-    public static ReadOnlyMemory<byte> ToUtf8(ReadOnlyMemory<byte> file) => file.Span switch
+    /// <summary>Removes the byte order mark, and converts UTF-16 and UTF-32 to UTF-8.</summary>
+    public static ReadOnlyMemory<byte> ToUtf8(ReadOnlyMemory<byte> file)
     {
-        [0xEF, 0xBB, 0xBF, ..] => file[3..],
-        [0xFF, 0xFE, ..] => Encoding.Convert(Encoding.Unicode, Encoding.UTF8, file[2..].ToArray()),
-        [0xFE, 0xFF, ..] => Encoding.Convert(Encoding.BigEndianUnicode, Encoding.UTF8, file[2..].ToArray()),
-        _ => file,
-    };
+        Encoding? encoding = file.Span switch
+        {
+            [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
+            [0, 0, 0xFE, 0xFF, ..] => new UTF32Encoding(bigEndian: true, byteOrderMark: true),
+            [0xFF, 0xFE, ..] or [> 0, 0, > 0, 0, ..] => Encoding.Unicode,
+            [0xFE, 0xFF, ..] or [0, > 0, 0, > 0, ..] => Encoding.BigEndianUnicode,
+            _ => null,
+        };
+        ReadOnlyMemory<byte> text = encoding is null ? file : Encoding.Convert(encoding, Encoding.UTF8, file.ToArray());
+        return text.Span.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text;
+    }
+
+    /// <summary>
+    /// The text of a line-based file, with LF line ends. Byte order marks are removed everywhere, because files that
+    /// were joined with `cat` have them in the middle.
+    /// </summary>
+    public static string Decode(ReadOnlyMemory<byte> file) => Encoding.UTF8.GetString(ToUtf8(file).Span)
+        .Replace("\uFEFF", "", StringComparison.Ordinal)
+        .ReplaceLineEndings("\n");
 
     /// <summary>What is wrong with a text that is to be UTF-8, as the end of a sentence; null when it is.</summary>
     public static string? FindFault(ReadOnlySpan<byte> text)

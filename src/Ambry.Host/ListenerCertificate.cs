@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using Ambry.ClusterMap;
 using Ambry.Host.Configuration;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -93,11 +93,11 @@ internal sealed class ListenerCertificate
     {
         try
         {
-            string text = Encoding.ASCII.GetString(certificate);
+            string text = TextFile.Decode(certificate);
             var chain = new X509Certificate2Collection();
             chain.ImportFromPem(text);
             return SslStreamCertificateContext.Create(
-                X509Certificate2.CreateFromPem(text, Encoding.ASCII.GetString(key)), chain, offline: true);
+                X509Certificate2.CreateFromPem(text, TextFile.Decode(key)), chain, offline: true);
         }
         catch (Exception fault) when (fault is CryptographicException or ArgumentException)
         {

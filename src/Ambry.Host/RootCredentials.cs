@@ -19,12 +19,12 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
     public const string FormerSecretKeyVariable = "AMBRY_FORMER_SECRET_KEY";
     public const string FileName = "credentials.json";
 
-    private const int AccessKeyLengthMin = 3;
+    public const int AccessKeyLengthMin = 3;
 
     /// <summary>What earlier versions took; <see cref="Credentials.NewCredential"/> asks for more.</summary>
-    private const int SecretKeyLengthMin = 8;
+    public const int SecretKeyLengthMin = 8;
 
-    private const int MaxFileBytes = 4096;
+    private const int MaxFileBytes = 64 * 1024;
     private const string AccessAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private const string SecretAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
@@ -33,6 +33,9 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
 
     /// <summary>Whether this start made them: nobody has seen them yet.</summary>
     public bool IsNew { get; init; }
+
+    /// <summary>Whether a text search would miss the secret in the file: UTF-16, escapes, a second match.</summary>
+    public bool NeedsJsonParser { get; init; }
 
     public override string ToString() => $"RootCredentials {{ AccessKey = {AccessKey} }}";
 
@@ -88,37 +91,20 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
     {
         try
         {
-            using var json = JsonDocument.Parse(bytes);
-            JsonElement root = json.RootElement;
-            string? access = root.GetProperty("accessKey").GetString();
-            string? secret = root.GetProperty("secretKey").GetString();
-
-            // By access key, so that a script that looks for "secretKey" in the file finds the one.
-            Dictionary<string, string?> former = root.TryGetProperty("former", out JsonElement pairs)
-                ? pairs.EnumerateObject().ToDictionary(pair => pair.Name, pair => pair.Value.GetString())
-                : [];
-            return IsSafe(access, secret) && former.All(pair => IsSafe(pair.Key, pair.Value))
-                ? new RootCredentials(access!, secret!, FromEnvironment: false)
-                {
-                    Former = former.ToFrozenDictionary(pair => pair.Key, pair => pair.Value!),
-                }
-                : throw new InvalidOperationException("a key is missing or too short");
+            return RootCredentialsReader.Read(bytes);
         }
-        catch (Exception fault) when (
-            fault is JsonException or KeyNotFoundException or InvalidOperationException or ArgumentException)
+        catch (FormatException fault)
         {
             throw Refuse(folder, fault);
         }
     }
 
-    /// <summary>`echo` and files saved on Windows leave one behind a secret, which no client could send.</summary>
-    internal static string? WithoutLineEnd(string? variable) => variable?.TrimEnd('\r', '\n');
-
     private static (string Access, string Secret)? TryPair(
         Func<string, string?> environment, string accessVariable, string secretVariable)
     {
-        string? access = WithoutLineEnd(environment(accessVariable));
-        string? secret = WithoutLineEnd(environment(secretVariable));
+        // `echo`, pasting and files saved on Windows leave white space around a key.
+        string? access = environment(accessVariable)?.Trim();
+        string? secret = environment(secretVariable)?.Trim();
         if (string.IsNullOrEmpty(access) && string.IsNullOrEmpty(secret))
         {
             return null;
@@ -141,7 +127,7 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
         access is { Length: >= AccessKeyLengthMin } && secret is { Length: >= SecretKeyLengthMin };
 
     private static StartupException Refuse(string folder, Exception fault) => new(
-        $"{folder}/{FileName} cannot be read ({fault.Message}). Restore it, or set {AccessKeyVariable} and "
+        $"{folder}/{FileName} cannot be used: {fault.Message}. Correct it, or set {AccessKeyVariable} and "
         + $"{SecretKeyVariable}.",
         fault);
 }

@@ -1,4 +1,4 @@
-using System.Text;
+using Ambry.ClusterMap;
 using Ambry.Host.Configuration;
 using Microsoft.Extensions.Logging;
 
@@ -39,7 +39,7 @@ internal sealed class SecretFile
     private static async Task<IReadOnlyList<string>> ReadAsync(
         string path, Func<string, string?> faultOf, IReadOnlyList<string>? known, CancellationToken token)
     {
-        string text = Encoding.UTF8.GetString(await ConfigurationFile.ReadAsync(path, FileBytesMax, token));
+        string text = TextFile.Decode(await ConfigurationFile.ReadAsync(path, FileBytesMax, token));
         string[] lines = text.Split(
             ['\r', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (lines.Length == 0)

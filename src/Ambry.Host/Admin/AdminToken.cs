@@ -23,5 +23,5 @@ internal static class AdminToken
 
     /// <summary>Null when there is none.</summary>
     public static string? Read(Func<string, string?> environment) =>
-        RootCredentials.WithoutLineEnd(environment(Variable)) is { Length: > 0 } token ? token : null;
+        environment(Variable)?.Trim() is { Length: > 0 } token ? token : null;
 }

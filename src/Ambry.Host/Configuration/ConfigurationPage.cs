@@ -13,6 +13,10 @@ internal static class ConfigurationPage
         Comments and trailing commas are allowed. With `--check` the process says how it understands the file, without
         its secrets, and ends.
 
+        Sizes may also be written `"64 MiB"`, `"64MB"`, `"64M"` or `67108864`; all units are powers of 1,024. This file,
+        the cluster map, `credentials.json` and secret files may be UTF-8 or UTF-16, with or without a byte order mark.
+        White space around keys and tokens from secret files and environment variables is ignored.
+
         The S3 root keys come from `AMBRY_ACCESS_KEY` and `AMBRY_SECRET_KEY`, else from `credentials.json` in `dataDir`,
         made at the first start; how to exchange them is in [operations](operations.md#another-root-key).
         `AMBRY_ADMIN_TOKEN` takes the place of `adminToken`, `AMBRY_KEY_RING` that of `keyRing`.

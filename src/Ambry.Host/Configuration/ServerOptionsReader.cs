@@ -16,6 +16,10 @@ internal sealed class ServerOptionsReader
 {
     public const string AdminTokenVariable = AdminToken.Variable;
 
+    /// <summary>Roles can be checked against the other keys only when these were read.</summary>
+    private static readonly string[] RoleInputs =
+        [ServerSettings.Roles.Name, ServerSettings.MetadataMembers.Name, "s3", "handle"];
+
     private readonly SettingsReader _file;
     private readonly string _folder;
     private readonly Func<string, string?> _environment;
@@ -76,7 +80,11 @@ internal sealed class ServerOptionsReader
             DrainLimit = _file.Get(ServerSettings.DrainLimit),
             LogLevel = _file.Get(ServerSettings.LogLevel),
         };
-        CheckRoles(options);
+        if (!RoleInputs.Any(_file.IsRefused))
+        {
+            CheckRoles(options);
+        }
+
         return options;
     }
 
@@ -121,12 +129,14 @@ internal sealed class ServerOptionsReader
     {
         string? first = AdminToken.Read(_environment) ?? _file.Get(ServerSettings.AdminToken);
         IReadOnlyList<AdminTokenSetting> others = _file.Get(ServerSettings.AdminTokens)!;
-        if (AdminToken.FaultOf(first, others.Count > 0 ? null : admin) is { } fault)
+        bool isRefused =
+            _file.IsRefused(ServerSettings.AdminToken.Name) || _file.IsRefused(ServerSettings.AdminTokens.Name);
+        if (AdminToken.FaultOf(first, others.Count > 0 || isRefused ? null : admin) is { } fault)
         {
             _file.AddFault(ServerSettings.AdminToken.Name, fault);
         }
 
-        foreach (string wrong in AdminTokensReader.FaultsOf(others, hasFirst: first is not null))
+        foreach (string wrong in AdminTokensReader.FaultsOf(others, hasFirst: first is not null || isRefused))
         {
             _file.AddFault(ServerSettings.AdminTokens.Name, wrong);
         }
@@ -218,7 +228,8 @@ internal sealed class ServerOptionsReader
             return new ClusterSecretSettings(text, file, _file.Get(ServerSettings.ClusterSecretRequired));
         }
 
-        if (_file.Has(ServerSettings.ClusterSecretRequired.Name))
+        if (_file.Has(ServerSettings.ClusterSecretRequired.Name)
+            && !_file.IsRefused(ServerSettings.ClusterSecretFile.Name))
         {
             _file.AddFault(
                 ServerSettings.ClusterSecretRequired.Name,
@@ -264,7 +275,8 @@ internal sealed class ServerOptionsReader
             _file.AddFault("handleTls", $"means nothing without {ServerSettings.HandleListen.Name}");
         }
 
-        CheckMapping(options.Mapping, options.Node, isGateway && options.S3 is not null);
+        bool isNamed = !_file.IsRefused(ServerSettings.NodeHost.Name) && !_file.IsRefused(ServerSettings.NodePort.Name);
+        CheckMapping(options.Mapping, isNamed ? options.Node : null, isGateway && options.S3 is not null);
         CheckUnused(_file.Has("s3") && !isGateway, "s3", "gateway");
         CheckUnused(_file.Has("s3Tls") && !isGateway, "s3Tls", "gateway");
         CheckUnused(_file.Has("handle") && !isGateway, "handle", "gateway");

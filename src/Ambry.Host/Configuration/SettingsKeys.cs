@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Ambry.ClusterMap;
 
 namespace Ambry.Host.Configuration;
 
@@ -39,10 +40,10 @@ internal static class SettingsKeys
         Absent = absent ?? 0,
         Parse = (JsonElement element, out int value, out string fault) =>
         {
-            value = 0;
+            bool isValid = JsonFile.TryGetInteger(element, out long number) && number >= least && number <= most;
+            value = isValid ? (int)number : 0;
             fault = $"must be a whole number from {least} to {most}";
-            return element.ValueKind == JsonValueKind.Number && element.TryGetInt32(out value)
-                && value >= least && value <= most;
+            return isValid;
         },
     };
 
@@ -82,7 +83,7 @@ internal static class SettingsKeys
                 bytes = 0;
                 fault = $"must be a number of bytes such as \"64MiB\", {range}";
                 bool isNumber = element.ValueKind == JsonValueKind.Number
-                    ? element.TryGetInt64(out bytes)
+                    ? JsonFile.TryGetInteger(element, out bytes)
                     : element.ValueKind == JsonValueKind.String
                         && Quantity.TryParseBytes(element.GetString()!, out bytes);
                 return isNumber && bytes >= min && bytes <= max;
@@ -215,7 +216,7 @@ internal static class SettingsKeys
 
         foreach (T known in Enum.GetValues<T>())
         {
-            if (element.ValueEquals(ToWord(known)))
+            if (element.GetString()!.Trim().Equals(ToWord(known), StringComparison.OrdinalIgnoreCase))
             {
                 value = known;
                 return true;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Ambry.ClusterMap;
+using Ambry.Protocol;
 
 namespace Ambry.Host.Configuration;
 
@@ -9,16 +10,6 @@ namespace Ambry.Host.Configuration;
 /// </summary>
 internal sealed class SettingsReader
 {
-    private const int DepthMax = 8;
-
-    /// <summary>As people write such files.</summary>
-    private static readonly JsonDocumentOptions Lenient = new()
-    {
-        MaxDepth = DepthMax,
-        AllowTrailingCommas = true,
-        CommentHandling = JsonCommentHandling.Skip,
-    };
-
     private readonly Dictionary<string, object> _values = new(StringComparer.Ordinal);
     private readonly List<string> _faults = [];
 
@@ -26,6 +17,8 @@ internal sealed class SettingsReader
     private string? _unreadable;
 
     private readonly HashSet<string> _present = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _lines = new(StringComparer.Ordinal);
 
     private SettingsReader()
     {
@@ -37,36 +30,27 @@ internal sealed class SettingsReader
     public static SettingsReader Read(ReadOnlyMemory<byte> utf8Json, IReadOnlyList<SettingsKey> known)
     {
         var reader = new SettingsReader();
-        ReadOnlyMemory<byte> text = TextFile.ToUtf8(utf8Json);
-        if (TextFile.FindFault(text.Span) is { } notText)
+        using JsonFile? file = JsonFile.Parse(utf8Json, out string fault);
+        if (file is { Root.ValueKind: JsonValueKind.Object })
         {
-            reader._unreadable = $"the file {notText}";
-            return reader;
+            reader.ReadObject(file, file.Root, "", known.ToDictionary(key => key.Name, StringComparer.Ordinal));
         }
-
-        try
+        else
         {
-            using var document = JsonDocument.Parse(text, Lenient);
-            if (document.RootElement.ValueKind == JsonValueKind.Object)
-            {
-                var keys = known.ToDictionary(key => key.Name, StringComparer.Ordinal);
-                reader.ReadObject(document.RootElement, "", keys);
-            }
-            else
-            {
-                reader._unreadable = "the file must hold one object";
-            }
-        }
-        catch (JsonException fault)
-        {
-            reader._unreadable = $"the file is not JSON: {fault.Message}";
+            reader._unreadable = file is null ? $"the file {fault}" : "the file must hold one object";
         }
 
         return reader;
     }
 
     /// <summary>Whether the file has the key, or a member of it, right or wrong.</summary>
-    public bool Has(string name) => _present.Contains(name);
+    public bool Has(string name) => _present.Any(key => IsWithin(key, name));
+
+    /// <summary>
+    /// Whether the key, or the object around it, was reported as missing, misspelt or invalid. Checks that depend on
+    /// such a key are skipped, so that one mistake gives one error.
+    /// </summary>
+    public bool IsRefused(string name) => _refused.Any(key => IsWithin(name, key));
 
     /// <summary>The value that the file gives to a key; null when it gives none.</summary>
     public object? Find(SettingsKey key) => _values.GetValueOrDefault(key.Name);
@@ -79,24 +63,53 @@ internal sealed class SettingsReader
     public T? Require<T>(SettingsKey<T> key, string why)
         where T : notnull
     {
-        if (!Has(key.Name))
+        if (!Has(key.Name) && !IsRefused(key.Name))
         {
-            AddFault(key.Name, $"is missing: {why}");
+            Refuse(key.Name, $"is missing: {why}");
         }
 
         return Get(key);
     }
 
-    public void AddFault(string key, string fault) => _faults.Add($"{key}: {fault}");
+    public void AddFault(string key, string fault) =>
+        _faults.Add(_lines.TryGetValue(key, out int line) ? $"{key}: {fault} (line {line})" : $"{key}: {fault}");
 
     /// <param name="faults">Each with its key.</param>
     public void AddFaults(IEnumerable<string> faults) => _faults.AddRange(faults);
 
-    private void ReadObject(JsonElement element, string prefix, Dictionary<string, SettingsKey> known)
+    private static bool IsWithin(string key, string group) =>
+        key == group || key.StartsWith(group + ".", StringComparison.Ordinal);
+
+    private void Refuse(string key, string fault)
+    {
+        _refused.Add(key);
+        AddFault(key, fault);
+    }
+
+    /// <summary>Suggests a similar key of the same object, else the same key in another object.</summary>
+    private void RefuseUnknown(string prefix, string name, ICollection<string> known)
+    {
+        IEnumerable<string> siblings = known
+            .Where(key => key.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(key => key[prefix.Length..])
+            .SelectMany(key => (string[])[key.Split('.')[0], key]);
+        string? meant = Spelling.FindNearest(name, siblings) is { } sibling
+            ? prefix + sibling
+            : known.FirstOrDefault(key => key.Split('.')[^1] == name);
+        if (meant is not null)
+        {
+            _refused.Add(meant);
+        }
+
+        AddFault(prefix + name, meant is null ? "is not a known key" : $"is not a known key; did you mean {meant}?");
+    }
+
+    private void ReadObject(JsonFile file, JsonElement element, string prefix, Dictionary<string, SettingsKey> known)
     {
         foreach (JsonProperty member in element.EnumerateObject())
         {
             string name = prefix + member.Name;
+            _lines[name] = file.LineOf(member.Value);
             if (!_present.Add(name))
             {
                 AddFault(name, "is given twice");
@@ -107,20 +120,20 @@ internal sealed class SettingsReader
             }
             else if (known.Keys.Any(k => k.StartsWith(name + ".", StringComparison.Ordinal)))
             {
-                ReadGroup(member.Value, name, known);
+                ReadGroup(file, member.Value, name, known);
             }
             else
             {
-                AddFault(name, "is not a known key");
+                RefuseUnknown(prefix, member.Name, known.Keys);
             }
         }
     }
 
-    private void ReadGroup(JsonElement element, string name, Dictionary<string, SettingsKey> known)
+    private void ReadGroup(JsonFile file, JsonElement element, string name, Dictionary<string, SettingsKey> known)
     {
         if (element.ValueKind == JsonValueKind.Object)
         {
-            ReadObject(element, name + ".", known);
+            ReadObject(file, element, name + ".", known);
         }
         else if (element.ValueKind == JsonValueKind.Null)
         {
@@ -128,7 +141,8 @@ internal sealed class SettingsReader
         }
         else
         {
-            AddFault(name, "must be an object");
+            var members = known.Keys.Where(key => IsWithin(key, name)).Select(key => key[(name.Length + 1)..]);
+            Refuse(name, $"must be an object; its keys are {string.Join(", ", members)}");
         }
     }
 
@@ -145,7 +159,7 @@ internal sealed class SettingsReader
         }
         else
         {
-            AddFault(key.Name, fault);
+            Refuse(key.Name, SettingsReport.IsSecret(key) ? fault : fault.TrimEnd('.') + JsonFile.Quote(element));
         }
     }
 }

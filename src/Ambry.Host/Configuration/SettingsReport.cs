@@ -11,6 +11,8 @@ internal static class SettingsReport
     private static readonly SettingsKey[] Secrets =
         [ServerSettings.AdminToken, ServerSettings.AdminTokens, ServerSettings.HandleKey, ServerSettings.HandleKeys];
 
+    public static bool IsSecret(SettingsKey key) => Secrets.Contains(key);
+
     /// <summary>A line for each key that has a value, from the file or by default.</summary>
     public static IEnumerable<string> Lines(SettingsReader file)
     {
@@ -18,7 +20,7 @@ internal static class SettingsReport
         {
             if (file.Find(key) is { } given)
             {
-                PlainText value = Secrets.Contains(key) ? "(set)" : Format(given);
+                PlainText value = IsSecret(key) ? "(set)" : Format(given);
                 yield return $"{key.Name} = {value}";
             }
             else if (key.Default is { } usual)

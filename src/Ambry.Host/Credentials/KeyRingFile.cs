@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.ClusterMap;
 using Ambry.Host.Configuration;
 using Ambry.Log;
 
@@ -30,11 +31,11 @@ internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string
         if (configured is not null)
         {
             byte[] named = await ConfigurationFile.ReadAsync(configured, FileBytesMax, token);
-            return Parse(Encoding.UTF8.GetString(named), configured);
+            return Parse(TextFile.Decode(named), configured);
         }
 
         return await disk.TryReadAllAsync(FileName, FileBytesMax, token) is { } kept
-            ? Parse(Encoding.UTF8.GetString(kept), $"{disk.Name}/{FileName}")
+            ? Parse(TextFile.Decode(kept), $"{disk.Name}/{FileName}")
             : null;
     }
 

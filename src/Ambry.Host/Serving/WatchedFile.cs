@@ -1,4 +1,4 @@
-using System.Text;
+using Ambry.ClusterMap;
 using Ambry.Host.Configuration;
 using Microsoft.Extensions.Logging;
 
@@ -70,7 +70,7 @@ internal sealed class WatchedFile
     }
 
     private static async Task<string> ReadAsync(string path, long bytesMax, CancellationToken token) =>
-        Encoding.UTF8.GetString(await ConfigurationFile.ReadAsync(path, bytesMax, token));
+        TextFile.Decode(await ConfigurationFile.ReadAsync(path, bytesMax, token));
 
     /// <summary>Says once why.</summary>
     private void Keep(string fault)

@@ -139,8 +139,8 @@ public sealed class ServerOptionsReaderTests
             keys.ShouldContain(key, string.Join('\n', faults));
         }
 
-        faults.ShouldContain("surprise: is not a known key");
-        faults.ShouldContain("durability: is given twice");
+        faults.ShouldContain("surprise: is not a known key (line 2)");
+        faults.ShouldContain("durability: is given twice (line 3)");
     }
 
     [Theory]
@@ -166,7 +166,7 @@ public sealed class ServerOptionsReaderTests
         const string Json = "{\r\n  // one data node\r\n  \"rols\": [\"data\",],\r\n}\r\n";
         var saved = Encoding.GetEncoding(encoding);
         byte[] file = [.. saved.GetPreamble(), .. saved.GetBytes(Json)];
-        ServerOptionsReader.Read(file, "/", _ => null).Faults.ShouldContain("rols: is not a known key");
+        ServerOptionsReader.Read(file, "/", _ => null).Faults[0].ShouldStartWith("rols: is not a known key");
     }
 
     [Theory]

@@ -66,5 +66,5 @@ internal static class ClusterOptions
     /// <summary>Null when none was given.</summary>
     /// <exception cref="UsageException">There is none where the option says.</exception>
     public static string? TokenOf(ParseResult parsed) => GivenSecret.Read(parsed.GetValue(Token), Console.In)
-        ?? Environment.GetEnvironmentVariable(TokenVariable)?.TrimEnd('\r', '\n');
+        ?? Environment.GetEnvironmentVariable(TokenVariable)?.Trim();
 }

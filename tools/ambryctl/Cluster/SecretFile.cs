@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.ClusterMap;
 using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
@@ -28,7 +29,7 @@ internal static class SecretFile
     public static async Task<ClusterSecret> ReadAsync(string path, CancellationToken token)
     {
         IReadOnlyList<ClusterSecret> secrets =
-            ClusterSecret.Read(await File.ReadAllTextAsync(path, token), out string fault);
+            ClusterSecret.Read(TextFile.Decode(await File.ReadAllBytesAsync(path, token)), out string fault);
         return fault.Length == 0 ? secrets[0] : throw new UsageException($"'{path}' {fault}.");
     }
 }
