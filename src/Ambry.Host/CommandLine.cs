@@ -23,9 +23,9 @@ internal static class CommandLine
         // What begins with @ names no file with more arguments: it is what it is, such as a path.
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
         var parsed = root.Parse(implied ? ["dev", .. args] : args, configuration);
-        if (parsed.Errors.Count > 0)
+        if (UsageErrors.Find(parsed) is { } error)
         {
-            await ProcessLife.SayAsync($"{parsed.Errors[0].Message} Try 'ambry --help'.");
+            await ProcessLife.SayAsync($"{error} Try 'ambry --help'.");
             return UsageError;
         }
 

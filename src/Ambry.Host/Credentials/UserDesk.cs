@@ -210,7 +210,8 @@ internal sealed class UserDesk(
     private static DeskAnswer HasBuckets(string id, IReadOnlyList<string> buckets)
     {
         string names = string.Join(", ", buckets.Take(5)) + (buckets.Count > 5 ? ", …" : "");
-        return new DeskAnswer($"{id} owns {buckets.Count} bucket(s) ({names}): say who gets them, or delete them");
+        return new DeskAnswer(
+            $"{id} owns {buckets.Count} bucket(s) ({names}): say who gets them with --buckets-to, or delete them");
     }
 }
 

@@ -9,7 +9,8 @@ namespace Ambry.Host.Dev;
 internal static class Banner
 {
     /// <param name="isTerminal">Whether a person reads it: only then, and only once, the secret is in it.</param>
-    public static string Render(DevOptions options, RootCredentials credentials, TimeSpan startup, bool isTerminal)
+    public static string Render(
+        DevOptions options, RootCredentials credentials, TimeSpan startup, bool isTerminal, bool isNewStore = false)
     {
         var text = new StringBuilder();
         string keys = Path.Combine(options.DataFolder, RootCredentials.FileName);
@@ -24,6 +25,11 @@ internal static class Banner
         text.AppendLine(CultureInfo.InvariantCulture, $"  S3          {options.Listen.Url}");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Admin       {options.Admin.Url}/health/ready");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Data        {folder}");
+        if (isNewStore)
+        {
+            text.AppendLine("              Created a new, empty store here. To open another one, pass --data DIR.");
+        }
+
         text.AppendLine(CultureInfo.InvariantCulture, $"  Durability  {Describe(options.Durability)}");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Root keys   {origin}");
         PlainText token = options.AdminToken is null
@@ -37,7 +43,14 @@ internal static class Banner
         text.AppendLine(
             CultureInfo.InvariantCulture,
             $"  export AWS_SECRET_ACCESS_KEY={SecretOf(credentials, keys, isTerminal)}");
-        text.AppendLine("  aws s3 mb s3://first && aws s3 cp README.md s3://first/");
+        text.AppendLine("  aws s3 mb s3://first");
+        text.AppendLine("  echo hello | aws s3 cp - s3://first/hello.txt");
+        if (options.Listen.IsSecure)
+        {
+            text.AppendLine();
+            text.AppendLine("If a private authority signed the certificate, first set AWS_CA_BUNDLE to its PEM file.");
+        }
+
         return text.ToString();
     }
 
@@ -59,7 +72,8 @@ internal static class Banner
 
         // Only where the file holds it letter by letter, which it does unless somebody chose an odd one.
         ShellWord path = file;
-        return credentials.SecretKey.All(c => c is >= ' ' and <= '~' and not '"' and not '\\')
+        return !credentials.NeedsJsonParser
+            && credentials.SecretKey.All(c => c is >= ' ' and <= '~' and not '"' and not '\\')
             ? $"\"$(sed -n 's/.*\"secretKey\" *: *\"\\([^\"]*\\)\".*/\\1/p' {path})\""
             : $"  # the secretKey of {path}";
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Ambry.Host.Admin;
 using Ambry.Host.Embedded;
 using Ambry.Log;
@@ -82,6 +83,7 @@ internal static class DevCommand
             + "one of its own, 'interval' from the page cache (a power cut loses the last seconds).",
         HelpName = "group|each|interval",
         DefaultValueFactory = _ => DurabilityMode.Group,
+        CustomParser = ParseDurability,
     };
 
     private static readonly Option<string> SegmentSize = Bytes(
@@ -145,6 +147,17 @@ internal static class DevCommand
         AddDurationCheck(AbandonedUploadsAfter);
         command.SetAction((parsed, token) => DevServer.RunAsync(Read(parsed), token));
         return command;
+    }
+
+    private static DurabilityMode ParseDurability(ArgumentResult result)
+    {
+        string text = result.Tokens[0].Value;
+        if (!Enum.TryParse(text, ignoreCase: true, out DurabilityMode mode) || !Enum.IsDefined(mode))
+        {
+            result.AddError($"--durability: must be group, each or interval, not '{text}'.");
+        }
+
+        return mode;
     }
 
     private static void AddPairCheck(Command command, Option<string?> certificate, Option<string?> key) =>

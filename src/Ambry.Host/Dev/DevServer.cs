@@ -61,9 +61,15 @@ internal static class DevServer
         await HttpServers.StartAsync(admin, options.Admin, "--admin", stop);
         if (!Directory.Exists(options.DataFolder))
         {
+            if (Path.Exists(options.DataFolder))
+            {
+                throw new StartupException($"--data: {options.DataFolder} is a file; it must be a folder.");
+            }
+
             await RequireFreeAsync(options.Listen, stop);
         }
 
+        bool isNewStore = !Path.Exists(Path.Combine(options.DataFolder, EmbeddedLayoutFile.FileName));
         bool drained;
         var meters = front.Services.GetRequiredService<IMeterFactory>();
         await using (store = await EmbeddedStore.OpenAsync(ToEmbedded(options), logs, meters, stop))
@@ -79,7 +85,7 @@ internal static class DevServer
             readiness.SetReady();
             var startup = TimeProvider.System.GetElapsedTime(started);
             await Console.Out.WriteAsync(Banner.Render(
-                options, store.Credentials, startup, isTerminal: !Console.IsOutputRedirected));
+                options, store.Credentials, startup, isTerminal: !Console.IsOutputRedirected, isNewStore));
             await ProcessLife.WaitAsync(stop);
             readiness.SetUnready("draining");
             Log.Draining(logger);
