@@ -24,7 +24,10 @@ internal static class AdminUrl
         Uri admin = AddressOf(parsed);
         string? bearer = ClusterOptions.TokenOf(parsed) ?? LocalToken.TryFind(admin.Host.Trim('[', ']'), admin.Port);
         AdminLink link = AdminLink.Of(parsed, bearer, []);
-        var http = new HttpClient(new SocketsHttpHandler { SslOptions = link.ToSslOptions() })
+
+        // A proxy from the environment cannot reach this machine's loopback.
+        var handler = new SocketsHttpHandler { SslOptions = link.ToSslOptions(), UseProxy = !admin.IsLoopback };
+        var http = new HttpClient(handler)
         {
             BaseAddress = admin,
             Timeout = limit,

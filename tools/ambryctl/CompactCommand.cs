@@ -14,12 +14,17 @@ internal static class CompactCommand
     /// <summary>Far more than the lines of all partitions of a node.</summary>
     private const int AnswerBytesMax = 64 * 1024 * 1024;
 
+    private static readonly Option<bool> Json = new("--json")
+    {
+        Description = "The result is JSON with or without this option.",
+    };
+
     public static Command Create(ControlStreams io)
     {
         var command = new Command(
             "compact", "Give back the space of deleted objects now; prints what that did, as JSON.")
         {
-            AdminUrl.Admin, ClusterOptions.Token,
+            AdminUrl.Admin, ClusterOptions.Token, Json,
         };
         command.SetAction((parsed, token) => RunAsync(parsed, io, token));
         return command;

@@ -5,6 +5,7 @@ using Ambry.Control.Certificates;
 using Ambry.Control.Cluster;
 using Ambry.Control.Credentials;
 using Ambry.Control.Mapping;
+using Ambry.Host;
 
 namespace Ambry.Control;
 
@@ -20,11 +21,11 @@ internal static class ControlLine
     /// <summary>The shell's own for a command ended by Ctrl-C.</summary>
     private const int Interrupted = 130;
 
-    public static async Task<int> RunAsync(string[] args, ControlStreams io, CancellationToken token)
+    public static RootCommand CreateRoot(ControlStreams io)
     {
         var root = new RootCommand("Operates Ambry.S3: a node through its admin listener, files where they lie.")
         {
-            HealthCommand.Create(),
+            HealthCommand.Create(io),
             CompactCommand.Create(io),
             DumpCommand.Create(io),
             VerifyCommand.Create(io),
@@ -36,15 +37,28 @@ internal static class ControlLine
             CertificateCommand.Create(io),
             AdminLink.Ca,
         };
+        io.Result.AddOptionTo(root);
+        return root;
+    }
 
+    public static async Task<int> RunAsync(string[] args, ControlStreams io, CancellationToken token)
+    {
         // What begins with @ names no file with more arguments: it is what it is, such as a token.
-        var parsed = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
-        if (parsed.Errors.Count > 0)
+        var parsed = CreateRoot(io).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        if (UsageErrors.Find(parsed) is { } error)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {parsed.Errors[0].Message} Try 'ambryctl --help'.");
+            await io.Error.WriteLineAsync($"ambryctl: {error} Try 'ambryctl --help'.");
             return UsageError;
         }
 
+        io.Result.ReadOption(parsed);
+        int exitCode = await InvokeAsync(parsed, io, token);
+        await io.FinishAsync(exitCode);
+        return exitCode;
+    }
+
+    private static async Task<int> InvokeAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
+    {
         try
         {
             var streams = new InvocationConfiguration
@@ -68,10 +82,6 @@ internal static class ControlLine
         catch (OperationCanceledException)
         {
             return Interrupted;
-        }
-        finally
-        {
-            await io.Output.FlushAsync(CancellationToken.None);
         }
     }
 }

@@ -11,10 +11,25 @@ internal sealed record ControlStreams(TextWriter Output, TextWriter Error, bool 
     private const string ClearLine = "\r\u001b[K";
 
     private readonly TextWriter _terminal = Error;
+    private readonly TextWriter _output = new PlainWriter(Output);
 
-    public TextWriter Output { get; } = new PlainWriter(Output);
+    /// <summary>Standard output, unless that is reserved for <see cref="Result"/>.</summary>
+    public TextWriter Output => Result.IsRequested ? Error : _output;
+
+    public JsonResult Result { get; } = new();
 
     public TextWriter Error { get; } = new PlainWriter(Error);
+
+    /// <summary>Prints the JSON result if it was requested, and flushes standard output.</summary>
+    public async Task FinishAsync(int exitCode)
+    {
+        if (Result.IsRequested)
+        {
+            await _output.WriteLineAsync(Result.ToJson(exitCode));
+        }
+
+        await _output.FlushAsync(CancellationToken.None);
+    }
 
     /// <summary>
     /// Shows in one line of a terminal how far something is, in the place of what was shown before; nothing elsewhere.

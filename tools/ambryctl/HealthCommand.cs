@@ -20,32 +20,32 @@ internal static class HealthCommand
         DefaultValueFactory = _ => 0,
     };
 
-    public static Command Create()
+    public static Command Create(ControlStreams io)
     {
         var command = new Command("health", "Say whether a node is ready; exit 0 when it is, 1 when not.")
         {
             AdminUrl.Admin, ClusterOptions.Token, Wait,
         };
-        command.SetAction((parsed, token) => RunAsync(
-            parsed, TimeSpan.FromSeconds(parsed.GetValue(Wait)), TimeProvider.System, token));
+        command.SetAction((parsed, token) => RunAsync(parsed, TimeSpan.FromSeconds(parsed.GetValue(Wait)), io, token));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        ParseResult parsed, TimeSpan wait, TimeProvider time, CancellationToken token)
+        ParseResult parsed, TimeSpan wait, ControlStreams io, CancellationToken token)
     {
         using HttpClient http = AdminUrl.Client(parsed, RequestLimit, AnswerBytesMax);
-        long start = time.GetTimestamp();
+        long start = io.Time.GetTimestamp();
         while (true)
         {
             var (ready, line) = await AskAsync(http, token);
-            if (ready || time.GetElapsedTime(start) >= wait)
+            if (ready || io.Time.GetElapsedTime(start) >= wait)
             {
-                await (ready ? Console.Out : Console.Error).WriteLineAsync($"{line}");
+                io.Result.Set("status", line.ToString());
+                await (ready ? io.Output : io.Error).WriteLineAsync($"{line}");
                 return ready ? 0 : 1;
             }
 
-            await Task.Delay(PollPause, time, token);
+            await Task.Delay(PollPause, io.Time, token);
         }
     }
 

@@ -51,6 +51,8 @@ internal static class CorsCommand
                 return ControlLine.Failed;
             }
 
+            io.Result.Set("bucket", parsed.GetValue(Bucket)!);
+            io.Result.Set("origins", parsed.GetValue(Origin)!);
             await io.Output.WriteLineAsync(Encoding.UTF8.GetString(said).Trim());
             return 0;
         });

@@ -111,6 +111,8 @@ internal static class CertificateCommand
         Directory.CreateDirectory(folder.FullName);
         Write(folder, AuthorityKey, made.Key, isSecret: true);
         Write(folder, AuthorityCertificate, made.Certificate, isSecret: false);
+        io.Result.Set("certificate", Path.Combine(folder.FullName, AuthorityCertificate));
+        io.Result.Set("key", Path.Combine(folder.FullName, AuthorityKey));
         io.Output.WriteLine(Path.Combine(folder.FullName, AuthorityCertificate));
         return 0;
     }
@@ -134,6 +136,8 @@ internal static class CertificateCommand
             File.Copy(certificatePath, Path.Combine(folder.FullName, AuthorityCertificate), overwrite: true);
         }
 
+        io.Result.Set("certificate", Path.Combine(folder.FullName, NodeCertificate));
+        io.Result.Set("key", Path.Combine(folder.FullName, NodeKey));
         io.Output.WriteLine(Path.Combine(folder.FullName, NodeCertificate));
         return 0;
     }

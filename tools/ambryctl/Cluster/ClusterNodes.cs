@@ -177,6 +177,8 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         }
 
         string others = notTaken.Count > 0 ? "; the others learn it from them" : "";
+        io.Result.Set("version", layout.Version);
+        io.Result.Set("notTakenBy", nodes.Where(notTaken.ContainsKey).Select(node => node.ToString()).ToList());
         await io.Output.WriteLineAsync($"map: {EditText.Summary(layout)}");
         await io.Output.WriteLineAsync($"taken by {nodes.Count - notTaken.Count} of {nodes.Count} nodes{others}");
         return true;

@@ -173,7 +173,9 @@ internal static class DecommissionCommand
             if (layout.HardwareLayout.Datacenters.All(d => d.DataNodes.All(n => ClusterNodes.IdOf(n) != node)))
             {
                 MappingHold hold = await MappingHolds.FindAsync(nodes, layout, node, token);
-                await io.Output.WriteLineAsync(MappingHolds.NextStep(node, hold) is { } next
+                string? next = MappingHolds.NextStep(node, hold);
+                io.Result.Set("mayBeStopped", next is null);
+                await io.Output.WriteLineAsync(next is not null
                     ? $"{node} is out of the map, but {next}"
                     : $"{node} is out of the map and may be stopped");
                 return true;

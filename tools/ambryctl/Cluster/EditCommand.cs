@@ -84,6 +84,9 @@ internal static class EditCommand
         }
 
         IReadOnlyList<string> lines = EditText.Differences(from, to);
+        io.Result.Set("version", from.Version);
+        io.Result.Set("dryRun", isDryRun);
+        io.Result.Append("changes", lines);
         if (lines.Count == 0)
         {
             await io.Output.WriteLineAsync($"nothing to change in version {from.Version}");

@@ -90,6 +90,7 @@ internal static class GiveUpCommand
         {
             AdminAnswer answer = await client.SendAsync(
                 HttpMethod.Post, admins[node], $"/gaps/{blob}/give-up", token);
+            io.Result.Append("replicas", new { Blob = blob, Node = node.ToString(), Ok = answer.IsSuccess });
             isDone &= answer.IsSuccess;
             await (answer.IsSuccess
                 ? io.Output.WriteLineAsync($"{node} no longer waits for {blob}")

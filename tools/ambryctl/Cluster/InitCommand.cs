@@ -82,6 +82,8 @@ internal static class InitCommand
 
         await MapFile.WriteAsync(file, layout, token);
         await EditText.PrintWarningsAsync(layout, io.Error);
+        io.Result.Set("file", file);
+        io.Result.Set("version", layout.Version);
         await io.Output.WriteLineAsync($"{file}: {EditText.Summary(layout)}");
         await WriteSecretAsync(Path.Combine(Path.GetDirectoryName(file) ?? "", SecretFile.Name), io, token);
         return 0;
@@ -90,6 +92,7 @@ internal static class InitCommand
     /// <summary>One that is there stays: a map that is made once more is for the same machines.</summary>
     private static async Task WriteSecretAsync(string file, ControlStreams io, CancellationToken token)
     {
+        io.Result.Set("secretFile", file);
         bool isThere = File.Exists(file);
         if (!isThere)
         {

@@ -24,6 +24,7 @@ internal sealed class FileMapSource(string path, ControlStreams io) : IMapSource
     public async Task<bool> WriteAsync(ClusterLayout from, ClusterLayout to, CancellationToken token)
     {
         await MapFile.WriteAsync(path, to, token);
+        io.Result.Set("version", to.Version);
         await io.Output.WriteLineAsync($"{path}: {EditText.Summary(to)}");
         return true;
     }

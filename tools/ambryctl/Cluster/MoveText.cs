@@ -19,6 +19,15 @@ internal static class MoveText
         }
 
         var bytes = layout.PartitionLayout.Partitions.ToDictionary(p => p.Id, p => p.ReplicaCapacityInBytes);
+        io.Result.Append("moves", plan.Moves.Select(move => new
+        {
+            Partition = move.Partition.Value,
+            From = move.From.ToString(),
+            move.FromDisk,
+            To = move.To.ToString(),
+            move.ToDisk,
+            move.Reason,
+        }));
         foreach (ReplicaMove move in plan.Moves)
         {
             await io.Output.WriteLineAsync(

@@ -56,6 +56,7 @@ internal static class PushCommand
         foreach (DataNodeId admin in admins)
         {
             (bool isLevel, string line) = await PushAsync(client, admin, layout, token);
+            io.Result.Append("nodes", new { Admin = admin.ToString(), Ok = isLevel, Message = line });
             notTaken += isLevel ? 0 : 1;
             await (isLevel ? io.Output : io.Error).WriteLineAsync(isLevel ? line : $"ambryctl: {line}");
         }

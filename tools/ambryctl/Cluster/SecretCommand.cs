@@ -42,6 +42,7 @@ internal static class SecretCommand
             ? (await SecretFile.ReadAsync(cluster, token)).ToGatewayText()
             : ClusterSecret.NewText();
         await SecretFile.WriteAsync(file, secret, token);
+        io.Result.Set("file", file);
         await io.Output.WriteLineAsync(file);
         return 0;
     }

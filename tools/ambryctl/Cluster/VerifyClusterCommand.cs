@@ -110,12 +110,16 @@ internal static class VerifyClusterCommand
                 }
                 catch (IOException fault)
                 {
+                    io.Result.Append("partitions", new { partition.Id, Error = fault.Message });
                     _notAsked++;
                     await io.Output.WriteLineAsync($"partition {new PartitionId(partition.Id)}: NOT COMPARED");
                     await io.Error.WriteLineAsync($"ambryctl: {fault.Message}");
                 }
             }
 
+            io.Result.Set("liveBlobs", _liveBlobs);
+            io.Result.Set("different", _different);
+            io.Result.Set("notCompared", _notAsked);
             string verdict = (_different, _notAsked) switch
             {
                 (0, 0) => "equal",
@@ -165,6 +169,14 @@ internal static class VerifyClusterCommand
             PartitionComparison comparison,
             IReadOnlyDictionary<DataNodeId, NodeAnswer> answers)
         {
+            io.Result.Append("partitions", new
+            {
+                Id = id.Value,
+                comparison.LiveBlobs,
+                Different = comparison.DifferentCount,
+                Examples = comparison.Different.Take(MaxShown).Select(pair => pair.Key.ToString()).ToList(),
+                Skipped = skipped.Select(node => node.ToString()),
+            });
             string verdict = comparison.DifferentCount == 0
                 ? "equal,"
                 : $"DIFFERENT, {comparison.DifferentCount} of";

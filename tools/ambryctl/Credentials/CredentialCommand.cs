@@ -64,6 +64,9 @@ internal static class CredentialCommand
                 return ControlLine.Failed;
             }
 
+            io.Result.Set("keyId", done.KeyId);
+            io.Result.Set("sealed", done.Sealed);
+            io.Result.Set("unreadable", done.Unreadable);
             await io.Output.WriteLineAsync($"{Words.Count(done.Sealed, "secret")} sealed with key {done.KeyId}");
             foreach (PlainText accessKey in done.Unreadable)
             {
@@ -169,6 +172,7 @@ internal static class CredentialCommand
                 return ControlLine.Failed;
             }
 
+            io.Result.Set("accessKey", parsed.GetValue(Key)!);
             await io.Output.WriteLineAsync(Encoding.UTF8.GetString(body).Trim());
             return 0;
         });

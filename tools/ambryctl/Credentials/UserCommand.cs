@@ -159,6 +159,7 @@ internal static class UserCommand
                 return ControlLine.Failed;
             }
 
+            io.Result.Set("id", parsed.GetValue(Id)!);
             await io.Output.WriteLineAsync(Encoding.UTF8.GetString(body).Trim());
             return 0;
         });

@@ -59,6 +59,8 @@ internal static class BackupCommand
             File.Delete(part);
         }
 
+        io.Result.Set("file", path);
+        io.Result.Set("bytes", bytes);
         await io.Output.WriteLineAsync($"{path}: {Words.Bytes(bytes)}");
         await io.Error.WriteLineAsync(
             "ambryctl: a restore elsewhere needs the key ring too, which opens the access keys in it: the file 'keys' "

@@ -51,13 +51,14 @@ internal static class JobCommand
                 return ControlLine.Failed;
             }
 
-            await io.Output.WriteLineAsync($"{job.Kind} stops");
+            await io.Output.WriteLineAsync(
+                parsed.GetValue(Json) ? Words.ToJson(new { Ok = true, job.Id, job.Kind }) : $"{job.Kind} stops");
             return 0;
         }
 
         if (job.IsRunning && parsed.GetValue(Wait))
         {
-            return await watch.FollowAsync(job, token);
+            return await watch.FollowAsync(job, body, token);
         }
 
         await watch.PrintAsync(job, body);

@@ -23,18 +23,18 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
 
         if (isDetached)
         {
-            await io.Output.WriteLineAsync($"job {job.Id} runs; see 'ambryctl mapping job'");
+            await io.Output.WriteLineAsync(
+                asJson ? Encoding.UTF8.GetString(body).Trim() : $"job {job.Id} runs; see 'ambryctl mapping job'");
             return 0;
         }
 
-        return await FollowAsync(job, token);
+        return await FollowAsync(job, body, token);
     }
 
     /// <summary>Waits for the end of a job and prints it.</summary>
-    public async Task<int> FollowAsync(JobReport job, CancellationToken token)
+    public async Task<int> FollowAsync(JobReport job, byte[] body, CancellationToken token)
     {
         int failures = 0;
-        byte[] body = [];
         while (job.IsRunning)
         {
             await Task.Delay(PollPause, io.Time, token);
