@@ -33,6 +33,8 @@ internal sealed class ProjectFile
 
     public static ProjectFile Load(string path) => new(Repository.Relative(path), XDocument.Load(path));
 
-    private IEnumerable<string> Includes(string item) =>
-        _document.Descendants(item).Select(element => (string?)element.Attribute("Include")).OfType<string>();
+    /// <summary>Leaves out projects that are only built or published along: their code is not visible.</summary>
+    private IEnumerable<string> Includes(string item) => _document.Descendants(item)
+        .Where(element => (string?)element.Attribute("ReferenceOutputAssembly") != "false")
+        .Select(element => (string?)element.Attribute("Include")).OfType<string>();
 }
