@@ -124,7 +124,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     private async Task SignalAsync(string name, string signal)
     {
         int process = (await NodeAsync(name)).Pid;
-        (await RunAsync("kill", signal, process.ToString(CultureInfo.InvariantCulture))).ShouldBe((0, ""));
+        (await RunAsync("sh", "-c", $"kill {signal} {process}")).ShouldBe((0, ""));
     }
 
     private static string Binaries => AppContext.BaseDirectory;

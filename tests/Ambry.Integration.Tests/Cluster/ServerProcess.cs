@@ -117,7 +117,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     public async Task StopAsync()
     {
         string id = _process!.Id.ToString(CultureInfo.InvariantCulture);
-        using (var signal = Process.Start("kill", ["-TERM", id]))
+        using (var signal = Process.Start("sh", ["-c", $"kill -TERM {id}"]))
         {
             await signal.WaitForExitAsync();
         }

@@ -55,7 +55,7 @@ internal sealed class SendFileTrace : IAsyncDisposable
     public async Task<long> StopAsync()
     {
         // Interrupted, it lets this process go.
-        using (var kill = Process.Start("kill", ["-INT", _strace!.Id.ToString(CultureInfo.InvariantCulture)]))
+        using (var kill = Process.Start("sh", ["-c", $"kill -INT {_strace!.Id}"]))
         {
             await kill.WaitForExitAsync();
         }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using Ambry.ClusterMap;
 using Ambry.Integration.Tests.Support;
@@ -89,7 +88,7 @@ public sealed class ServerStartAndStopTests : IDisposable
 
     private static async Task TerminateAsync(Process process)
     {
-        using var kill = Process.Start("kill", ["-TERM", process.Id.ToString(CultureInfo.InvariantCulture)]);
+        using var kill = Process.Start("sh", ["-c", $"kill -TERM {process.Id}"]);
         await kill.WaitForExitAsync();
     }
 

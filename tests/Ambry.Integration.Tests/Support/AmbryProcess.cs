@@ -80,7 +80,7 @@ public sealed class AmbryProcess : IAsyncDisposable
     /// <summary>SIGTERM alone: the drain has begun, or is about to.</summary>
     public async Task SendTerminateAsync()
     {
-        using var kill = Process.Start("kill", ["-TERM", _process!.Id.ToString(CultureInfo.InvariantCulture)]);
+        using var kill = Process.Start("sh", ["-c", $"kill -TERM {_process!.Id}"]);
         await kill.WaitForExitAsync();
     }
 

@@ -88,10 +88,10 @@ public sealed class BreakerTests
     public async Task A_node_that_does_not_listen_is_unreachable_at_once()
     {
         using var bound = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        bound.Bind(new IPEndPoint(IPAddress.IPv6Loopback, 0));
+        bound.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         await using var client = new TcpPeerClient(new TcpPeerClientOptions(), NetworkKit.Services(_time));
 
-        (await AskAsync(client, new DataNodeId("::1", ((IPEndPoint)bound.LocalEndPoint!).Port)).InTimeAsync())
+        (await AskAsync(client, new DataNodeId("127.0.0.1", ((IPEndPoint)bound.LocalEndPoint!).Port)).InTimeAsync())
             .ShouldBe(PeerError.Unreachable);
     }
 
