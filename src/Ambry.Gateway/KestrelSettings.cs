@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Gateway.Pipeline;
 using Ambry.S3.Requests;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -31,7 +32,8 @@ internal static class KestrelSettings
         kestrel.AllowSynchronousIO = false;
 
         // Bytes go through as they are: one character a byte in, UTF-8 out, so that metadata comes back as it was sent.
-        kestrel.RequestHeaderEncodingSelector = _ => Encoding.Latin1;
+        kestrel.RequestHeaderEncodingSelector = name =>
+            ConnectionHeader.HasName(name) ? ConnectionHeader.Encoding : Encoding.Latin1;
         kestrel.ResponseHeaderEncodingSelector = _ => Encoding.UTF8;
         var limits = kestrel.Limits;
         limits.MaxRequestBodySize = null;

@@ -21,7 +21,8 @@ internal static class RequestReader
         var bytes = 0;
         foreach (var header in http.Request.Headers)
         {
-            foreach (var line in header.Value)
+            var lines = ConnectionHeader.HasName(header.Key) ? ConnectionHeader.AsSent(header.Value) : header.Value;
+            foreach (var line in lines)
             {
                 var value = Text(line ?? string.Empty);
                 bytes += header.Key.Length + (line?.Length ?? 0);
