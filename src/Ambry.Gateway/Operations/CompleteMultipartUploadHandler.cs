@@ -82,6 +82,12 @@ internal sealed class CompleteMultipartUploadHandler(IObjectStore store, Gateway
             return await FindEarlierAsync(call, uploadId, document);
         }
 
+        if (completed.Error == ObjectError.InvalidPart)
+        {
+            // The request named the right parts at every attempt, so the client should try it again.
+            throw ObjectErrorMap.ToException(ObjectError.Unavailable, call);
+        }
+
         // Another Complete may have been faster, and with other parts.
         var stored = completed.Require(call);
         return stored.ETag == request.ETag ? stored : RequireSame(call, uploadId, document, stored);

@@ -7,7 +7,7 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>
 /// The checksum of an object made of parts, from theirs alone, compared with the one that the client expects. A value
-/// that cannot be verified is refused and never stored.
+/// that cannot be verified is never stored.
 /// </summary>
 internal static class UploadChecksum
 {
@@ -19,52 +19,64 @@ internal static class UploadChecksum
     {
         CheckType(call, upload);
         var expected = Expected(call);
-        var chosen = upload.ChecksumAlgorithm is { } name
-            ? Checksums.Parse(name)
-            : expected?.Algorithm ?? Common(parts);
-        if (chosen is not { } wanted)
-        {
-            return null;
-        }
-
-        if (expected is { } sent && sent.Algorithm != wanted)
-        {
-            throw new S3Exception(
-                S3Errors.InvalidRequest,
-                $"The upload was created using the {upload.ChecksumAlgorithm} checksum mode. The complete request must "
-                + "use the same checksum mode.");
-        }
-
-        // What Create did not fix, the value's own form tells: a composite one ends in the number of parts.
-        var isComposite = upload.ChecksumAlgorithm is null
-            ? expected?.Base64.Contains('-', StringComparison.Ordinal) ?? false
-            : upload.ChecksumIsComposite;
-        var computed = Compute(wanted, isComposite, parts);
-        return expected is null || IsSame(expected.Value.Base64, computed, isComposite)
-            ? new StoredChecksum(ChecksumAlgorithms.Name(wanted), computed, isComposite)
-            : throw Mismatch(ChecksumAlgorithms.Name(wanted));
+        var checksum = upload.ChecksumAlgorithm is { } name
+            ? OfNamed(Checksums.Parse(name), upload.ChecksumIsComposite, expected, parts)
+            : Confirmed(expected, parts) ?? (Common(parts) is { } common ? Compute(common, false, parts) : null);
+        Compare(expected, checksum);
+        return checksum;
     }
 
     /// <summary>Whether a Complete that is sent again expects the checksum that the object has.</summary>
-    public static void CheckSame(S3Call call, StoredObject stored)
-    {
-        if (Expected(call) is not { } sent)
-        {
-            return;
-        }
-
-        var name = ChecksumAlgorithms.Name(sent.Algorithm);
-        if (stored.Checksum is not { } known || known.Algorithm != name
-            || !IsSame(sent.Base64, known.Value, known.IsComposite))
-        {
-            throw Mismatch(name);
-        }
-    }
+    public static void CheckSame(S3Call call, StoredObject stored) => Compare(Expected(call), stored.Checksum);
 
     public static S3Exception Missing(string algorithm, int partNumber) => new(
         S3Errors.InvalidRequest,
         $"The upload was created using a {algorithm.ToLowerInvariant()} checksum. The complete request must include "
         + $"the checksum for each part. It was missing for part {partNumber} in the request.");
+
+    private static StoredChecksum OfNamed(
+        ChecksumAlgorithm algorithm, bool isComposite, ChecksumValue? expected, IReadOnlyList<StoredPart> parts) =>
+        expected is not { } sent || sent.Algorithm == algorithm
+            ? Compute(algorithm, isComposite, parts)
+            : throw new S3Exception(
+                S3Errors.InvalidRequest,
+                $"The upload was created using the {ChecksumAlgorithms.Name(algorithm)} checksum mode. The complete "
+                + "request must use the same checksum mode.");
+
+    /// <summary>
+    /// The client's value for an upload without an algorithm, if the parts confirm it. AWS ignores that value, so it
+    /// can be anything, such as the checksum of the request's document.
+    /// </summary>
+    private static StoredChecksum? Confirmed(ChecksumValue? expected, IReadOnlyList<StoredPart> parts)
+    {
+        if (expected is not { } sent || !AllHave(parts, sent.Algorithm))
+        {
+            return null;
+        }
+
+        // A composite value ends in the number of parts.
+        var isComposite = sent.Base64.Contains('-', StringComparison.Ordinal);
+        if (!isComposite && !ChecksumAlgorithms.CanCombine(sent.Algorithm))
+        {
+            return null;
+        }
+
+        var computed = Compute(sent.Algorithm, isComposite, parts);
+        return computed.Value == sent.Base64 ? computed : null;
+    }
+
+    /// <summary>Refuses a value that has the algorithm of the object's checksum and differs from it.</summary>
+    private static void Compare(ChecksumValue? expected, StoredChecksum? actual)
+    {
+        if (expected is { } sent && actual is not null && actual.Algorithm == ChecksumAlgorithms.Name(sent.Algorithm)
+            && !IsSame(sent.Base64, actual.Value, actual.IsComposite))
+        {
+            throw Mismatch(actual.Algorithm);
+        }
+    }
+
+    private static bool AllHave(IReadOnlyList<StoredPart> parts, ChecksumAlgorithm algorithm) =>
+        parts.All(part => part.Checksums.Any(checksum => checksum.Algorithm == ChecksumAlgorithms.Name(algorithm)));
 
     /// <summary>What all parts have and the whole can be told from: the default, or what copied objects came
     /// with.</summary>
@@ -72,8 +84,7 @@ internal static class UploadChecksum
     {
         foreach (var algorithm in Defaults)
         {
-            var name = ChecksumAlgorithms.Name(algorithm);
-            if (parts.All(part => part.Checksums.Any(checksum => checksum.Algorithm == name)))
+            if (AllHave(parts, algorithm))
             {
                 return algorithm;
             }
@@ -118,7 +129,8 @@ internal static class UploadChecksum
         return found;
     }
 
-    private static string Compute(ChecksumAlgorithm algorithm, bool isComposite, IReadOnlyList<StoredPart> parts)
+    private static StoredChecksum Compute(
+        ChecksumAlgorithm algorithm, bool isComposite, IReadOnlyList<StoredPart> parts)
     {
         var name = ChecksumAlgorithms.Name(algorithm);
         var values = new List<ChecksumPart>(parts.Count);
@@ -129,15 +141,10 @@ internal static class UploadChecksum
             values.Add(new ChecksumPart(checksum.Value, part.SizeBytes));
         }
 
-        if (isComposite)
-        {
-            return ChecksumCombiner.Composite(algorithm, values.ConvertAll(value => value.Base64));
-        }
-
-        return ChecksumAlgorithms.CanCombine(algorithm)
-            ? ChecksumCombiner.FullObject(algorithm, values)
-            : throw new S3Exception(
-                S3Errors.InvalidRequest, $"The {name} checksum of a whole object cannot be had from its parts.");
+        var combined = isComposite
+            ? ChecksumCombiner.Composite(algorithm, values.ConvertAll(value => value.Base64))
+            : ChecksumCombiner.FullObject(algorithm, values);
+        return new StoredChecksum(name, combined, isComposite);
     }
 
     // Some SDKs leave the number of parts out of a composite value.

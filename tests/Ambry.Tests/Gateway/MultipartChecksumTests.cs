@@ -103,4 +103,45 @@ public sealed class MultipartChecksumTests : UploadTest
         var element = $"<ChecksumXXHASH3>{value}</ChecksumXXHASH3>";
         (await CompleteWithAsync(id, [(2, part["ETag"]!, element)])).Code.ShouldBe("InvalidPartOrder");
     }
+
+    [Theory]
+    [InlineData("x-amz-checksum-crc32", "AAAAAA==")]
+    [InlineData("x-amz-checksum-crc32", "AAAAAA==-1")]
+    [InlineData("x-amz-checksum-crc32c", "AAAAAA==")]
+    [InlineData("x-amz-checksum-sha1", "qvTGHdzF6KLavt4PO0gs2a6pQ00=")]
+    public async Task Complete_ignores_a_checksum_that_create_did_not_ask_for(string header, string value)
+    {
+        var id = await CreateAsync();
+        var part = await PartAsync(id, 1, Last, ("x-amz-checksum-crc32", Of(ChecksumAlgorithm.Crc32, Last)));
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            var answer = await CompleteAsync(id, [(1, part["ETag"]!)], (header, value));
+            answer.Value("ChecksumCRC64NVME").ShouldBe(Crc64(Last), answer.ToString());
+        }
+    }
+
+    [Fact]
+    public async Task Complete_keeps_such_a_checksum_if_the_parts_confirm_it()
+    {
+        var id = await CreateAsync();
+        var crc = Of(ChecksumAlgorithm.Crc32, Last);
+        var part = await PartAsync(id, 1, Last, ("x-amz-checksum-crc32", crc));
+        var answer = await CompleteAsync(id, [(1, part["ETag"]!)], ("x-amz-checksum-crc32", crc));
+        answer.Value("ChecksumCRC32").ShouldBe(crc);
+    }
+
+    [Theory]
+    [InlineData(1, "00000000000000000000000000000000", "")]
+    [InlineData(2, null, "")]
+    [InlineData(1, "nonsense", "")]
+    [InlineData(1, null, "<ChecksumCRC32>AAAAAA==</ChecksumCRC32>")]
+    public async Task An_invalid_part_is_named(int number, string? tag, string checksum)
+    {
+        var id = await CreateAsync();
+        var part = await PartAsync(id, 1, Last);
+        tag ??= part["ETag"]!.Trim('"');
+        var answer = await CompleteWithAsync(id, [(number, tag, checksum)]);
+        (answer.Code, answer.Value("UploadId"), answer.Value("PartNumber"), answer.Value("ETag"))
+            .ShouldBe(("InvalidPart", id, $"{number}", tag));
+    }
 }

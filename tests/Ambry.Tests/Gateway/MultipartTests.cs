@@ -100,6 +100,24 @@ public sealed class MultipartTests : UploadTest
     }
 
     [Fact]
+    public async Task A_part_that_is_sent_again_at_every_attempt_asks_for_a_retry()
+    {
+        var id = await CreateAsync();
+        var etag = (await PartAsync(id, 1, Last))["ETag"]!;
+        async Task ResendAsync()
+        {
+            World.Store.BeforeInstall = null;
+            await PartAsync(id, 1, Last);
+            World.Store.BeforeInstall = ResendAsync;
+        }
+
+        World.Store.BeforeInstall = ResendAsync;
+        (await CompleteAsync(id, [(1, etag)])).Status.ShouldBe(503);
+        World.Store.BeforeInstall = null;
+        (await CompleteAsync(id, [(1, etag)])).Status.ShouldBe(200);
+    }
+
+    [Fact]
     public async Task A_part_is_read_by_its_number()
     {
         var id = await CreateAsync();
