@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>GET on the service: the buckets of who asks, by name; the root owner's too are only its own.</summary>
-internal sealed class ListBucketsHandler(IObjectStore store) : IOperationHandler
+internal sealed class ListBucketsHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.ListBuckets;
 
@@ -32,6 +32,12 @@ internal sealed class ListBucketsHandler(IObjectStore store) : IOperationHandler
             }
 
             page.Add(new XmlBucket(bucket.Name, bucket.CreatedAt, bucket.Region));
+        }
+
+        // A bucket keeps its region when the configured one changes, so a name that finds a bucket is valid.
+        if (page.Count == 0)
+        {
+            query.CheckRegion(options.Region);
         }
 
         var prefix = query.Prefix.Length == 0 ? null : query.Prefix;

@@ -24,6 +24,7 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
         var listing = found.Error == ObjectError.InvalidVersionId
             ? throw VersionHeaders.Invalid(ListVersionsQuery.VersionIdMarkerName, query.VersionIdMarker)
             : found.Require(call);
+        query.CheckKeyMarker();
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, ToDocument(call, query, listing));
     }
 

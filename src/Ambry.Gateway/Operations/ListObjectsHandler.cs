@@ -29,6 +29,7 @@ internal sealed class ListObjectsHandler(IObjectStore store) : IOperationHandler
             query.IsUrlEncoded,
             page.Contents,
             page.CommonPrefixes);
+        call.Http.Response.Headers["x-amz-bucket-region"] = call.Approved.Region;
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, document);
     }
 }

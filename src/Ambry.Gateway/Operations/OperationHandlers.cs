@@ -40,7 +40,7 @@ internal sealed class OperationHandlers
             new GetObjectTaggingHandler(store),
             new HeadBucketHandler(store),
             new HeadObjectHandler(store),
-            new ListBucketsHandler(store),
+            new ListBucketsHandler(store, options),
             new ListMultipartUploadsHandler(store),
             new ListObjectVersionsHandler(store),
             new ListObjectsHandler(store),

@@ -30,4 +30,20 @@ public sealed record ListBucketsQuery(string Prefix, string? After, int MaxBucke
         var region = ListParameters.Text(query, "bucket-region");
         return new ListBucketsQuery(query["prefix"] ?? "", after, maxBuckets, region);
     }
+
+    /// <summary>Refuses a region that is not the store's own and not named like one of AWS's.</summary>
+    /// <exception cref="Errors.S3Exception">InvalidArgument.</exception>
+    public void CheckRegion(string ownRegion)
+    {
+        if (Region is not null && Region != ownRegion && !IsLikeAwsRegion(Region))
+        {
+            throw ListParameters.Invalid($"Argument value {Region} is not a valid AWS Region", "bucket-region", Region);
+        }
+    }
+
+    // Two words or more and a number, as in us-gov-west-1. A list of names would be out of date within a year.
+    private static bool IsLikeAwsRegion(string name) =>
+        name.Split('-') is [.. { Length: >= 2 } words, { Length: > 0 } number]
+        && number.All(char.IsAsciiDigit)
+        && words.All(word => word.Length > 0 && word.All(char.IsAsciiLetterLower));
 }

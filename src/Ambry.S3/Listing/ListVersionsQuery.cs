@@ -22,10 +22,9 @@ public sealed record ListVersionsQuery(
     {
         var keyMarker = ListParameters.Bytes(query, "key-marker");
         var versionMarker = ListParameters.Text(query, VersionIdMarkerName);
-        if (versionMarker is not null && keyMarker.Length == 0)
+        if (versionMarker is not null && !query.Has("key-marker"))
         {
-            throw ListParameters.Invalid(
-                "A version-id marker cannot be specified without a key marker.", VersionIdMarkerName, versionMarker);
+            throw MissingKeyMarker(versionMarker);
         }
 
         return new ListVersionsQuery(
@@ -38,4 +37,17 @@ public sealed record ListVersionsQuery(
             IsUrlEncoded = ListParameters.IsUrlEncoded(query),
         };
     }
+
+    /// <summary>Refuses a version marker beside an empty key marker. AWS validates the version id first.</summary>
+    /// <exception cref="S3Exception">InvalidArgument.</exception>
+    public void CheckKeyMarker()
+    {
+        if (VersionIdMarker is not null && KeyMarker.IsEmpty)
+        {
+            throw MissingKeyMarker(VersionIdMarker);
+        }
+    }
+
+    private static S3Exception MissingKeyMarker(string versionMarker) => ListParameters.Invalid(
+        "A version-id marker cannot be specified without a key marker.", VersionIdMarkerName, versionMarker);
 }

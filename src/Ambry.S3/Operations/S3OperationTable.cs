@@ -5,8 +5,8 @@ namespace Ambry.S3.Operations;
 
 /// <summary>
 /// All operations of the dialect as data, and the one place that decides which of them a request means. A
-/// sub-resource that is not built, or not known, never falls through to the resource itself: writing a tag set must
-/// not overwrite the object. Immutable.
+/// sub-resource that is not built never falls through to the resource itself, nor does a write to an unknown one:
+/// writing a tag set must not overwrite the object. Immutable.
 /// </summary>
 public static class S3OperationTable
 {
@@ -51,7 +51,7 @@ public static class S3OperationTable
         }
 
         var level = target.IsObject ? S3Level.Object : target.Bucket is null ? S3Level.Service : S3Level.Bucket;
-        var selector = SelectorOf(target.Query, isListing: request.Method == "GET" && level == S3Level.Bucket);
+        var selector = SelectorOf(target.Query, request.Method, level);
         CheckPartNumber(request.Method, level, selector, target.Query);
         S3Operation? best = null;
         foreach (var row in RowsOf(level))
@@ -122,15 +122,18 @@ public static class S3OperationTable
         return true;
     }
 
-    /// <param name="isListing">Clients of other stores ask for metadata in listings; AWS passes over what it does not
-    /// know.</param>
-    private static string? SelectorOf(S3Query query, bool isListing)
+    /// <summary>
+    /// Reads ignore unknown words, as at AWS. Listings also ignore the parameters of other stores, such as "metadata".
+    /// </summary>
+    private static string? SelectorOf(S3Query query, string method, S3Level level)
     {
+        var isListing = method == "GET" && level == S3Level.Bucket;
         string? found = null;
         foreach (var parameter in query.AsSpan())
         {
             var name = parameter.Name;
-            if (isListing && parameter.Value.Length > 0 && SubResources.Foreign.Contains(name))
+            if (isListing && SubResources.Foreign.Contains(name)
+                && (parameter.Value.Length > 0 || query.Has("list-type") || query.Has("versions")))
             {
                 continue;
             }
@@ -144,7 +147,7 @@ public static class S3OperationTable
 
                 found = name;
             }
-            else if (SubResources.MayBeNewer(parameter))
+            else if (method is not ("GET" or "HEAD") && SubResources.MayBeNewer(parameter))
             {
                 throw new S3Exception(S3Errors.NotImplemented) { Extras = [new("ResourceType", name)] };
             }

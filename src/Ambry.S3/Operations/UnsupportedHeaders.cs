@@ -55,7 +55,7 @@ public static class UnsupportedHeaders
         },
         new("range", [S3OperationKind.CopyObject], S3Errors.InvalidArgument)
         {
-            Message = "A copy takes the whole object; a range can be a part of an upload (UploadPartCopy).",
+            Message = "RANGE is not supported in Copy!",
         },
         new("x-amz-website-redirect-location", Writes, S3Errors.NotImplemented),
         new("x-amz-storage-class", Writes, S3Errors.InvalidStorageClass) { Accepted = StorageClasses.Immediate },

@@ -139,7 +139,6 @@ public sealed class S3OperationTableTests
             "metadataConfiguration", "metadataTable", "metrics", "notification", "object-lock", "ownershipControls",
             "policy", "policyStatus", "publicAccessBlock", "renameObject", "replication", "requestPayment", "restore",
             "retention", "select", "session", "tagging", "torrent", "versioning", "versions", "website",
-            "some-thing-of-tomorrow",
         ];
         S3OperationKind[] plain =
         [
@@ -183,6 +182,9 @@ public sealed class S3OperationTableTests
 
     [Theory]
     [InlineData("GET", "/?acl", "NotImplemented")]
+    [InlineData("PUT", "/b?of-tomorrow", "NotImplemented")]
+    [InlineData("POST", "/b?of-tomorrow", "NotImplemented")]
+    [InlineData("DELETE", "/b?x-id=1&of-tomorrow=", "NotImplemented")]
     [InlineData("GET", "/b/k?policy", "NotImplemented")]
     [InlineData("PUT", "/b/k?append&position=0", "NotImplemented")]
     [InlineData("GET", "/b?acl&policy", "InvalidArgument")]
