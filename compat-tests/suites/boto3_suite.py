@@ -449,6 +449,20 @@ def versions_are_kept_listed_and_deleted():
 
 
 @check
+def content_encoding_keeps_its_spelling():
+    s3.put_object(Bucket=BUCKET, Key="encoded", Body=b"123456789", ContentEncoding="deflate, gzip")
+    assert s3.head_object(Bucket=BUCKET, Key="encoded")["ContentEncoding"] == "deflate, gzip"
+
+
+@check
+def unusable_digests_are_refused():
+    put = {"Bucket": BUCKET, "Key": "digests", "Body": b"123456789"}
+    refused("InvalidDigest", s3.put_object, ContentMD5="", **put)
+    refused("InvalidRequest", s3.put_object, ChecksumCRC32="y/Q5Jh==", **put)
+    refused("InvalidRequest", s3.put_object, ChecksumCRC32="y/Q5Jg==", ChecksumAlgorithm="SHA1", **put)
+
+
+@check
 def delete_bucket_only_when_empty():
     refused("BucketNotEmpty", s3.delete_bucket, Bucket=BUCKET)
     while True:

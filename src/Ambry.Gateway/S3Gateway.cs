@@ -127,7 +127,7 @@ public sealed class S3Gateway : IDisposable
             call.Target.Bucket, isPage: call.Http.Request.Headers.Origin.Count > 0, call.Aborted);
         Cors.Apply(call);
         call.Request = EffectiveHeaders.Apply(received, call.Target.Query);
-        call.Operation = S3OperationTable.Resolve(call.Request, call.Target);
+        call.Operation = Resolve(call);
         if (call.Operation.Kind != S3OperationKind.CorsPreflight)
         {
             await AuthenticateAsync(call, received);
@@ -148,6 +148,20 @@ public sealed class S3Gateway : IDisposable
         catch (S3Exception gone) when (gone.Error == S3Errors.NoSuchBucket)
         {
             await _authorizer.CheckGoneAsync(call);
+            throw;
+        }
+    }
+
+    private static S3Operation Resolve(S3Call call)
+    {
+        try
+        {
+            return S3OperationTable.Resolve(call.Request, call.Target);
+        }
+        catch (S3Exception refusal) when (refusal.Error == S3Errors.MethodNotAllowed)
+        {
+            // AWS reports a malformed signature first.
+            SignatureVerifier.CheckHeaderSyntax(call.Request);
             throw;
         }
     }

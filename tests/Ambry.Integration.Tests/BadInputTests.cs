@@ -169,8 +169,8 @@ public sealed class BadInputTests(AmbryFixture fixture) : SharedStoreTest(fixtur
         var request = Client.Sign(
             "PUT", $"/{Bucket}/key", headers: headers, payloadHash: "STREAMING-UNSIGNED-PAYLOAD-TRAILER");
         var answer = await Client.SendAsync(request, Encoding.ASCII.GetBytes(framed));
-        answer.Status.ShouldBeOneOf(400, 403);
-        answer.Code.ShouldBeOneOf("IncompleteBody", "InvalidChunkSizeError", "MalformedTrailerError");
+        answer.Status.ShouldBe(400);
+        answer.Code.ShouldBeOneOf("IncompleteBody", "MalformedTrailerError");
         (await KeysAsync()).ShouldBeEmpty();
     }
 

@@ -57,7 +57,7 @@ internal static class Checksums
             }
         }
 
-        if (ChecksumAlgorithms.TryParseHeader(call.Header("x-amz-trailer")?.Trim(), out var trailing))
+        if (ChecksumAlgorithms.TryParseHeader(call.Header("x-amz-trailer")?.Trim(' ', ','), out var trailing))
         {
             return trailing;
         }

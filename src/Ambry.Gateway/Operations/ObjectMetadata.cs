@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Gateway.Pipeline;
+using Ambry.S3.Auth;
 using Ambry.S3.Errors;
 using Ambry.S3.Payload;
 using Ambry.S3.Requests;
@@ -29,7 +30,8 @@ internal sealed record ObjectMetadata(
         foreach (var name in SystemHeaders)
         {
             var value = call.Header(name);
-            if (name == ContentEncoding)
+            if (name == ContentEncoding
+                && call.Authentication.PayloadKind is not (PayloadKind.SignedHash or PayloadKind.Unsigned))
             {
                 // The chunks were for the journey only; a browser could not undo them.
                 value = ContentEncodings.StripAwsChunked(value);

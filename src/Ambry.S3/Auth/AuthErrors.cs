@@ -42,13 +42,6 @@ internal static class AuthErrors
         "x-amz-content-sha256",
         value);
 
-    /// <summary>Signed chunks begin with the head's signature of version 4.</summary>
-    public static S3Exception BadOldContentHash(string value) => Argument(
-        "x-amz-content-sha256 of a request signed with version 2 must be UNSIGNED-PAYLOAD, "
-            + "STREAMING-UNSIGNED-PAYLOAD-TRAILER or a valid sha256 value.",
-        "x-amz-content-sha256",
-        value);
-
     /// <summary>A control character could pass one line of what is signed off as two.</summary>
     public static S3Exception ControlCharacter(string name, string value) =>
         Argument("Header values must not contain control characters", name, value);

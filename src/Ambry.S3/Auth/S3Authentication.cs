@@ -44,7 +44,7 @@ public sealed class S3Authentication
     public PayloadKind PayloadKind { get; }
 
     /// <summary>
-    /// The value of <c>x-amz-content-sha256</c> as it was signed: 64 hex digits for <see
+    /// The value of <c>x-amz-content-sha256</c> as it was signed: the body's hash for <see
     /// cref="PayloadKind.SignedHash"/>.
     /// </summary>
     public string PayloadHash { get; }

@@ -79,8 +79,8 @@ public sealed partial class SignatureVerifier
 
     private static S3Authentication AcceptOld(S3Credential credential, string? contentHash, bool isPresigned)
     {
-        var (kind, hash) =
-            FindUnsignedPayload(contentHash) ?? throw AuthErrors.BadOldContentHash(contentHash!.Trim());
+        // Any other value matches no body, so signed chunks, which need version 4, are never stored as content.
+        var (kind, hash) = FindUnsignedPayload(contentHash) ?? (PayloadKind.SignedHash, contentHash!.Trim());
         return new S3Authentication(credential, kind, hash, isPresigned);
     }
 }

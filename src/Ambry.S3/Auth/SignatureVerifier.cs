@@ -68,6 +68,17 @@ public sealed partial class SignatureVerifier
             : ReadAnonymous(request, parameters);
     }
 
+    /// <summary>Checks the form of a version 4 Authorization header and of the headers that it needs.</summary>
+    /// <exception cref="S3Exception">One of them is missing or malformed.</exception>
+    public static void CheckHeaderSyntax(S3Request request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.Headers["Authorization"] is { } authorization && !OldSignature.IsHeader(authorization))
+        {
+            _ = ReadPayloadKind(AuthorizationHeader.Read(request, authorization).PayloadHash, isPresigned: false);
+        }
+    }
+
     /// <summary>A part of a proof is none, and whoever sends one does not mean to be a stranger.</summary>
     private static S3Authentication ReadAnonymous(S3Request request, AuthParameters parameters) =>
         parameters[OldSignature.AccessKeyName] is null && parameters[OldSignature.SignatureName] is null
@@ -99,7 +110,7 @@ public sealed partial class SignatureVerifier
             throw AuthErrors.Malformed(signed.IsPresigned, "SignedHeaders is not a list of header names.");
         }
 
-        var kind = ReadPayloadKind(signed.PayloadHash);
+        var kind = ReadPayloadKind(signed.PayloadHash, signed.IsPresigned);
         CheckSignedHeaders(request, signed);
         var credential = await FindAsync(signed.Scope.AccessKey, signed.SessionToken, token);
         var key = _keys.Get(credential, signed.Scope.Date);
@@ -159,7 +170,7 @@ public sealed partial class SignatureVerifier
         _ => null,
     };
 
-    private static PayloadKind ReadPayloadKind(string payloadHash) => payloadHash switch
+    private static PayloadKind ReadPayloadKind(string payloadHash, bool isPresigned) => payloadHash switch
     {
         "UNSIGNED-PAYLOAD" => PayloadKind.Unsigned,
         "STREAMING-AWS4-HMAC-SHA256-PAYLOAD" => PayloadKind.StreamingSigned,
@@ -168,6 +179,9 @@ public sealed partial class SignatureVerifier
         "STREAMING-AWS4-ECDSA-P256-SHA256-PAYLOAD" or "STREAMING-AWS4-ECDSA-P256-SHA256-PAYLOAD-TRAILER" =>
             throw AuthErrors.AsymmetricSignature(),
         { Length: 64 } when IsHex(payloadHash) => PayloadKind.SignedHash,
+
+        // AWS checks the form only beside an Authorization header. Elsewhere the value just matches no body.
+        _ when isPresigned => PayloadKind.SignedHash,
         _ => throw AuthErrors.BadContentHash(payloadHash),
     };
 

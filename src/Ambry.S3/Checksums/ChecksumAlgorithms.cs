@@ -68,11 +68,14 @@ public static class ChecksumAlgorithms
         headerName.StartsWith(HeaderPrefix, StringComparison.OrdinalIgnoreCase)
         && !NotValues.Contains(headerName, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether a text is the Base64 of a digest of the right size, padding included.</summary>
+    /// <summary>Whether a text is the canonical Base64 of a digest of the right size, padding included.</summary>
     public static bool IsValid(ChecksumAlgorithm algorithm, string? base64)
     {
         Span<byte> digest = stackalloc byte[DigestSizeMaxBytes];
-        return TryDecode(algorithm, base64, digest);
+        Span<char> canonical = stackalloc char[2 * DigestSizeMaxBytes];
+        return TryDecode(algorithm, base64, digest)
+            && Convert.TryToBase64Chars(digest[..DigestSizeBytes(algorithm)], canonical, out var length)
+            && canonical[..length].SequenceEqual(base64);
     }
 
     /// <summary>

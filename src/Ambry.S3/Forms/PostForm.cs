@@ -107,7 +107,8 @@ public sealed class PostForm
         var headers = new S3Headers();
         foreach (var field in _fields)
         {
-            if (LikeHeaders.Contains(field.Key)
+            // A browser also sends the fields that were left empty.
+            if ((LikeHeaders.Contains(field.Key) && !string.IsNullOrWhiteSpace(field.Value))
                 || (field.Key.StartsWith(AmzPrefix, StringComparison.OrdinalIgnoreCase)
                     && !OfSignature.Contains(field.Key)))
             {

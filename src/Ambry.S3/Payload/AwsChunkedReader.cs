@@ -12,7 +12,11 @@ internal sealed class AwsChunkedReader : BodyReader
 {
     private const int BufferBytes = 4 * 1024;
 
+    // The longest checksum and a signature take 210 bytes; the rest is room for extra lines.
+    private const int TrailerBytesMax = 4 * 1024;
+
     private readonly Stream _inner;
+    private readonly long _lengthBytes;
     private readonly bool _hasTrailer;
     private readonly ChunkSignatures? _signatures;
     private readonly ChunkTrailers _trailers;
@@ -24,12 +28,14 @@ internal sealed class AwsChunkedReader : BodyReader
     private Expect _expect = Expect.ChunkHeader;
     private long _chunkRest;
     private long _lengthRest;
+    private int _trailerBytes;
     private bool _hasSkippedBlankLine;
 
     public AwsChunkedReader(Stream inner, BodyHead head, S3Authentication authentication)
     {
         _inner = inner;
-        _lengthRest = head.LengthBytes ?? throw new ArgumentException("A framed body has a length.", nameof(head));
+        _lengthBytes = head.LengthBytes ?? throw new ArgumentException("A framed body has a length.", nameof(head));
+        _lengthRest = _lengthBytes;
         var kind = authentication.PayloadKind;
         _hasTrailer = kind is PayloadKind.StreamingSignedTrailer or PayloadKind.StreamingUnsignedTrailer;
         _signatures = kind == PayloadKind.StreamingUnsignedTrailer ? null : new ChunkSignatures(authentication);
@@ -64,11 +70,7 @@ internal sealed class AwsChunkedReader : BodyReader
             }
         }
 
-        if (_start != _end || await _inner.ReadAsync(_buffer, cancellationToken) != 0)
-        {
-            throw BodyErrors.BrokenFraming();
-        }
-
+        await SkipRestAsync(cancellationToken);
         return 0;
     }
 
@@ -114,6 +116,27 @@ internal sealed class AwsChunkedReader : BodyReader
         return read;
     }
 
+    // AWS ignores the bytes behind a trailer. Without a checksum they could be lost content, and are refused.
+    private async ValueTask SkipRestAsync(CancellationToken cancellationToken)
+    {
+        var count = _end - _start;
+        do
+        {
+            CountTrailerBytes(count == 0 || _trailers.Checksum is not null ? count : throw BodyErrors.BrokenFraming());
+            count = await _inner.ReadAsync(_buffer, cancellationToken);
+        }
+        while (count != 0);
+    }
+
+    private void CountTrailerBytes(int count)
+    {
+        _trailerBytes += count;
+        if (_trailerBytes > TrailerBytesMax)
+        {
+            throw BodyErrors.BrokenFraming();
+        }
+    }
+
     private async ValueTask FillAsync(CancellationToken cancellationToken)
     {
         var kept = Buffered;
@@ -124,7 +147,7 @@ internal sealed class AwsChunkedReader : BodyReader
         if (read == 0)
         {
             // Some clients leave out the empty line that ends the trailer.
-            EndTrailer(isWhole: _end == 0 && _expect == Expect.Trailer && _trailers.IsWhole);
+            EndTrailer(isWhole: _end == 0 && _expect == Expect.Trailer && (_trailers.IsWhole || _trailers.IsEmpty));
             return;
         }
 
@@ -157,6 +180,7 @@ internal sealed class AwsChunkedReader : BodyReader
                 _expect = line.IsEmpty ? Expect.ChunkHeader : throw BodyErrors.BrokenFraming();
                 break;
             default:
+                CountTrailerBytes(length + 2);
                 ReadTrailer(line);
                 break;
         }
@@ -171,9 +195,9 @@ internal sealed class AwsChunkedReader : BodyReader
             throw BodyErrors.BrokenFraming();
         }
 
-        if (size > _lengthRest)
+        if (size > _lengthRest || (size == 0 && _lengthRest != 0))
         {
-            throw BodyErrors.ChunkSize();
+            throw BodyErrors.TooShortOrLong(_lengthBytes, (Int128)_lengthBytes - _lengthRest + size);
         }
 
         if (size != 0)
@@ -182,11 +206,6 @@ internal sealed class AwsChunkedReader : BodyReader
             _chunkRest = size;
             _expect = Expect.ChunkBytes;
             return;
-        }
-
-        if (_lengthRest != 0)
-        {
-            throw BodyErrors.TooShortOrLong();
         }
 
         _signatures?.VerifyChunk(signature);

@@ -9,6 +9,12 @@ internal static class BodyErrors
 {
     public static S3Exception MissingLength() => new(S3Errors.MissingContentLength);
 
+    public static S3Exception TransferEncoding() =>
+        new(S3Errors.NotImplemented, "A header you provided implies functionality that is not implemented")
+        {
+            Extras = [new("Header", "Transfer-Encoding")],
+        };
+
     public static S3Exception MalformedLength(string name, string value) =>
         new(S3Errors.InvalidArgument, $"{name} is not a length in bytes.")
         {
@@ -30,21 +36,18 @@ internal static class BodyErrors
         Extras = [new("ProposedSize", Text(proposed)), new("MinSizeAllowed", Text(rules.LengthMinBytes))],
     };
 
-    public static S3Exception TooShortOrLong() => new(S3Errors.IncompleteBody);
+    public static S3Exception TooShortOrLong(long expected, Int128 provided) => new(S3Errors.IncompleteBody)
+    {
+        Extras = [new("NumberBytesExpected", Text(expected)), new("NumberBytesProvided", Text(provided))],
+    };
 
     public static S3Exception BrokenFraming() =>
         new(S3Errors.IncompleteBody, "The request body terminated unexpectedly");
-
-    public static S3Exception ChunkSize() =>
-        new(S3Errors.InvalidChunkSizeError, "A chunk is longer than the announced body");
 
     public static S3Exception MalformedTrailer() => new(S3Errors.MalformedTrailerError);
 
     public static S3Exception UnsupportedTrailer() =>
         new(S3Errors.InvalidRequest, "The value specified in the x-amz-trailer header is not supported");
-
-    public static S3Exception UnexpectedTrailer() =>
-        new(S3Errors.InvalidRequest, "x-amz-trailer is for payloads that end with a trailer only");
 
     public static S3Exception ChunkSignature(string accessKey, string stringToSign, string provided) =>
         new(S3Errors.SignatureDoesNotMatch)
@@ -84,7 +87,16 @@ internal static class BodyErrors
     public static S3Exception ManyChecksums() => new(
         S3Errors.InvalidRequest, "Expecting a single x-amz-checksum- header. Multiple checksum Types are not allowed.");
 
-    public static S3Exception UnknownChecksumHeader() => new(S3Errors.NotImplemented);
+    public static S3Exception UnknownChecksumHeader() =>
+        new(S3Errors.InvalidRequest, "The algorithm type you specified in x-amz-checksum- header is invalid.");
+
+    public static S3Exception WrongSdkAlgorithm() =>
+        new(S3Errors.InvalidRequest, "Value for x-amz-sdk-checksum-algorithm header is invalid.");
+
+    public static S3Exception MissingChecksum() => new(
+        S3Errors.InvalidRequest,
+        "x-amz-sdk-checksum-algorithm specified, but no corresponding x-amz-checksum-* or x-amz-trailer headers "
+            + "were found.");
 
     public static S3Exception UnknownAlgorithm() => new(
         S3Errors.InvalidRequest,
@@ -94,5 +106,5 @@ internal static class BodyErrors
     public static S3Exception MissingIntegrity() =>
         new(S3Errors.InvalidRequest, "Missing required header for this request: Content-MD5 OR x-amz-checksum-*");
 
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string Text(Int128 number) => number.ToString(CultureInfo.InvariantCulture);
 }

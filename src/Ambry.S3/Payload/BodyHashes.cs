@@ -11,6 +11,7 @@ internal sealed class BodyHashes : IDisposable
     public const int Md5SizeBytes = 16;
 
     private readonly BodyHead _head;
+    private readonly bool _isDocument;
     private readonly List<ChecksumHasher> _checksums = [];
 
     // For the ETag, and for the payload's signed hash; each is one of the list when that has it, so that nothing is
@@ -23,6 +24,7 @@ internal sealed class BodyHashes : IDisposable
     public BodyHashes(BodyHead head, BodyRules rules)
     {
         _head = head;
+        _isDocument = rules.IsDocument;
         if ((head.Algorithm ?? rules.DefaultAlgorithm) is { } algorithm)
         {
             _checksums.Add(new ChecksumHasher(algorithm));
@@ -70,7 +72,11 @@ internal sealed class BodyHashes : IDisposable
         var md5Base64 = Convert.ToBase64String(md5);
         if (_head.Md5Base64 is not null && _head.Md5Base64 != md5Base64)
         {
-            throw BodyErrors.Md5Mismatch(_head.Md5Base64, md5Base64);
+            // AWS repeats the client's digest in Base64 for a document, and in hex for an object.
+            var expectedMd5 = _isDocument
+                ? _head.Md5Base64
+                : Convert.ToHexStringLower(Convert.FromBase64String(_head.Md5Base64));
+            throw BodyErrors.Md5Mismatch(expectedMd5, md5Base64);
         }
 
         var values = _checksums.ConvertAll(hasher => hasher.GetCurrentValue());

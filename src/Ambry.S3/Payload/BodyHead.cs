@@ -11,6 +11,8 @@ namespace Ambry.S3.Payload;
 /// </summary>
 internal sealed record BodyHead
 {
+    private const string SdkAlgorithm = "x-amz-sdk-checksum-algorithm";
+
     /// <summary>Without framing.</summary>
     public long? LengthBytes { get; private init; }
 
@@ -35,10 +37,22 @@ internal sealed record BodyHead
         var length = ReadLength(headers, authentication.PayloadKind, rules);
         var md5 = ReadMd5(headers);
         var sent = rules.ReadsChecksumHeaders ? ReadChecksum(headers) : null;
-        var trailing = ReadTrailer(headers, authentication.PayloadKind);
+        var trailing = ReadTrailer(headers);
         if (sent is not null && trailing is not null)
         {
             throw BodyErrors.ManyChecksums();
+        }
+
+        // An optional document that is absent, as beside a canned ACL, needs no checksum.
+        if (rules.ReadsChecksumHeaders && !(rules.IsDocument && length == 0))
+        {
+            CheckSdkAlgorithm(request, authentication, sent?.Algorithm ?? trailing);
+        }
+
+        if (trailing is not null && authentication.PayloadKind
+            is not (PayloadKind.StreamingSignedTrailer or PayloadKind.StreamingUnsignedTrailer))
+        {
+            throw BodyErrors.MalformedTrailer();
         }
 
         if (rules.RequiresIntegrityHeader && md5 is null && sent is null && trailing is null)
@@ -64,12 +78,19 @@ internal sealed record BodyHead
         var text = headers[name]?.Trim();
         if (string.IsNullOrEmpty(text))
         {
-            return isPlain && !rules.RequiresLength ? null : throw BodyErrors.MissingLength();
+            if (isPlain && !rules.RequiresLength)
+            {
+                return null;
+            }
+
+            throw isPlain && headers["Transfer-Encoding"] is not null
+                ? BodyErrors.TransferEncoding()
+                : BodyErrors.MissingLength();
         }
 
         if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length))
         {
-            throw BodyErrors.MalformedLength(name, text);
+            throw isPlain ? BodyErrors.MalformedLength(name, text) : BodyErrors.MissingLength();
         }
 
         return length <= rules.LengthMaxBytes ? length : throw BodyErrors.TooMuch(rules, length);
@@ -78,7 +99,7 @@ internal sealed record BodyHead
     private static string? ReadMd5(S3Headers headers)
     {
         var text = headers["Content-MD5"]?.Trim();
-        if (string.IsNullOrEmpty(text))
+        if (text is null)
         {
             return null;
         }
@@ -119,28 +140,62 @@ internal sealed record BodyHead
         return found;
     }
 
-    private static ChecksumAlgorithm? ReadTrailer(S3Headers headers, PayloadKind kind)
+    private static ChecksumAlgorithm? ReadTrailer(S3Headers headers)
     {
-        var name = headers["x-amz-trailer"]?.Trim(' ', ',');
-        if (string.IsNullOrEmpty(name))
+        ChecksumAlgorithm? found = null;
+        var names = headers["x-amz-trailer"] ?? "";
+        foreach (var name in names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            return null;
+            if (!ChecksumAlgorithms.TryParseHeader(name, out var algorithm))
+            {
+                throw BodyErrors.UnsupportedTrailer();
+            }
+
+            found = found is null ? algorithm : throw BodyErrors.ManyChecksums();
         }
 
-        if (kind is not (PayloadKind.StreamingSignedTrailer or PayloadKind.StreamingUnsignedTrailer))
+        return found;
+    }
+
+    private static void CheckSdkAlgorithm(S3Request request, S3Authentication authentication, ChecksumAlgorithm? sent)
+    {
+        var name = request.Headers[SdkAlgorithm]?.Trim();
+        if (string.IsNullOrEmpty(name) || (authentication.IsPresigned && HasChecksumInQuery(request)))
         {
-            throw BodyErrors.UnexpectedTrailer();
+            return;
         }
 
-        return ChecksumAlgorithms.TryParseHeader(name, out var algorithm)
-            ? algorithm
-            : throw BodyErrors.UnsupportedTrailer();
+        if (sent is null)
+        {
+            throw BodyErrors.MissingChecksum();
+        }
+
+        if (!ChecksumAlgorithms.TryParse(name, out var named) || named != sent)
+        {
+            throw BodyErrors.WrongSdkAlgorithm();
+        }
+    }
+
+    // SDKs put these parameters into a URL before they know the body, so they bind the uploader to nothing.
+    private static bool HasChecksumInQuery(S3Request request)
+    {
+        var query = S3Query.Parse(request.Target.AsSpan(request.Target.IndexOf('?', StringComparison.Ordinal) + 1));
+        foreach (var parameter in query.AsSpan())
+        {
+            if (parameter.Name.Equals(SdkAlgorithm, StringComparison.OrdinalIgnoreCase)
+                || ChecksumAlgorithms.IsValueHeader(parameter.Name))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     // A client that asks for an algorithm without sending a value is answered with what arrived.
     private static ChecksumAlgorithm? ReadWish(S3Headers headers)
     {
-        var name = headers["x-amz-sdk-checksum-algorithm"] ?? headers["x-amz-checksum-algorithm"];
+        var name = headers[SdkAlgorithm] ?? headers["x-amz-checksum-algorithm"];
         if (string.IsNullOrWhiteSpace(name))
         {
             return null;

@@ -26,7 +26,7 @@ internal sealed class ChunkTrailers(ChecksumAlgorithm? declared, ChunkSignatures
     public bool IsAwaited => declared is not null && Checksum is null;
 
     /// <param name="line">Without its line end, not empty.</param>
-    /// <exception cref="S3Exception">The line is no trailer, is not the declared one, or is a second one.</exception>
+    /// <exception cref="S3Exception">The line is no trailer, is not the declared one, or is signed twice.</exception>
     public void Read(ReadOnlySpan<byte> line)
     {
         var text = Encoding.Latin1.GetString(line);
@@ -37,15 +37,18 @@ internal sealed class ChunkTrailers(ChecksumAlgorithm? declared, ChunkSignatures
         }
 
         var name = text[..colon];
-        var value = text[(colon + 1)..].Trim(' ', '\t');
+
+        // minio-go ends the checksum with a line feed of its own.
+        var value = text[(colon + 1)..].Trim(' ', '\t', '\n');
         if (signatures is not null && name.Equals(SignatureName, StringComparison.OrdinalIgnoreCase))
         {
             _signature = value;
             return;
         }
 
-        if (Checksum is not null || !ChecksumAlgorithms.TryParseHeader(name, out var algorithm)
-            || algorithm != declared)
+        // As at AWS, the last of several unsigned values counts.
+        if ((Checksum is not null && signatures is not null)
+            || !ChecksumAlgorithms.TryParseHeader(name, out var algorithm) || algorithm != declared)
         {
             throw BodyErrors.MalformedTrailer();
         }

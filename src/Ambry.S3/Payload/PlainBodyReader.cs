@@ -11,7 +11,7 @@ internal sealed class PlainBodyReader(Stream inner, long? lengthBytes) : BodyRea
         _readBytes += read;
         if (lengthBytes is not null && (_readBytes > lengthBytes || (read == 0 && _readBytes != lengthBytes)))
         {
-            throw BodyErrors.TooShortOrLong();
+            throw BodyErrors.TooShortOrLong(lengthBytes.Value, _readBytes);
         }
 
         return read;

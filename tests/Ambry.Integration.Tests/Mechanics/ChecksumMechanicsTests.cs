@@ -97,7 +97,7 @@ public sealed class ChecksumMechanicsTests(AmbryFixture fixture) : SharedStoreTe
     [Fact]
     public async Task Mechanic_04_a_trailer_that_was_promised_has_to_come()
     {
-        ShouldBeError(await PutFramedAsync("key", UnsignedTrailer, Crc32, null, 65_536), 400, "IncompleteBody");
+        ShouldBeError(await PutFramedAsync("key", UnsignedTrailer, Crc32, null, 65_536), 400, "MalformedTrailerError");
         ShouldBeError(
             await PutFramedAsync("key", UnsignedTrailer, Crc32, "x-amz-checksum-sha1:rubbish", 65_536),
             400,

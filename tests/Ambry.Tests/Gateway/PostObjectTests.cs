@@ -27,6 +27,7 @@ public sealed class PostObjectTests : GatewayTest
                 ("acl", "private"),
                 ("Content-Type", "text/plain"),
                 ("Cache-Control", "max-age=9"),
+                ("Content-MD5", ""),
                 ("x-amz-meta-Colour", "red"),
             ],
             Hello);
@@ -143,7 +144,7 @@ public sealed class PostObjectTests : GatewayTest
     [InlineData("tagging", "<Tagging>", "MalformedXML")]
     [InlineData("x-amz-tagging", "a=1&a=2", "InvalidArgument")]
     [InlineData("x-amz-expected-bucket-owner", "111122223333", "AccessDenied")]
-    [InlineData("x-amz-trailer", "x-amz-checksum-crc32", "InvalidRequest")]
+    [InlineData("x-amz-trailer", "x-amz-checksum-crc32", "MalformedTrailerError")]
     public async Task A_field_means_what_its_header_means(string name, string value, string? code)
     {
         var answer = await PostAsync([("key", "k"), (name, value)], Hello);

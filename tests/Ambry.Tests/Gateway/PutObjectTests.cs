@@ -37,10 +37,9 @@ public sealed class PutObjectTests : GatewayTest
     }
 
     [Theory]
-    [InlineData("Content-MD5")]
     [InlineData("x-amz-checksum-sha256")]
     [InlineData("x-amz-checksum-unheard-of")]
-    public async Task A_blank_digest_is_none(string name)
+    public async Task A_blank_checksum_is_none(string name)
     {
         var answer = await World.PutAsync("/bucket/key", "hello", (name, ""));
         answer.Status.ShouldBe(200, answer.ToString());
@@ -128,11 +127,7 @@ public sealed class PutObjectTests : GatewayTest
     [Fact]
     public async Task A_body_without_a_length_is_refused()
     {
-        var head = World.Signed(
-            "PUT", "/bucket/key", headers: [("Transfer-Encoding", "chunked")], body: "hello"u8.ToArray());
-        var text = Encoding.ASCII.GetString(head).Replace("Content-Length: 5\r\n", "", StringComparison.Ordinal);
-        var answer = await RawClient.SendAsync(
-            World.Address, Encoding.ASCII.GetBytes(text), "5\r\nhello\r\n0\r\n\r\n"u8.ToArray());
+        var answer = await World.SendAsync("PUT", "/bucket/key");
         answer.Status.ShouldBe(411);
         answer.Code.ShouldBe("MissingContentLength");
     }

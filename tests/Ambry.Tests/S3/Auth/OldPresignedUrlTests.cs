@@ -165,8 +165,12 @@ public class OldPresignedUrlTests
     [InlineData("STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER")]
     [InlineData("STREAMING-AWS4-ECDSA-P256-SHA256-PAYLOAD")]
     [InlineData("nonsense")]
-    public void Chunks_signed_with_version_4_have_no_seed_here(string header) => _world.Refuse(
-        Presign("PUT", "/bucket/key", headers: [("x-amz-content-sha256", header)]), "InvalidArgument", 400);
+    public void Any_other_value_is_a_hash_that_no_body_matches(string header)
+    {
+        var authentication = _world.Verifier.Authenticate(
+            Presign("PUT", "/bucket/key", headers: [("x-amz-content-sha256", header)]));
+        (authentication.PayloadKind, authentication.PayloadHash).ShouldBe((PayloadKind.SignedHash, header));
+    }
 
     [Fact]
     public void The_authority_of_a_proxys_target_is_not_signed()

@@ -70,15 +70,17 @@ public class ChunkedBodyTests
             }
 
             var refusal = await BodyWorld.RefuseAsync(_world.Open(request, wire[..length]));
-            refusal.Error.Code.ShouldBe("IncompleteBody", $"cut at {length}");
+            var lacksTrailer = wire.AsSpan(length).StartsWith(BodyWorld.Latin(Crc32));
+            refusal.Error.Code.ShouldBe(lacksTrailer ? "MalformedTrailerError" : "IncompleteBody", $"cut at {length}");
         }
     }
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task A_body_that_goes_on_is_refused(string kind)
+    public async Task A_body_without_a_trailer_that_goes_on_is_refused(string kind)
     {
-        var (request, wire) = Make(kind);
+        var request = _world.Framed(kind, Content.Length);
+        var wire = _world.Frame(request, Content, 100);
         foreach (var excess in (string[])["x", "\r\n", "0\r\n\r\n"])
         {
             byte[] longer = [.. wire, .. BodyWorld.Latin(excess)];
@@ -152,7 +154,7 @@ public class ChunkedBodyTests
     [InlineData("x-amz-meta-a:b", "MalformedTrailerError")]
     [InlineData("x-amz-checksum-crc32", "MalformedTrailerError")]
     [InlineData(":AAAAAA==", "MalformedTrailerError")]
-    [InlineData(null, "IncompleteBody")]
+    [InlineData(null, "MalformedTrailerError")]
     public async Task The_trailer_is_the_declared_one_and_verified(string? trailer, string code)
     {
         foreach (var kind in (string[])[BodyWorld.SignedTrailer, BodyWorld.UnsignedTrailer])
@@ -174,6 +176,16 @@ public class ChunkedBodyTests
         await ExpectAsync(signed, BodyWorld.Latin(twice), "MalformedTrailerError");
         var twiceSigned = text.Replace(signature, signature + signature, StringComparison.Ordinal);
         await ExpectAsync(signed, BodyWorld.Latin(twiceSigned), "MalformedTrailerError");
+    }
+
+    [Theory]
+    [InlineData(";chunk-signature=", " ; chunk-signature=")]
+    [InlineData("\r\nx-amz-trailer-signature", "\n\r\nx-amz-trailer-signature")]
+    public async Task White_space_before_a_signature_is_ignored(string usual, string sent)
+    {
+        var (request, wire) = Make(BodyWorld.SignedTrailer);
+        var text = Encoding.Latin1.GetString(wire).Replace(usual, sent, StringComparison.Ordinal);
+        (await BodyWorld.ReadAsync(_world.Open(request, BodyWorld.Latin(text)))).Bytes.ShouldBe(Content);
     }
 
     [Fact]
@@ -202,8 +214,8 @@ public class ChunkedBodyTests
     [Theory]
     [InlineData("5\r\nhello\r\n0\r\n\r\n", null)]
     [InlineData("05\r\nhello\r\n00\r\n\r\n", null)]
-    [InlineData("6\r\nhello!\r\n0\r\n\r\n", "InvalidChunkSizeError")]
-    [InlineData("7fffffffffffffff\r\nhello", "InvalidChunkSizeError")]
+    [InlineData("6\r\nhello!\r\n0\r\n\r\n", "IncompleteBody")]
+    [InlineData("7fffffffffffffff\r\nhello", "IncompleteBody")]
     [InlineData("ffffffffffffffff\r\nhello", "IncompleteBody")]
     [InlineData("00000000000000005\r\nhello\r\n0\r\n\r\n", "IncompleteBody")]
     [InlineData("4\r\nhell\r\n0\r\n\r\n", "IncompleteBody")]
@@ -245,7 +257,7 @@ public class ChunkedBodyTests
 
     [Theory]
     [InlineData(null, "MissingContentLength", 411)]
-    [InlineData("five", "InvalidArgument", 400)]
+    [InlineData("five", "MissingContentLength", 411)]
     [InlineData("5368709121", "EntityTooLarge", 400)]
     public void The_length_without_framing_is_announced(string? length, string code, int status)
     {

@@ -94,9 +94,9 @@ public class PlainBodyTests
     [InlineData("Content-MD5", "AAAAAAAAAAAAAAAAAAAAAAA=", "InvalidDigest", 400)]
     [InlineData("x-amz-checksum-crc32", "AAAA", "InvalidRequest", 400)]
     [InlineData("x-amz-checksum-sha512", "AAAA", "InvalidRequest", 400)]
-    [InlineData("x-amz-checksum-sha3", "AAAA", "NotImplemented", 501)]
+    [InlineData("x-amz-checksum-sha3", "AAAA", "InvalidRequest", 400)]
     [InlineData("x-amz-sdk-checksum-algorithm", "CRC16", "InvalidRequest", 400)]
-    [InlineData("x-amz-trailer", "x-amz-checksum-crc32", "InvalidRequest", 400)]
+    [InlineData("x-amz-trailer", "x-amz-checksum-crc32", "MalformedTrailerError", 400)]
     public void A_malformed_promise_is_refused_before_the_body(string name, string value, string code, int status) =>
         _world.RefuseHead(_world.Plain(Hello, (name, value)), code, status);
 
