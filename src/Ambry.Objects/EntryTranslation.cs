@@ -64,6 +64,19 @@ internal static class EntryTranslation
     public static IReadOnlyList<NameValue> ToRecords(IReadOnlyList<KeyValuePair<string, string>> pairs) =>
         [.. pairs.Select(pair => new NameValue(pair.Key, pair.Value))];
 
+    public static Outcome<StoredObject> ToOutcome(ObjectPath path, BucketRecord bucket, ObjectResult result)
+    {
+        if (result.Entry is null)
+        {
+            return ObjectErrorMap.From(result.Error);
+        }
+
+        var stored = ToStored(path, bucket, result.Entry);
+        bool isMarkerFound = result.Error == MetadataError.None && stored.IsDeleteMarker;
+        return new Outcome<StoredObject>(
+            isMarkerFound ? ObjectError.DeleteMarker : ObjectErrorMap.From(result.Error), stored);
+    }
+
     public static WriteCondition ToRecord(ObjectCondition condition) => new(
         condition.IfMatch, condition.IfNoneMatch, condition.IfLastModified, condition.IfSizeBytes);
 

@@ -43,4 +43,11 @@ internal static class ObjectErrorMap
         RouterError.Corrupt => ObjectError.Corrupt,
         _ => ObjectError.Internal,
     };
+
+    /// <summary>
+    /// Whether a refused commit is known to have had no effect. "Unavailable" may have been applied: its blob is left
+    /// for the orphan scan, because a leak can be repaired and a lost object cannot.
+    /// </summary>
+    public static bool HadNoEffect(this MetadataError error) =>
+        error is not (MetadataError.None or MetadataError.Unavailable);
 }

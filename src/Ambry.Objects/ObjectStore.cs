@@ -6,22 +6,24 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects;
 
 /// <summary>
-/// The object store over a mapping and a router. Order of every write: bytes durable first, then one command that
-/// installs the name; order of every removal: the name first, the bytes later by the <see cref="Reclaimer"/>. Whatever
-/// stops in between leaks a blob and never loses a name. Holds no mutable state; thread safe.
+/// The object store over a metadata store and a router; it hands each operation to the type that implements it. Every
+/// write makes the bytes durable first and then commits the key with one command. Every removal deletes the key first,
+/// and the <see cref="Reclaimer"/> deletes the bytes later. A crash in between leaks a blob and never loses an object.
+/// Thread safe.
 /// </summary>
-public sealed partial class ObjectStore : IObjectStore
+public sealed class ObjectStore : IObjectStore
 {
     /// <summary>One tenant for now: every blob is written in account 1, container 1.</summary>
     internal const ushort Account = 1;
     internal const ushort Container = 1;
 
-    private readonly IMetadataStore _metadata;
-    private readonly IBlobRouter _router;
-    private readonly IIdSource _ids;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly ObjectStoreOptions _options;
+    private readonly BucketOperations _buckets;
+    private readonly ObjectReads _reads;
+    private readonly ObjectWrites _writes;
+    private readonly ObjectCopies _copies;
+    private readonly ObjectRenames _renames;
+    private readonly ObjectAppends _appends;
+    private readonly MultipartUploads _uploads;
 
     /// <param name="options">Null for the defaults.</param>
     public ObjectStore(
@@ -32,176 +34,123 @@ public sealed partial class ObjectStore : IObjectStore
         ILogger<ObjectStore> logger,
         ObjectStoreOptions? options = null)
     {
-        _options = options ?? new ObjectStoreOptions();
-        _metadata = metadata;
-        _router = router;
-        _ids = ids;
-        _time = time;
-        _logger = logger;
+        var clock = new ObjectClock(time);
+        _buckets = new BucketOperations(metadata, clock);
+        _reads = new ObjectReads(metadata, router, logger);
+        var pending = new PendingBlobs(metadata, router, clock, logger, options ?? new ObjectStoreOptions());
+        var shared = new SharedBlobs(metadata, clock, logger);
+        var loans = new BlobLoans(metadata, router, ids, pending, shared);
+        _writes = new ObjectWrites(metadata, router, ids, clock, _reads, pending);
+        _copies = new ObjectCopies(metadata, ids, clock, _reads, shared);
+        _renames = new ObjectRenames(metadata, ids, clock, shared);
+        _appends = new ObjectAppends(metadata, router, ids, clock, pending, loans);
+        _uploads = new MultipartUploads(metadata, router, ids, clock, _reads, pending, loans);
     }
 
-    public async ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token)
-    {
-        var seed = new BucketSeed(request.Name, request.Owner, request.Region, Width: 0, Now());
-        var result = await _metadata.CreateBucketAsync(
-            seed with { Settings = seed.Settings.AddRange(request.Settings) }, token);
-        return new Outcome<Bucket>(
-            ObjectErrorMap.From(result.Error), result.Bucket is null ? null : EntryTranslation.ToBucket(result.Bucket));
-    }
+    public ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token) =>
+        _buckets.CreateBucketAsync(request, token);
 
-    public async ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token)
-    {
-        var record = await FindRecordAsync(bucket, token);
-        return record is null ? ObjectError.NoSuchBucket : EntryTranslation.ToBucket(record);
-    }
+    public ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token) =>
+        _buckets.FindBucketAsync(bucket, token);
 
     public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
         Bucket bucket, string name, CancellationToken token) =>
-        _metadata.FindBucketSettingAsync(bucket.Record, name, token);
+        _buckets.FindBucketSettingAsync(bucket, name, token);
 
-    public async ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token)
-    {
-        var buckets = await _metadata.ListBucketsAsync(token);
-        return [.. buckets.Select(EntryTranslation.ToBucket)];
-    }
+    public ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token) =>
+        _buckets.ListBucketsAsync(token);
 
-    public async ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token)
-    {
-        var record = await FindRecordAsync(bucket, token);
-        if (record is null)
-        {
-            return ObjectError.NoSuchBucket;
-        }
+    public ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token) =>
+        _buckets.DeleteBucketAsync(bucket, token);
 
-        // Uploads under way keep no bucket: whoever emptied it saw no object in it, as after a client that was killed.
-        var error = await _metadata.DeleteBucketAsync(record, token);
-        if (error == MetadataError.BucketNotEmpty && await AbortUploadsOfEmptyAsync(record, token))
-        {
-            error = await _metadata.DeleteBucketAsync(record, token);
-        }
+    public ValueTask<Outcome<Bucket>> SetBucketSettingAsync(
+        BucketRef bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
+        _buckets.SetBucketSettingAsync(bucket, name, value, token);
 
-        return ObjectErrorMap.From(error);
-    }
+    public ValueTask<Outcome<StoredObject>> FindObjectAsync(
+        ObjectPath path, string? versionId, CancellationToken token) =>
+        _reads.FindObjectAsync(path, versionId, token);
 
-    public async ValueTask<Outcome<Bucket>> SetBucketSettingAsync(
-        BucketRef bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
-    {
-        var record = await FindRecordAsync(bucket, token);
-        if (record is null)
-        {
-            return ObjectError.NoSuchBucket;
-        }
+    public ValueTask<Outcome<ObjectReader>> OpenReadAsync(
+        StoredObject source, long offset, long length, CancellationToken token) =>
+        _reads.OpenReadAsync(source, offset, length, token);
 
-        var result = await _metadata.SetBucketSettingAsync(record, name, value, token);
-        return result.Error == MetadataError.None && result.Bucket is not null
-            ? EntryTranslation.ToBucket(result.Bucket)
-            : ObjectErrorMap.From(result.Error);
-    }
+    public ValueTask<Outcome<ObjectListing>> ListObjectsAsync(
+        BucketRef bucket, ListRequest request, CancellationToken token) =>
+        _reads.ListObjectsAsync(bucket, request, token);
 
-    public async ValueTask<Outcome<ObjectReader>> OpenReadAsync(
-        StoredObject source, long offset, long length, CancellationToken token)
-    {
-        // The version was there when it was looked up; a blob that was displaced since then stays readable.
-        var opened = await _router.OpenReadAsync(
-            source.Entry.Handle.Id, offset, length, ReadScope.IncludeDeleted, token);
-        if (opened.Reader is null)
-        {
-            if (opened.Error == RouterError.NotFound && !await IsThereAsync(source, token))
-            {
-                // Displaced, and not kept for as long as this took. Whoever asks again gets what is there now.
-                return ObjectError.Unavailable;
-            }
+    public ValueTask<Outcome<VersionListing>> ListVersionsAsync(
+        BucketRef bucket, ListVersionsRequest request, CancellationToken token) =>
+        _reads.ListVersionsAsync(bucket, request, token);
 
-            var error = ObjectErrorMap.From(opened.Error);
-            if (error is ObjectError.Corrupt or ObjectError.Internal)
-            {
-                Log.BlobUnreadable(_logger, source.Entry.Handle.Id, opened.Error);
-            }
+    public ValueTask<Outcome<StoredObject>> PutObjectAsync(
+        ObjectPath path, PutObjectRequest request, CancellationToken token) =>
+        _writes.PutObjectAsync(path, request, token);
 
-            return error;
-        }
+    public ValueTask<Outcome<StoredObject>> SetTagsAsync(
+        ObjectPath path,
+        string? versionId,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
+        CancellationToken token) =>
+        _writes.SetTagsAsync(path, versionId, tags, token);
 
-        return new ObjectReader(opened.Reader);
-    }
+    public ValueTask<Outcome<StoredObject>> DeleteObjectAsync(
+        ObjectPath path, DeleteObjectRequest request, CancellationToken token) =>
+        _writes.DeleteObjectAsync(path, request, token);
 
-    public async ValueTask<Outcome<ObjectListing>> ListObjectsAsync(
-        BucketRef bucket, ListRequest request, CancellationToken token)
-    {
-        var record = await FindRecordAsync(bucket, token);
-        if (record is null)
-        {
-            return ObjectError.NoSuchBucket;
-        }
+    public ValueTask<Outcome<StoredObject>> CopyObjectAsync(
+        ObjectPath source,
+        string? sourceVersionId,
+        ObjectPath target,
+        Func<StoredObject, CopyObjectRequest> decide,
+        CancellationToken token) =>
+        _copies.CopyObjectAsync(source, sourceVersionId, target, decide, token);
 
-        var query = new ListQuery(request.Prefix, request.Delimiter, request.After, request.MaxItems);
-        var page = await _metadata.ListObjectsAsync(record, query, token);
-        if (page.Error != MetadataError.None)
-        {
-            return ObjectErrorMap.From(page.Error);
-        }
+    public ValueTask<Outcome<StoredObject>> RenameObjectAsync(
+        ObjectPath source, ObjectPath target, RenameObjectRequest request, CancellationToken token) =>
+        _renames.RenameObjectAsync(source, target, request, token);
 
-        var items = page.Items.Select(item => new ObjectListItem(
-            item.Key,
-            item.Entry is { } entry
-                ? EntryTranslation.ToStored(new ObjectPath(bucket, item.Key), record, entry, isListed: true)
-                : null));
-        return new ObjectListing([.. items], page.IsTruncated);
-    }
+    public ValueTask<Outcome<StoredObject>> AppendObjectAsync(
+        StoredObject current, AppendObjectRequest request, CancellationToken token) =>
+        _appends.AppendObjectAsync(current, request, token);
 
-    /// <summary>
-    /// Null when there is no such bucket, also when another one has its name by now. Every bucket that a caller names
-    /// is looked up here, so that what one was allowed to do is never done to the other.
-    /// </summary>
-    private async ValueTask<BucketRecord?> FindRecordAsync(BucketRef bucket, CancellationToken token)
-    {
-        var record = await _metadata.FindBucketAsync(bucket.Name, token);
-        return record is not null && bucket.Means(record) ? record : null;
-    }
+    public ValueTask<Outcome<MultipartUpload>> CreateUploadAsync(
+        ObjectPath path, CreateUploadRequest request, CancellationToken token) =>
+        _uploads.CreateUploadAsync(path, request, token);
 
-    private async ValueTask<bool> IsThereAsync(StoredObject source, CancellationToken token)
-    {
-        var bucket = await FindRecordAsync(source.Path.Bucket, token);
-        if (bucket is null)
-        {
-            return false;
-        }
+    public ValueTask<Outcome<MultipartUpload>> FindUploadAsync(
+        ObjectPath path, string uploadId, CancellationToken token) =>
+        _uploads.FindUploadAsync(path, uploadId, token);
 
-        var found = await _metadata.FindVersionAsync(
-            bucket, new ObjectKey(source.Path.Key), VersionRef.Of(source.Entry), token);
-        return found.Entry?.Handle.Id == source.Entry.Handle.Id;
-    }
+    public ValueTask<Outcome<StoredPart>> PutPartAsync(
+        ObjectPath path, string uploadId, int partNumber, ObjectContent content, CancellationToken token) =>
+        _uploads.PutPartAsync(path, uploadId, partNumber, content, token);
 
-    private static Outcome<StoredObject> ToOutcome(ObjectPath path, BucketRecord bucket, ObjectResult result)
-    {
-        if (result.Entry is null)
-        {
-            return ObjectErrorMap.From(result.Error);
-        }
+    public ValueTask<Outcome<StoredPart>> LendPartAsync(
+        StoredObject source,
+        ObjectPath path,
+        string uploadId,
+        int partNumber,
+        ContentDigest digest,
+        CancellationToken token) =>
+        _uploads.LendPartAsync(source, path, uploadId, partNumber, digest, token);
 
-        var stored = EntryTranslation.ToStored(path, bucket, result.Entry);
-        bool isMarkerFound = result.Error == MetadataError.None && stored.IsDeleteMarker;
-        return new Outcome<StoredObject>(
-            isMarkerFound ? ObjectError.DeleteMarker : ObjectErrorMap.From(result.Error), stored);
-    }
+    public ValueTask<Outcome<PartListing>> ListPartsAsync(
+        ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token) =>
+        _uploads.ListPartsAsync(path, uploadId, afterPart, maxParts, token);
 
-    /// <summary>Times are stored to the millisecond; S3 shows their seconds.</summary>
-    private DateTimeOffset Now() =>
-        DateTimeOffset.FromUnixTimeMilliseconds(_time.GetUtcNow().ToUnixTimeMilliseconds());
+    public ValueTask<Outcome<UploadListing>> ListUploadsAsync(
+        BucketRef bucket, ListUploadsRequest request, CancellationToken token) =>
+        _uploads.ListUploadsAsync(bucket, request, token);
 
-    /// <summary>
-    /// Whether a refused commit is known to have had no effect. "Unavailable" may have been applied: its blob is left
-    /// for the orphan scan, because a leak can be repaired and a lost object cannot.
-    /// </summary>
-    private static bool HadNoEffect(MetadataError error) =>
-        error is not (MetadataError.None or MetadataError.Unavailable);
+    public ValueTask<ObjectError> AbortUploadAsync(ObjectPath path, string uploadId, CancellationToken token) =>
+        _uploads.AbortUploadAsync(path, uploadId, token);
 
-    /// <summary>Deletes a blob that no name was ever given to. A failure leaks it and is logged.</summary>
-    private async ValueTask DiscardAsync(BlobId blob, DeleteScope scope)
-    {
-        var error = await _router.DeleteAsync(blob, scope, CancellationToken.None);
-        if (error is not (RouterError.None or RouterError.NotFound))
-        {
-            Log.BlobLeaked(_logger, blob, error);
-        }
-    }
+    public ValueTask<Outcome<StoredObject>> CompleteUploadAsync(
+        ObjectPath path, string uploadId, CompleteUploadRequest request, CancellationToken token) =>
+        _uploads.CompleteUploadAsync(path, uploadId, request, token);
+
+    public ValueTask<Outcome<StoredObject>> FindCompletedUploadAsync(
+        ObjectPath path, string uploadId, CancellationToken token) =>
+        _uploads.FindCompletedUploadAsync(path, uploadId, token);
 }

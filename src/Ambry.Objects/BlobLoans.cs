@@ -4,79 +4,30 @@ using Ambry.Router;
 
 namespace Ambry.Objects;
 
-/// <content>
+/// <summary>
 /// Loans: lists of what another name's blob is made of. First the list is written, which says whose holder it is, then
 /// it becomes a holder of that blob, provided that the other name still holds it, then somebody takes the list as a
 /// part. What stops in between leaves a list that the orphan scan finds, and whose holder it gives back.
-/// </content>
-public sealed partial class ObjectStore
+/// </summary>
+internal sealed class BlobLoans(
+    IMetadataStore metadata, IBlobRouter router, IIdSource ids, PendingBlobs pending, SharedBlobs shared)
 {
     /// <summary>How many lists are asked for at a time when a source has loans itself.</summary>
     private const int ListsInFlight = 16;
 
-    public async ValueTask<Outcome<StoredPart>> LendPartAsync(
-        StoredObject source,
-        ObjectPath path,
-        string uploadId,
-        int partNumber,
-        ContentDigest digest,
-        CancellationToken token)
-    {
-        var located = await LocateUploadAsync(path, uploadId, token);
-        if (located.Upload is not { } upload || located.Bucket is not { } bucket)
-        {
-            return located.Error;
-        }
-
-        var begun = await BeginAsync(bucket, upload.Key, upload.Owner, upload.Id, token);
-        var annotation = begun with
-        {
-            PartNumber = partNumber,
-            ETag = digest.ETag,
-            LastModified = Now(),
-            Checksums = [.. digest.Checksums.Select(sum => EntryTranslation.ToRecord(sum)!)],
-        };
-        var lent = await LendAsync(source, annotation, token);
-        if (lent.Release is not { } release)
-        {
-            return lent.Error;
-        }
-
-        if (IsTooLate(annotation, lent.List.Id))
-        {
-            await TakeBackAsync(lent.List.Id, release);
-            return ObjectError.Unavailable;
-        }
-
-        var part = new PartRecord(
-            partNumber,
-            lent.List.Id,
-            lent.List.SizeBytes,
-            annotation.ETag,
-            annotation.LastModified,
-            annotation.Checksums);
-        var error = await _metadata.PutPartAsync(bucket, upload.Key, upload.Id, part, CancellationToken.None);
-        if (HadNoEffect(error))
-        {
-            await TakeBackAsync(lent.List.Id, release);
-        }
-
-        return error == MetadataError.None ? EntryTranslation.ToStored(part) : ObjectErrorMap.From(error);
-    }
-
     /// <summary>Conflict when the source has let go of its blob, or that is made of more than a list has room
     /// for.</summary>
-    private async ValueTask<Lent> LendAsync(StoredObject source, BlobAnnotation annotation, CancellationToken token)
+    public async ValueTask<Lent> LendAsync(StoredObject source, BlobAnnotation annotation, CancellationToken token)
     {
         var entry = source.Entry;
-        var bucket = await FindRecordAsync(source.Path.Bucket, token);
+        var bucket = await metadata.FindRecordAsync(source.Path.Bucket, token);
         if (bucket is null)
         {
             return new Lent(ObjectError.Conflict);
         }
 
         var key = new ObjectKey(source.Path.Key);
-        var holder = _ids.NextId();
+        var holder = ids.NextId();
         var home = entry.Handle.Home ?? new HandleHome(bucket, key, entry.HolderId);
         var release = new HolderRelease(entry.Handle.Id, home, holder);
         var (error, pieces) = await PiecesOfAsync(entry, token);
@@ -86,11 +37,9 @@ public sealed partial class ObjectStore
             return new Lent(isGone ? ObjectError.Conflict : error);
         }
 
-        var options = new PutBlobOptions(Account, Container, (annotation with { Loan = release }).Encode())
-        {
-            IsLoan = true,
-        };
-        var list = await _router.StitchAsync(options, pieces, token);
+        var encoded = (annotation with { Loan = release }).Encode();
+        var options = new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, encoded) { IsLoan = true };
+        var list = await router.StitchAsync(options, pieces, token);
         if (list.Error != RouterError.None)
         {
             // The one thing that can be wrong with the request is that the list is too long.
@@ -99,7 +48,7 @@ public sealed partial class ObjectStore
         }
 
         // What is listed is as it was: the source has held it until now, or is refused.
-        var held = await _metadata.AddHolderAsync(bucket, key, entry, holder, token);
+        var held = await metadata.AddHolderAsync(bucket, key, entry, holder, token);
         if (held != MetadataError.None)
         {
             await TakeBackAsync(list.Id, release);
@@ -107,6 +56,29 @@ public sealed partial class ObjectStore
         }
 
         return new Lent(ObjectError.None, new BlobPart(list.Id, list.SizeBytes), release);
+    }
+
+    /// <summary>The parts of an object that was put together; of any other its blob.</summary>
+    public async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Parts)> PartsOfAsync(
+        ObjectEntry entry, CancellationToken token)
+    {
+        var whole = new BlobPart(entry.Handle.Id, entry.SizeBytes);
+        if (!whole.Id.IsList)
+        {
+            return (ObjectError.None, [whole]);
+        }
+
+        var list = await router.GetPartsAsync(whole.Id, ReadScope.IncludeDeleted, token);
+        return list.Error != RouterError.None ? (ObjectErrorMap.From(list.Error), [])
+            : list.Parts[0].Id.Kind == BlobKind.Chunk ? (ObjectError.None, [whole])
+            : (ObjectError.None, list.Parts);
+    }
+
+    /// <summary>Of a loan that nobody took.</summary>
+    public async ValueTask TakeBackAsync(BlobId list, HolderRelease release)
+    {
+        await shared.ReleaseAsync(release);
+        await pending.DiscardAsync(list, DeleteScope.MetadataBlobOnly);
     }
 
     /// <summary>
@@ -126,7 +98,7 @@ public sealed partial class ObjectStore
         foreach (var batch in parts.Chunk(ListsInFlight))
         {
             var lists = await Task.WhenAll(batch.Select(part => IsLoan(part)
-                ? _router.GetPartsAsync(part.Id, ReadScope.IncludeDeleted, token).AsTask()
+                ? router.GetPartsAsync(part.Id, ReadScope.IncludeDeleted, token).AsTask()
                 : Task.FromResult(new BlobPartsResult(RouterError.None, [part]))));
             foreach (var list in lists)
             {
@@ -149,47 +121,15 @@ public sealed partial class ObjectStore
         static bool IsLoan(BlobPart part) => part.Id.Kind == BlobKind.Loan;
     }
 
-    /// <summary>The parts of an object that was put together; of any other its blob.</summary>
-    private async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Parts)> PartsOfAsync(
-        ObjectEntry entry, CancellationToken token)
-    {
-        var whole = new BlobPart(entry.Handle.Id, entry.SizeBytes);
-        if (!whole.Id.IsList)
-        {
-            return (ObjectError.None, [whole]);
-        }
-
-        var list = await _router.GetPartsAsync(whole.Id, ReadScope.IncludeDeleted, token);
-        return list.Error != RouterError.None ? (ObjectErrorMap.From(list.Error), [])
-            : list.Parts[0].Id.Kind == BlobKind.Chunk ? (ObjectError.None, [whole])
-            : (ObjectError.None, list.Parts);
-    }
-
     /// <summary>Nothing holds the source's blob for this request while it is read: it may have been deleted with its
     /// name.</summary>
     private async ValueTask<bool> IsStillThereAsync(
         BucketRecord bucket, ObjectKey key, ObjectEntry entry, CancellationToken token)
     {
-        var now = await _metadata.FindVersionAsync(bucket, key, VersionRef.Of(entry), token);
+        var now = await metadata.FindVersionAsync(bucket, key, VersionRef.Of(entry), token);
         return now.Error == MetadataError.None && now.Entry?.HolderId == entry.HolderId;
     }
 
-    /// <summary>Of a loan that nobody took.</summary>
-    private async ValueTask TakeBackAsync(BlobId list, HolderRelease release)
-    {
-        await ReleaseAsync(release);
-        await DiscardAsync(list, DeleteScope.MetadataBlobOnly);
-    }
-
-    private async ValueTask ReleaseAsync(HolderRelease release)
-    {
-        var released = await _metadata.ReleaseHolderAsync(release, CancellationToken.None);
-        if (released != MetadataError.None)
-        {
-            Log.HolderLeaked(_logger, release.Blob, released);
-        }
-    }
-
     /// <param name="Release">Null when nothing was lent.</param>
-    private readonly record struct Lent(ObjectError Error, BlobPart List = default, HolderRelease? Release = null);
+    public readonly record struct Lent(ObjectError Error, BlobPart List = default, HolderRelease? Release = null);
 }

@@ -1,27 +1,28 @@
 using Ambry.Metadata;
+using Ambry.Protocol;
 
 namespace Ambry.Objects;
 
-/// <content>
+/// <summary>
 /// Renaming: the blob gets a holder more, then it gets the new name, then the old name goes, each durable before the
 /// next begins. What stops in between leaves a holder too many, or both names; the same request again takes the old one
 /// away. There is no moment without a name.
-/// </content>
-public sealed partial class ObjectStore
+/// </summary>
+internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, ObjectClock clock, SharedBlobs shared)
 {
     public async ValueTask<Outcome<StoredObject>> RenameObjectAsync(
         ObjectPath source, ObjectPath target, RenameObjectRequest request, CancellationToken token)
     {
-        for (int attempt = 0; attempt < CopyAttempts; attempt++)
+        for (int attempt = 0; attempt < SharedBlobs.CopyAttempts; attempt++)
         {
-            var bucket = await FindRecordAsync(source.Bucket, token);
+            var bucket = await metadata.FindRecordAsync(source.Bucket, token);
             if (bucket is null)
             {
                 return ObjectError.NoSuchBucket;
             }
 
-            var found = await _metadata.FindObjectAsync(bucket, new ObjectKey(source.Key), token);
-            var present = await _metadata.FindObjectAsync(bucket, new ObjectKey(target.Key), token);
+            var found = await metadata.FindObjectAsync(bucket, new ObjectKey(source.Key), token);
+            var present = await metadata.FindObjectAsync(bucket, new ObjectKey(target.Key), token);
             foreach (var error in new[] { found.Error, present.Error })
             {
                 if (error is not (MetadataError.None or MetadataError.NoSuchKey))
@@ -81,8 +82,8 @@ public sealed partial class ObjectStore
         Renaming renaming, ObjectEntry source, RenameObjectRequest request, CancellationToken token)
     {
         var key = new ObjectKey(renaming.SourcePath.Key);
-        var holder = SharingId.Create(_ids, Now());
-        var held = await _metadata.AddHolderAsync(renaming.Bucket, key, source, holder, token);
+        var holder = SharingId.Create(ids, clock.Now());
+        var held = await metadata.AddHolderAsync(renaming.Bucket, key, source, holder, token);
         if (held != MetadataError.None)
         {
             return new ObjectResult(held, null);
@@ -98,10 +99,10 @@ public sealed partial class ObjectStore
             UploadId = null,
         };
         var target = new ObjectKey(renaming.TargetPath.Key);
-        var sharing = new Sharing(
+        var sharing = new SharedBlobs.Sharing(
             renaming.Bucket, key, source, new HolderRelease(source.Handle.Id, home, holder));
-        return await NameSharedAsync(sharing, () => renaming.Target is { } displaced
-            ? _metadata.ExchangeObjectAsync(
+        return await shared.NameSharedAsync(sharing, () => renaming.Target is { } displaced
+            ? metadata.ExchangeObjectAsync(
                 renaming.Bucket,
                 target,
                 displaced.HolderId,
@@ -109,7 +110,7 @@ public sealed partial class ObjectStore
                 absorbs: false,
                 keepsTags: false,
                 CancellationToken.None)
-            : _metadata.CommitObjectAsync(
+            : metadata.CommitObjectAsync(
                 renaming.Bucket, target, entry, new WriteCondition(IfNoneMatch: "*"), CancellationToken.None));
     }
 
@@ -117,7 +118,7 @@ public sealed partial class ObjectStore
     private async ValueTask<Outcome<StoredObject>> FinishAsync(Renaming renaming, Guid source, bool isInstalledNow)
     {
         var target = renaming.Target!;
-        var gone = await _metadata.ExchangeObjectAsync(
+        var gone = await metadata.ExchangeObjectAsync(
             renaming.Bucket,
             new ObjectKey(renaming.SourcePath.Key),
             source,
@@ -143,7 +144,7 @@ public sealed partial class ObjectStore
             return target;
         }
 
-        var set = await _metadata.SetTagsAsync(
+        var set = await metadata.SetTagsAsync(
             renaming.Bucket,
             new ObjectKey(renaming.TargetPath.Key),
             VersionRef.Of(target),

@@ -1,24 +1,32 @@
 using Ambry.Metadata;
+using Ambry.Protocol;
 using Ambry.Router;
 
 namespace Ambry.Objects;
 
-/// <content>Multipart uploads: a part is a blob, and Complete writes one metadata blob over them.</content>
-public sealed partial class ObjectStore
+/// <summary>Multipart uploads: a part is a blob, and Complete writes one metadata blob over them.</summary>
+internal sealed class MultipartUploads(
+    IMetadataStore metadata,
+    IBlobRouter router,
+    IIdSource ids,
+    ObjectClock clock,
+    ObjectReads reads,
+    PendingBlobs pending,
+    BlobLoans loans)
 {
     public async ValueTask<Outcome<MultipartUpload>> CreateUploadAsync(
         ObjectPath path, CreateUploadRequest request, CancellationToken token)
     {
-        var bucket = await FindRecordAsync(path.Bucket, token);
+        var bucket = await metadata.FindRecordAsync(path.Bucket, token);
         if (bucket is null)
         {
             return ObjectError.NoSuchBucket;
         }
 
-        var now = Now();
+        var now = clock.Now();
         var upload = new UploadRecord
         {
-            Id = UploadIds.Create(_ids.NextId(), now),
+            Id = UploadIds.Create(ids.NextId(), now),
             Key = new ObjectKey(path.Key),
             InitiatedAt = now,
             Owner = request.Owner,
@@ -28,7 +36,7 @@ public sealed partial class ObjectStore
             ChecksumAlgorithm = request.ChecksumAlgorithm,
             ChecksumIsComposite = request.ChecksumIsComposite,
         };
-        var error = await _metadata.CreateUploadAsync(bucket, upload, token);
+        var error = await metadata.CreateUploadAsync(bucket, upload, token);
         return error == MetadataError.None
             ? EntryTranslation.ToUpload(path.Bucket, upload)
             : ObjectErrorMap.From(error);
@@ -51,28 +59,78 @@ public sealed partial class ObjectStore
         }
 
         var upload = located.Upload;
-        var begun = await BeginAsync(located.Bucket, upload.Key, upload.Owner, upload.Id, token);
-        var write = new PartWrite(begun, partNumber, content, Now);
-        var options = ToOptions(write.Annotation, content.LengthBytes, write.Describe);
-        var put = await _router.PutAsync(options, content.Stream, token);
+        var begun = await pending.BeginAsync(located.Bucket, upload.Key, upload.Owner, upload.Id, token);
+        var write = new PartWrite(begun, partNumber, content, clock.Now);
+        var options = PendingBlobs.ToOptions(write.Annotation, content.LengthBytes, write.Describe);
+        var put = await router.PutAsync(options, content.Stream, token);
         if (put.Error != RouterError.None)
         {
             return ObjectErrorMap.From(put.Error);
         }
 
-        if (IsTooLate(write.Annotation, put.Id))
+        if (pending.IsTooLate(write.Annotation, put.Id))
         {
-            await DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
             return ObjectError.Unavailable;
         }
 
         var part = write.ToRecord(put);
-        var error = await _metadata.PutPartAsync(
+        var error = await metadata.PutPartAsync(
             located.Bucket, located.Upload.Key, located.Upload.Id, part, CancellationToken.None);
-        await RescueAsync(write.Annotation, put.Id, error);
-        if (HadNoEffect(error))
+        await pending.RescueAsync(write.Annotation, put.Id, error);
+        if (error.HadNoEffect())
         {
-            await DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+        }
+
+        return error == MetadataError.None ? EntryTranslation.ToStored(part) : ObjectErrorMap.From(error);
+    }
+
+    public async ValueTask<Outcome<StoredPart>> LendPartAsync(
+        StoredObject source,
+        ObjectPath path,
+        string uploadId,
+        int partNumber,
+        ContentDigest digest,
+        CancellationToken token)
+    {
+        var located = await LocateUploadAsync(path, uploadId, token);
+        if (located.Upload is not { } upload || located.Bucket is not { } bucket)
+        {
+            return located.Error;
+        }
+
+        var begun = await pending.BeginAsync(bucket, upload.Key, upload.Owner, upload.Id, token);
+        var annotation = begun with
+        {
+            PartNumber = partNumber,
+            ETag = digest.ETag,
+            LastModified = clock.Now(),
+            Checksums = [.. digest.Checksums.Select(sum => EntryTranslation.ToRecord(sum)!)],
+        };
+        var lent = await loans.LendAsync(source, annotation, token);
+        if (lent.Release is not { } release)
+        {
+            return lent.Error;
+        }
+
+        if (pending.IsTooLate(annotation, lent.List.Id))
+        {
+            await loans.TakeBackAsync(lent.List.Id, release);
+            return ObjectError.Unavailable;
+        }
+
+        var part = new PartRecord(
+            partNumber,
+            lent.List.Id,
+            lent.List.SizeBytes,
+            annotation.ETag,
+            annotation.LastModified,
+            annotation.Checksums);
+        var error = await metadata.PutPartAsync(bucket, upload.Key, upload.Id, part, CancellationToken.None);
+        if (error.HadNoEffect())
+        {
+            await loans.TakeBackAsync(lent.List.Id, release);
         }
 
         return error == MetadataError.None ? EntryTranslation.ToStored(part) : ObjectErrorMap.From(error);
@@ -81,7 +139,7 @@ public sealed partial class ObjectStore
     public async ValueTask<Outcome<PartListing>> ListPartsAsync(
         ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token)
     {
-        var bucket = await FindRecordAsync(path.Bucket, token);
+        var bucket = await metadata.FindRecordAsync(path.Bucket, token);
         if (bucket is null)
         {
             return ObjectError.NoSuchBucket;
@@ -92,7 +150,7 @@ public sealed partial class ObjectStore
             return ObjectError.NoSuchUpload;
         }
 
-        var page = await _metadata.ListPartsAsync(bucket, new ObjectKey(path.Key), id, afterPart, maxParts, token);
+        var page = await metadata.ListPartsAsync(bucket, new ObjectKey(path.Key), id, afterPart, maxParts, token);
         return page.Error == MetadataError.None && page.Upload is not null
             ? new PartListing(
                 EntryTranslation.ToUpload(path.Bucket, page.Upload),
@@ -104,7 +162,7 @@ public sealed partial class ObjectStore
     public async ValueTask<Outcome<UploadListing>> ListUploadsAsync(
         BucketRef bucket, ListUploadsRequest request, CancellationToken token)
     {
-        var record = await FindRecordAsync(bucket, token);
+        var record = await metadata.FindRecordAsync(bucket, token);
         if (record is null)
         {
             return ObjectError.NoSuchBucket;
@@ -116,7 +174,7 @@ public sealed partial class ObjectStore
             ? UploadIds.TryParse(text, out var parsed) ? parsed : Guid.Empty
             : null;
         var query = new UploadListQuery(request.Prefix, request.Delimiter, request.KeyMarker, marker, request.MaxItems);
-        var page = await _metadata.ListUploadsAsync(record, query, token);
+        var page = await metadata.ListUploadsAsync(record, query, token);
         if (page.Error != MetadataError.None)
         {
             return ObjectErrorMap.From(page.Error);
@@ -133,7 +191,7 @@ public sealed partial class ObjectStore
         return located.Upload is null || located.Bucket is null
             ? located.Error
             : ObjectErrorMap.From(
-                await _metadata.AbortUploadAsync(located.Bucket, located.Upload.Key, located.Upload.Id, token));
+                await metadata.AbortUploadAsync(located.Bucket, located.Upload.Key, located.Upload.Id, token));
     }
 
     public async ValueTask<Outcome<StoredObject>> CompleteUploadAsync(
@@ -152,18 +210,18 @@ public sealed partial class ObjectStore
         }
 
         var entry = DescribeCompleted(located.Upload, request);
-        var begun = await BeginAsync(located.Bucket, located.Upload.Key, entry.Owner, entry.HolderId, token);
+        var begun = await pending.BeginAsync(located.Bucket, located.Upload.Key, entry.Owner, entry.HolderId, token);
         var annotation = Complete(begun, located.Upload, entry);
         var parts = request.Parts.Select(part => new BlobPart(part.Record.Blob, part.SizeBytes)).ToList();
-        var stitched = await _router.StitchAsync(
-            new PutBlobOptions(Account, Container, annotation.Encode()), parts, token);
+        var stitched = await router.StitchAsync(
+            new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, annotation.Encode()), parts, token);
         if (stitched.Error != RouterError.None)
         {
             return ObjectErrorMap.From(stitched.Error);
         }
 
         entry = entry with { Handle = new BlobHandle(stitched.Id) };
-        var result = await _metadata.CompleteUploadAsync(
+        var result = await metadata.CompleteUploadAsync(
             located.Bucket,
             located.Upload.Key,
             located.Upload.Id,
@@ -171,67 +229,35 @@ public sealed partial class ObjectStore
             entry,
             EntryTranslation.ToRecord(request.Condition),
             CancellationToken.None);
-        await RescueAsync(annotation, stitched.Id, result.Error);
+        await pending.RescueAsync(annotation, stitched.Id, result.Error);
 
         // Refused, or another Complete of the same upload was first: the parts are not ours to delete, the list over
         // them is.
         bool lostRace = result.Error == MetadataError.None && result.Entry?.Handle.Id != stitched.Id;
-        if (HadNoEffect(result.Error) || lostRace)
+        if (result.Error.HadNoEffect() || lostRace)
         {
-            await DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
+            await pending.DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
         }
 
-        return ToOutcome(path, located.Bucket, result);
+        return EntryTranslation.ToOutcome(path, located.Bucket, result);
     }
 
     public async ValueTask<Outcome<StoredObject>> FindCompletedUploadAsync(
         ObjectPath path, string uploadId, CancellationToken token)
     {
-        var found = await FindObjectAsync(path, versionId: null, token);
+        var found = await reads.FindObjectAsync(path, versionId: null, token);
         bool isTheOne = found.Value is not null && UploadIds.TryParse(uploadId, out var id)
             && found.Value.Entry.UploadId == id;
         return isTheOne || found.Error == ObjectError.NoSuchBucket ? found : ObjectError.NoSuchUpload;
     }
 
-    /// <summary>
-    /// Aborts the uploads under way in a bucket that has nothing else. False when it has, and when there are still more
-    /// uploads after so many: whoever begins them faster than they can be aborted is using the bucket.
-    /// </summary>
-    private async ValueTask<bool> AbortUploadsOfEmptyAsync(BucketRecord bucket, CancellationToken token)
-    {
-        const int PageMax = 100;
-        var versions = await _metadata.ListVersionsAsync(
-            bucket, new VersionListQuery(default, default, default, VersionMarker: null, MaxItems: 1), token);
-        if (versions.Error != MetadataError.None || versions.Items.Count > 0)
-        {
-            return false;
-        }
-
-        var first = new UploadListQuery(default, default, default, UploadIdMarker: null, MaxItems: 1000);
-        for (int page = 0; page < PageMax; page++)
-        {
-            var uploads = await _metadata.ListUploadsAsync(bucket, first, token);
-            foreach (var upload in uploads.Items.Select(item => item.Upload).OfType<UploadRecord>())
-            {
-                await _metadata.AbortUploadAsync(bucket, upload.Key, upload.Id, token);
-            }
-
-            if (uploads.Error != MetadataError.None || !uploads.IsTruncated)
-            {
-                return uploads.Error == MetadataError.None;
-            }
-        }
-
-        return false;
-    }
-
     private ObjectEntry DescribeCompleted(UploadRecord upload, CompleteUploadRequest request) => new()
     {
-        HolderId = _ids.NextId(),
+        HolderId = ids.NextId(),
         Handle = new BlobHandle(default),
         SizeBytes = request.Parts.Sum(part => part.SizeBytes),
         ETag = request.ETag,
-        LastModified = Now(),
+        LastModified = clock.Now(),
         Owner = request.Owner,
         Headers = upload.Headers,
         Tags = upload.Tags,
@@ -261,14 +287,14 @@ public sealed partial class ObjectStore
 
     private async ValueTask<LocatedUpload> LocateUploadAsync(ObjectPath path, string uploadId, CancellationToken token)
     {
-        var bucket = await FindRecordAsync(path.Bucket, token);
+        var bucket = await metadata.FindRecordAsync(path.Bucket, token);
         if (bucket is null)
         {
             return new LocatedUpload(ObjectError.NoSuchBucket, null, null);
         }
 
         var upload = UploadIds.TryParse(uploadId, out var id)
-            ? await _metadata.FindUploadAsync(bucket, new ObjectKey(path.Key), id, token)
+            ? await metadata.FindUploadAsync(bucket, new ObjectKey(path.Key), id, token)
             : null;
         if (upload is not null)
         {
@@ -276,7 +302,7 @@ public sealed partial class ObjectStore
         }
 
         // It may have gone with its bucket, which this process has learned only by asking for it.
-        bool isBucketThere = await FindRecordAsync(BucketRef.Of(bucket), token) is not null;
+        bool isBucketThere = await metadata.FindRecordAsync(BucketRef.Of(bucket), token) is not null;
         return new LocatedUpload(isBucketThere ? ObjectError.NoSuchUpload : ObjectError.NoSuchBucket, bucket, null);
     }
 

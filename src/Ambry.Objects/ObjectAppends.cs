@@ -1,15 +1,22 @@
 using Ambry.Metadata;
+using Ambry.Protocol;
 using Ambry.Router;
 
 namespace Ambry.Objects;
 
-/// <content>
+/// <summary>
 /// Appending. The new bytes are stored, then a list of all that the object is made of and of them, then one command
 /// puts the longer object in the place of the very one that was seen: until then readers and the old blob know nothing
 /// of it, and after it the old blob's content belongs to the new one. What stops before leaks the new bytes, what stops
 /// after leaks the old list.
-/// </content>
-public sealed partial class ObjectStore
+/// </summary>
+internal sealed class ObjectAppends(
+    IMetadataStore metadata,
+    IBlobRouter router,
+    IIdSource ids,
+    ObjectClock clock,
+    PendingBlobs pending,
+    BlobLoans loans)
 {
     /// <summary>S3's limit on the parts of an object; each append makes one.</summary>
     private const int PartsMax = 10_000;
@@ -17,7 +24,7 @@ public sealed partial class ObjectStore
     public async ValueTask<Outcome<StoredObject>> AppendObjectAsync(
         StoredObject current, AppendObjectRequest request, CancellationToken token)
     {
-        var bucket = await FindRecordAsync(current.Path.Bucket, token);
+        var bucket = await metadata.FindRecordAsync(current.Path.Bucket, token);
         if (bucket is null)
         {
             return ObjectError.NoSuchBucket;
@@ -30,17 +37,17 @@ public sealed partial class ObjectStore
         }
 
         var key = new ObjectKey(current.Path.Key);
-        var begun = await BeginAsync(bucket, key, current.Owner, _ids.NextId(), token);
-        var write = new PartWrite(begun, Math.Max(current.Parts.Count, 1) + 1, request.Content, Now);
-        var options = ToOptions(write.Annotation, request.Content.LengthBytes, write.Describe);
-        var put = await _router.PutAsync(options, request.Content.Stream, token);
+        var begun = await pending.BeginAsync(bucket, key, current.Owner, ids.NextId(), token);
+        var write = new PartWrite(begun, Math.Max(current.Parts.Count, 1) + 1, request.Content, clock.Now);
+        var options = PendingBlobs.ToOptions(write.Annotation, request.Content.LengthBytes, write.Describe);
+        var put = await router.PutAsync(options, request.Content.Stream, token);
         if (put.Error != RouterError.None)
         {
             return ObjectErrorMap.From(put.Error);
         }
 
         var appending = new Appending(bucket, key, current, begun, write.ToRecord(put), request.Combine);
-        var result = IsTooLate(begun, put.Id)
+        var result = pending.IsTooLate(begun, put.Id)
             ? new Appended(ObjectError.Unavailable)
             : await AbsorbAsync(appending, token);
         if (result.IsShared)
@@ -50,7 +57,7 @@ public sealed partial class ObjectStore
 
         if (result.HadNoEffect)
         {
-            await DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
         }
 
         return result.Entry is { } entry ? EntryTranslation.ToStored(current.Path, bucket, entry) : result.Error;
@@ -65,7 +72,7 @@ public sealed partial class ObjectStore
             return new Appended(ObjectError.Conflict, IsShared: true);
         }
 
-        var (error, parts) = await PartsOfAsync(old, token);
+        var (error, parts) = await loans.PartsOfAsync(old, token);
         if (error != ObjectError.None)
         {
             return new Appended(error);
@@ -77,7 +84,7 @@ public sealed partial class ObjectStore
         if (result.Error == ObjectError.None && parts[0].Id != old.Handle.Id)
         {
             // The parts have a new list.
-            await DiscardAsync(old.Handle.Id, DeleteScope.MetadataBlobOnly);
+            await pending.DiscardAsync(old.Handle.Id, DeleteScope.MetadataBlobOnly);
         }
 
         return result;
@@ -86,7 +93,7 @@ public sealed partial class ObjectStore
     /// <summary>Lists the old content, which belongs to others too, as one part that is lent.</summary>
     private async ValueTask<Appended> BorrowAsync(Appending appending, CancellationToken token)
     {
-        var lent = await LendAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
+        var lent = await loans.LendAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
         if (lent.Release is not { } release)
         {
             return new Appended(lent.Error);
@@ -96,7 +103,7 @@ public sealed partial class ObjectStore
         var result = await InstallAsync(appending, [lent.List], [summary], absorbs: false, token);
         if (result.HadNoEffect)
         {
-            await TakeBackAsync(lent.List.Id, release);
+            await loans.TakeBackAsync(lent.List.Id, release);
         }
 
         return result;
@@ -119,8 +126,8 @@ public sealed partial class ObjectStore
             UserMetadata = entry.UserMetadata,
             Checksums = entry.Checksum is { } checksum ? [checksum] : [],
         };
-        var stitched = await _router.StitchAsync(
-            new PutBlobOptions(Account, Container, annotation.Encode()),
+        var stitched = await router.StitchAsync(
+            new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, annotation.Encode()),
             [.. parts, new BlobPart(appending.Added.Blob, appending.Added.SizeBytes)],
             token);
         if (stitched.Error != RouterError.None)
@@ -128,7 +135,7 @@ public sealed partial class ObjectStore
             return new Appended(ObjectErrorMap.From(stitched.Error));
         }
 
-        var result = await _metadata.ExchangeObjectAsync(
+        var result = await metadata.ExchangeObjectAsync(
             appending.Bucket,
             appending.Key,
             appending.Current.Entry.HolderId,
@@ -136,10 +143,10 @@ public sealed partial class ObjectStore
             absorbs,
             keepsTags: true,
             CancellationToken.None);
-        await RescueAsync(annotation, stitched.Id, result.Error);
-        if (HadNoEffect(result.Error))
+        await pending.RescueAsync(annotation, stitched.Id, result.Error);
+        if (result.Error.HadNoEffect())
         {
-            await DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
+            await pending.DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
         }
 
         // Not the one that was seen: somebody else appended to the object, or replaced it.
@@ -163,7 +170,7 @@ public sealed partial class ObjectStore
             HolderId = appending.Begun.Holder,
             SizeBytes = appending.Current.SizeBytes + added.SizeBytes,
             ETag = digest.ETag,
-            LastModified = Now(),
+            LastModified = clock.Now(),
             Checksum = checksum,
             Parts = [.. summaries.Append(last).Select((part, place) => part with { Number = place + 1 })],
             UploadId = null,

@@ -1,0 +1,97 @@
+using Ambry.Metadata;
+
+namespace Ambry.Objects;
+
+/// <summary>Creates, configures, lists and deletes buckets. Thread safe.</summary>
+internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock clock)
+{
+    public async ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token)
+    {
+        var seed = new BucketSeed(request.Name, request.Owner, request.Region, Width: 0, clock.Now());
+        var result = await metadata.CreateBucketAsync(
+            seed with { Settings = seed.Settings.AddRange(request.Settings) }, token);
+        return new Outcome<Bucket>(
+            ObjectErrorMap.From(result.Error), result.Bucket is null ? null : EntryTranslation.ToBucket(result.Bucket));
+    }
+
+    public async ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token)
+    {
+        var record = await metadata.FindRecordAsync(bucket, token);
+        return record is null ? ObjectError.NoSuchBucket : EntryTranslation.ToBucket(record);
+    }
+
+    public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
+        Bucket bucket, string name, CancellationToken token) =>
+        metadata.FindBucketSettingAsync(bucket.Record, name, token);
+
+    public async ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token)
+    {
+        var buckets = await metadata.ListBucketsAsync(token);
+        return [.. buckets.Select(EntryTranslation.ToBucket)];
+    }
+
+    public async ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token)
+    {
+        var record = await metadata.FindRecordAsync(bucket, token);
+        if (record is null)
+        {
+            return ObjectError.NoSuchBucket;
+        }
+
+        // Uploads under way keep no bucket: whoever emptied it saw no object in it, as after a client that was killed.
+        var error = await metadata.DeleteBucketAsync(record, token);
+        if (error == MetadataError.BucketNotEmpty && await AbortUploadsOfEmptyAsync(record, token))
+        {
+            error = await metadata.DeleteBucketAsync(record, token);
+        }
+
+        return ObjectErrorMap.From(error);
+    }
+
+    public async ValueTask<Outcome<Bucket>> SetBucketSettingAsync(
+        BucketRef bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
+    {
+        var record = await metadata.FindRecordAsync(bucket, token);
+        if (record is null)
+        {
+            return ObjectError.NoSuchBucket;
+        }
+
+        var result = await metadata.SetBucketSettingAsync(record, name, value, token);
+        return result.Error == MetadataError.None && result.Bucket is not null
+            ? EntryTranslation.ToBucket(result.Bucket)
+            : ObjectErrorMap.From(result.Error);
+    }
+
+    /// <summary>
+    /// Aborts the uploads under way in a bucket that has nothing else. False when it has, and when there are still more
+    /// uploads after so many: whoever begins them faster than they can be aborted is using the bucket.
+    /// </summary>
+    private async ValueTask<bool> AbortUploadsOfEmptyAsync(BucketRecord bucket, CancellationToken token)
+    {
+        const int PageMax = 100;
+        var versions = await metadata.ListVersionsAsync(
+            bucket, new VersionListQuery(default, default, default, VersionMarker: null, MaxItems: 1), token);
+        if (versions.Error != MetadataError.None || versions.Items.Count > 0)
+        {
+            return false;
+        }
+
+        var first = new UploadListQuery(default, default, default, UploadIdMarker: null, MaxItems: 1000);
+        for (int page = 0; page < PageMax; page++)
+        {
+            var uploads = await metadata.ListUploadsAsync(bucket, first, token);
+            foreach (var upload in uploads.Items.Select(item => item.Upload).OfType<UploadRecord>())
+            {
+                await metadata.AbortUploadAsync(bucket, upload.Key, upload.Id, token);
+            }
+
+            if (uploads.Error != MetadataError.None || !uploads.IsTruncated)
+            {
+                return uploads.Error == MetadataError.None;
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,85 @@
+using Ambry.Metadata;
+using Ambry.Protocol;
+
+namespace Ambry.Objects;
+
+/// <summary>Copies an object by giving its blob another key; no bytes move. Thread safe.</summary>
+internal sealed class ObjectCopies(
+    IMetadataStore metadata, IIdSource ids, ObjectClock clock, ObjectReads reads, SharedBlobs shared)
+{
+    public async ValueTask<Outcome<StoredObject>> CopyObjectAsync(
+        ObjectPath source,
+        string? sourceVersionId,
+        ObjectPath target,
+        Func<StoredObject, CopyObjectRequest> decide,
+        CancellationToken token)
+    {
+        for (int attempt = 0; attempt < SharedBlobs.CopyAttempts; attempt++)
+        {
+            var sourceBucket = await metadata.FindRecordAsync(source.Bucket, token);
+            var targetBucket = await metadata.FindRecordAsync(target.Bucket, token);
+            if (sourceBucket is null || targetBucket is null)
+            {
+                return ObjectError.NoSuchBucket;
+            }
+
+            var found = await reads.FindObjectAsync(source, sourceVersionId, token);
+            if (found.Error != ObjectError.None || found.Value is null)
+            {
+                return found;
+            }
+
+            var request = decide(found.Value);
+            var sourceKey = new ObjectKey(source.Key);
+            var entry = found.Value.Entry;
+            var holder = SharingId.Create(ids, clock.Now());
+            var held = await metadata.AddHolderAsync(sourceBucket, sourceKey, entry, holder, token);
+            if (held == MetadataError.NoSuchKey)
+            {
+                continue;
+            }
+
+            return held == MetadataError.None
+                ? await InstallCopyAsync(sourceBucket, entry, targetBucket, target, request, holder, sourceKey)
+                : ObjectErrorMap.From(held);
+        }
+
+        return ObjectError.Conflict;
+    }
+
+    /// <summary>Names the held blob a second time; lets go of it again when the name is refused.</summary>
+    private async ValueTask<Outcome<StoredObject>> InstallCopyAsync(
+        BucketRecord sourceBucket,
+        ObjectEntry source,
+        BucketRecord targetBucket,
+        ObjectPath target,
+        CopyObjectRequest request,
+        Guid holder,
+        ObjectKey sourceKey)
+    {
+        var home = source.Handle.Home ?? new HandleHome(sourceBucket, sourceKey, source.HolderId);
+        var entry = new ObjectEntry
+        {
+            HolderId = holder,
+            Handle = new BlobHandle(source.Handle.Id, home),
+            SizeBytes = source.SizeBytes,
+            ETag = source.ETag,
+            LastModified = clock.Now(),
+            Owner = request.Owner,
+            Headers = EntryTranslation.ToRecords(request.Headers),
+            UserMetadata = EntryTranslation.ToRecords(request.UserMetadata),
+            Tags = EntryTranslation.ToRecords(request.Tags),
+            Checksum = EntryTranslation.ToRecord(request.Checksum),
+            Parts = source.Parts,
+        };
+        var sharing = new SharedBlobs.Sharing(
+            sourceBucket, sourceKey, source, new HolderRelease(source.Handle.Id, home, holder));
+        var result = await shared.NameSharedAsync(sharing, () => metadata.CommitObjectAsync(
+            targetBucket,
+            new ObjectKey(target.Key),
+            entry,
+            EntryTranslation.ToRecord(request.Condition),
+            CancellationToken.None));
+        return EntryTranslation.ToOutcome(target, targetBucket, result);
+    }
+}

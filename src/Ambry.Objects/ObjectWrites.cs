@@ -1,0 +1,150 @@
+using Ambry.Metadata;
+using Ambry.Protocol;
+using Ambry.Router;
+
+namespace Ambry.Objects;
+
+/// <summary>Puts, tags and deletes objects, each with one metadata command. Thread safe.</summary>
+internal sealed class ObjectWrites(
+    IMetadataStore metadata,
+    IBlobRouter router,
+    IIdSource ids,
+    ObjectClock clock,
+    ObjectReads reads,
+    PendingBlobs pending)
+{
+    public async ValueTask<Outcome<StoredObject>> PutObjectAsync(
+        ObjectPath path, PutObjectRequest request, CancellationToken token)
+    {
+        var bucket = await metadata.FindRecordAsync(path.Bucket, token);
+        if (bucket is null)
+        {
+            return ObjectError.NoSuchBucket;
+        }
+
+        var key = new ObjectKey(path.Key);
+        var early = await CheckConditionEarlyAsync(bucket, key, request.Condition, token);
+        if (early != ObjectError.None)
+        {
+            return early;
+        }
+
+        var begun = await pending.BeginAsync(bucket, key, request.Owner, ids.NextId(), token);
+        var write = new ObjectWrite(begun, request, clock.Now);
+        var options = PendingBlobs.ToOptions(write.Annotation, request.Content.LengthBytes, write.Describe);
+        var put = await router.PutAsync(options, request.Content.Stream, token);
+        if (put.Error != RouterError.None)
+        {
+            return ObjectErrorMap.From(put.Error);
+        }
+
+        if (pending.IsTooLate(write.Annotation, put.Id))
+        {
+            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+            return ObjectError.Unavailable;
+        }
+
+        // Not cancellable: a client that hangs up now must not leave the outcome open.
+        var result = await metadata.CommitObjectAsync(
+            bucket, key, write.ToEntry(put), EntryTranslation.ToRecord(request.Condition), CancellationToken.None);
+        await pending.RescueAsync(write.Annotation, put.Id, result.Error);
+        if (result.Error.HadNoEffect())
+        {
+            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+        }
+
+        return EntryTranslation.ToOutcome(path, bucket, result);
+    }
+
+    public async ValueTask<Outcome<StoredObject>> SetTagsAsync(
+        ObjectPath path,
+        string? versionId,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
+        CancellationToken token)
+    {
+        // Which bucket, and that the id is one of its versions: the number alone could name a later one.
+        var found = versionId is null ? default : await reads.FindObjectAsync(path, versionId, token);
+        if (found.Error != ObjectError.None)
+        {
+            return found;
+        }
+
+        var bucket = await metadata.FindRecordAsync(path.Bucket, token);
+        if (bucket is null)
+        {
+            return ObjectError.NoSuchBucket;
+        }
+
+        VersionRef? version = found.Value is { } named ? VersionRef.Of(named.Entry) : null;
+        var result = await metadata.SetTagsAsync(
+            bucket, new ObjectKey(path.Key), version, EntryTranslation.ToRecords(tags), token);
+        return EntryTranslation.ToOutcome(path, bucket, result);
+    }
+
+    public async ValueTask<Outcome<StoredObject>> DeleteObjectAsync(
+        ObjectPath path, DeleteObjectRequest request, CancellationToken token)
+    {
+        var bucket = await metadata.FindRecordAsync(path.Bucket, token);
+        if (bucket is null)
+        {
+            return ObjectError.NoSuchBucket;
+        }
+
+        var key = new ObjectKey(path.Key);
+        var condition = EntryTranslation.ToRecord(request.Condition);
+        if (request.VersionId is null)
+        {
+            var marker = new MarkerSeed(ids.NextId(), clock.Now(), request.Owner);
+            return ToDeleted(path, bucket, await metadata.DeleteObjectAsync(bucket, key, condition, marker, token));
+        }
+
+        if (!VersionIds.TryParse(request.VersionId, out var name))
+        {
+            return ObjectError.InvalidVersionId;
+        }
+
+        if (name.Version.Number is not null)
+        {
+            // A number is never given out again while a mapping lives, so what this finds is what is deleted.
+            var found = await reads.FindVersionAsync(bucket, key, name, token);
+            if (found.Entry is null)
+            {
+                return ObjectErrorMap.From(found.Error);
+            }
+        }
+
+        return ToDeleted(
+            path, bucket, await metadata.DeleteVersionAsync(bucket, key, name.Version, condition, token));
+    }
+
+    /// <summary>What was removed may have been a marker, and the marker made is no failure.</summary>
+    private static Outcome<StoredObject> ToDeleted(ObjectPath path, BucketRecord bucket, ObjectResult result) =>
+        result switch
+        {
+            { Error: not MetadataError.None } => ObjectErrorMap.From(result.Error),
+            { Entry: { } entry } => EntryTranslation.ToStored(path, bucket, entry),
+            _ => ObjectError.NoSuchVersion,
+        };
+
+    /// <summary>
+    /// Looks at a write condition before the body is read, so that a lost race costs no upload. The shard decides again
+    /// at commit.
+    /// </summary>
+    private async ValueTask<ObjectError> CheckConditionEarlyAsync(
+        BucketRecord bucket, ObjectKey key, ObjectCondition condition, CancellationToken token)
+    {
+        if (condition is { IfMatch: null, IfNoneMatch: null })
+        {
+            return ObjectError.None;
+        }
+
+        var found = await metadata.FindObjectAsync(bucket, key, token);
+        if (found.Error is not (MetadataError.None or MetadataError.NoSuchKey))
+        {
+            return ObjectErrorMap.From(found.Error);
+        }
+
+        // A delete marker may be there; it counts as absent.
+        return ConditionPreview.Check(condition, found.Error == MetadataError.None ? found.Entry?.ETag : null);
+    }
+}

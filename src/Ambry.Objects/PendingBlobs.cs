@@ -1,0 +1,112 @@
+using System.Runtime.CompilerServices;
+using Ambry.Metadata;
+using Ambry.Protocol;
+using Ambry.Router;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Objects;
+
+/// <summary>
+/// Guards blobs that are stored but have no key yet. Such a blob looks like garbage, so its annotation holds a deadline
+/// for the commit, and the orphan scan waits until well after it. Thread safe.
+/// </summary>
+internal sealed class PendingBlobs(
+    IMetadataStore metadata, IBlobRouter router, ObjectClock clock, ILogger logger, ObjectStoreOptions options)
+{
+    // Set once, by whoever is first: all find the same.
+    private StrongBox<Guid>? _mappingId;
+
+    /// <summary>What every blob of one write carries.</summary>
+    public async ValueTask<BlobAnnotation> BeginAsync(
+        BucketRecord bucket, ObjectKey key, string owner, Guid holder, CancellationToken token) => new()
+        {
+            BucketId = bucket.Id.Value,
+            BucketName = bucket.Name,
+            BucketCreatedAt = bucket.CreatedAt,
+            BucketRegion = bucket.Region,
+            Key = key.Bytes,
+            Owner = owner,
+            Holder = holder,
+            MappingId = await FindMappingIdAsync(token),
+            Mode = ToMode(bucket.Versioning),
+            NamedBefore = clock.Now() + options.PutDurationMax,
+        };
+
+    public static PutBlobOptions ToOptions(
+        BlobAnnotation annotation, long? lengthBytes, Func<BlobAnnotation> describe) =>
+        new(ObjectStore.Account, ObjectStore.Container, default, lengthBytes)
+        {
+            ChunkMetadata = annotation.ForChunk().Encode(),
+            Describe = () => describe().Encode(),
+        };
+
+    /// <summary>Whether it is too late to name a blob. The caller discards it.</summary>
+    public bool IsTooLate(BlobAnnotation annotation, BlobId blob)
+    {
+        if (clock.Now() < annotation.NamedBefore)
+        {
+            return false;
+        }
+
+        Log.PutTookTooLong(logger, blob, options.PutDurationMax);
+        return true;
+    }
+
+    /// <summary>
+    /// A process that stood still between the last look at the clock and the naming may have named what an orphan scan
+    /// took: its bytes are kept for a while after, so it is taken back.
+    /// </summary>
+    public async ValueTask RescueAsync(BlobAnnotation annotation, BlobId blob, MetadataError outcome)
+    {
+        if (outcome is not (MetadataError.None or MetadataError.Unavailable) || clock.Now() < annotation.NamedBefore)
+        {
+            return;
+        }
+
+        var error = await router.UndeleteAsync(blob, CancellationToken.None);
+        if (error is not (RouterError.None or RouterError.NotDeleted))
+        {
+            Log.LateNameUnsafe(logger, blob, error);
+        }
+    }
+
+    /// <summary>Deletes a blob that no name was ever given to. A failure leaks it and is logged.</summary>
+    public async ValueTask DiscardAsync(BlobId blob, DeleteScope scope)
+    {
+        var error = await router.DeleteAsync(blob, scope, CancellationToken.None);
+        if (error is not (RouterError.None or RouterError.NotFound))
+        {
+            Log.BlobLeaked(logger, blob, error);
+        }
+    }
+
+    private static VersionMode ToMode(VersioningMode mode) => mode switch
+    {
+        VersioningMode.Off => VersionMode.Off,
+        VersioningMode.Enabled => VersionMode.On,
+        VersioningMode.Suspended => VersionMode.Suspended,
+        _ => VersionMode.Unknown,
+    };
+
+    /// <summary>Which mapping the name goes to; empty while that cannot be told: an orphan scan then keeps what is
+    /// written, which is better than not to write.</summary>
+    private async ValueTask<Guid> FindMappingIdAsync(CancellationToken token)
+    {
+        if (_mappingId is { } known)
+        {
+            return known.Value;
+        }
+
+        try
+        {
+            var identity = await metadata.GetIdentityAsync(token);
+            _mappingId = new StrongBox<Guid>(identity.Id);
+            return identity.Id;
+        }
+        catch (IOException fault)
+        {
+            Log.MappingUnknown(logger, fault.Message);
+            return Guid.Empty;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using Ambry.Metadata;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Objects;
+
+/// <summary>
+/// Gives a blob a second key: first the reference, then the key. A crash in between leaves a reference that
+/// <see cref="Upkeep.ReferenceScan"/> releases a day later, so the key must be committed before that. Thread safe.
+/// </summary>
+internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, ILogger logger)
+{
+    /// <summary>
+    /// How often a copy starts over because its source changed under it, before the client is told to retry. A source
+    /// that is overwritten eight times during one look-up is a race the client should know of.
+    /// </summary>
+    public const int CopyAttempts = 8;
+
+    /// <summary>Gives a held blob its name; lets go of it again when the name is refused.</summary>
+    public async ValueTask<ObjectResult> NameSharedAsync(Sharing sharing, Func<ValueTask<ObjectResult>> name)
+    {
+        if (IsLate(sharing))
+        {
+            await ReleaseAsync(sharing.Release);
+            return new ObjectResult(MetadataError.Unavailable, null);
+        }
+
+        var result = await name();
+        if (result.Error.HadNoEffect())
+        {
+            await ReleaseAsync(sharing.Release);
+        }
+        else if (IsLate(sharing))
+        {
+            await HoldAgainAsync(sharing);
+        }
+
+        return result;
+    }
+
+    public async ValueTask ReleaseAsync(HolderRelease release)
+    {
+        var released = await metadata.ReleaseHolderAsync(release, CancellationToken.None);
+        if (released != MetadataError.None)
+        {
+            Log.HolderLeaked(logger, release.Blob, released);
+        }
+    }
+
+    private bool IsLate(Sharing sharing) =>
+        SharingId.MadeAt(sharing.Release.Holder) is { } madeAt && clock.Now() - madeAt > SharingId.NamedWithin;
+
+    /// <summary>The process stood still between the last look at the clock and the name: the holder may have been taken
+    /// for one that nobody has.</summary>
+    private async ValueTask HoldAgainAsync(Sharing sharing)
+    {
+        var error = await metadata.AddHolderAsync(
+            sharing.Bucket, sharing.Key, sharing.Source, sharing.Release.Holder, CancellationToken.None);
+        if (error != MetadataError.None)
+        {
+            Log.LateShareUnsafe(logger, sharing.Release.Blob, error);
+        }
+    }
+
+    /// <param name="Source">The version whose blob gets another name, at this bucket and key.</param>
+    public sealed record Sharing(BucketRecord Bucket, ObjectKey Key, ObjectEntry Source, HolderRelease Release);
+}
