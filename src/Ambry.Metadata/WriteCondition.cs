@@ -15,5 +15,23 @@ public readonly record struct WriteCondition(
     long? IfSizeBytes = null)
 {
     /// <summary>Whether only an object that is there can meet it.</summary>
-    internal bool RequiresOne => IfMatch is not null || IfLastModified is not null || IfSizeBytes is not null;
+    public bool RequiresOne => IfMatch is not null || IfLastModified is not null || IfSizeBytes is not null;
+
+    /// <summary>
+    /// None when the condition holds. The shard calls this as it applies a command; other callers get a forecast.
+    /// </summary>
+    public MetadataError Check(ObjectEntry? version, MetadataError whenAbsent = MetadataError.NoSuchKey)
+    {
+        if (version is not { Kind: EntryKind.Object })
+        {
+            return RequiresOne ? whenAbsent : MetadataError.None;
+        }
+
+        bool holds = (IfMatch is not { } wanted || wanted == "*" || wanted == version.ETag)
+            && (IfNoneMatch is not { } unwanted || (unwanted != "*" && unwanted != version.ETag))
+            && (IfLastModified is not { } modified
+                || modified.ToUnixTimeSeconds() == version.LastModified.ToUnixTimeSeconds())
+            && (IfSizeBytes is not { } size || size == version.SizeBytes);
+        return holds ? MetadataError.None : MetadataError.PreconditionFailed;
+    }
 }

@@ -144,7 +144,6 @@ internal sealed class ObjectWrites(
             return ObjectErrorMap.From(found.Error);
         }
 
-        // A delete marker may be there; it counts as absent.
-        return ConditionPreview.Check(condition, found.Error == MetadataError.None ? found.Entry?.ETag : null);
+        return ObjectErrorMap.From(EntryTranslation.ToRecord(condition).Check(found.Entry));
     }
 }

@@ -10,8 +10,6 @@ namespace Ambry.Gateway.Operations;
 /// </summary>
 internal static class LookAhead
 {
-    private const string Any = "*";
-
     /// <summary>Throws when the bucket is missing or the condition fails already.</summary>
     public static async ValueTask CheckAsync(IObjectStore store, S3Call call, WriteConditions conditions)
     {
@@ -27,27 +25,9 @@ internal static class LookAhead
             found.Require(call);
         }
 
-        Evaluate(conditions, found.Error == ObjectError.None ? found.Value : null).Require(call);
+        conditions.ToCondition().Check(found.Value).Require(call);
     }
 
     public static ObjectCondition ToCondition(this WriteConditions conditions) =>
         new(conditions.IfMatch, conditions.IfNoneMatch);
-
-    /// <summary>Whether the conditions hold of an object as it was seen; null for none.</summary>
-    public static ObjectError Evaluate(WriteConditions conditions, StoredObject? current)
-    {
-        if (conditions.IsEmpty)
-        {
-            return ObjectError.None;
-        }
-
-        if (conditions.IfMatch is { } match)
-        {
-            return current is null ? ObjectError.NoSuchKey
-                : match == Any || match == current.ETag ? ObjectError.None
-                : ObjectError.PreconditionFailed;
-        }
-
-        return current is null ? ObjectError.None : ObjectError.PreconditionFailed;
-    }
 }

@@ -27,7 +27,7 @@ internal sealed class ObjectAppender(IObjectStore store)
         await Unversioned.CheckAsync(store, call);
         var found = await store.FindObjectAsync(call.Path, call.Aborted);
         var current = found.Error == ObjectError.NoSuchKey ? null : found.Require(call);
-        LookAhead.Evaluate(conditions, current).Require(call);
+        conditions.ToCondition().Check(current).Require(call);
         if (offset != (current?.SizeBytes ?? 0))
         {
             throw WrongOffset(current);

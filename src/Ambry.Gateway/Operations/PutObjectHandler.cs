@@ -42,7 +42,6 @@ internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions option
         var metadata = ObjectMetadata.Read(call, options.UserMetadataBytesMax);
         var tags = ObjectTags.Read(call);
         await using var body = RequestBody.Open(call, BodyRules.Object);
-        await LookAhead.CheckAsync(store, call, conditions);
         var request = new PutObjectRequest(
             call.BucketOwner,
             RequestBody.ToContent(body),

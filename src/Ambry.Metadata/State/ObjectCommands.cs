@@ -32,24 +32,6 @@ internal static class ObjectCommands
         }
     }
 
-    /// <summary>None when the condition holds of a version; a delete marker counts as none.</summary>
-    public static MetadataError Check(
-        WriteCondition condition, ObjectEntry? version, MetadataError whenAbsent = MetadataError.NoSuchKey)
-    {
-        var present = version is { Kind: EntryKind.Object } ? version : null;
-        if (present is null)
-        {
-            return condition.RequiresOne ? whenAbsent : MetadataError.None;
-        }
-
-        bool holds = (condition.IfMatch is not { } wanted || wanted == "*" || wanted == present.ETag)
-            && (condition.IfNoneMatch is not { } unwanted || (unwanted != "*" && unwanted != present.ETag))
-            && (condition.IfLastModified is not { } modified
-                || modified.ToUnixTimeSeconds() == present.LastModified.ToUnixTimeSeconds())
-            && (condition.IfSizeBytes is not { } size || size == present.SizeBytes);
-        return holds ? MetadataError.None : MetadataError.PreconditionFailed;
-    }
-
     private static async ValueTask<CommandOutcome> CommitAsync(
         ApplyContext context, CommitObjectCommand command, CancellationToken token)
     {
@@ -61,7 +43,7 @@ internal static class ObjectCommands
         }
 
         var error = ObjectTags.AreInBounds(command.Entry.Tags)
-            ? Check(command.Condition, current)
+            ? command.Condition.Check(current)
             : MetadataError.TooLarge;
         if (error != MetadataError.None)
         {
@@ -93,7 +75,7 @@ internal static class ObjectCommands
             return new CommandOutcome(MetadataError.None, current);
         }
 
-        var error = Check(command.Condition, current);
+        var error = command.Condition.Check(current);
         if (error != MetadataError.None)
         {
             return new CommandOutcome(error);
@@ -117,7 +99,7 @@ internal static class ObjectCommands
     private static async ValueTask<CommandOutcome> RemoveAsync(
         ApplyContext context, DeleteObjectCommand command, ObjectEntry? current, CancellationToken token)
     {
-        var error = current is null ? MetadataError.NoSuchKey : Check(command.Condition, current);
+        var error = current is null ? MetadataError.NoSuchKey : command.Condition.Check(current);
         if (error != MetadataError.None)
         {
             return new CommandOutcome(error);
@@ -132,7 +114,7 @@ internal static class ObjectCommands
         ApplyContext context, DeleteVersionCommand command, CancellationToken token)
     {
         var found = await VersionChain.FindAsync(context, command.Bucket, command.Key, command.Version, token);
-        var error = Check(command.Condition, found?.Entry, MetadataError.NoSuchVersion);
+        var error = command.Condition.Check(found?.Entry, MetadataError.NoSuchVersion);
         if (error != MetadataError.None || found is not var (entry, isCurrent))
         {
             return new CommandOutcome(error);

@@ -104,7 +104,7 @@ internal static class UploadCommands
             used => blobs.TryGetValue(used.Number, out var blob) && blob == used.Blob);
         error = !areCurrent ? MetadataError.InvalidPart
             : !ObjectTags.AreInBounds(command.Entry.Tags) ? MetadataError.TooLarge
-            : ObjectCommands.Check(command.Condition, current);
+            : command.Condition.Check(current);
         if (error != MetadataError.None)
         {
             return new CommandOutcome(error);

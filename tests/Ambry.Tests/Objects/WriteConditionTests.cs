@@ -1,5 +1,4 @@
 using Ambry.Metadata;
-using Ambry.Metadata.State;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Shouldly;
@@ -7,7 +6,7 @@ using Xunit;
 
 namespace Ambry.Tests.Objects;
 
-public sealed class ConditionPreviewTests
+public sealed class WriteConditionTests
 {
     [Theory]
     [InlineData(null, null, null, ObjectError.None)]
@@ -24,12 +23,10 @@ public sealed class ConditionPreviewTests
     [InlineData(null, "a", "b", ObjectError.None)]
     [InlineData("b", "a", "b", ObjectError.None)]
     [InlineData("a", "a", "a", ObjectError.PreconditionFailed)]
-    public void It_says_what_the_shard_would_say(
+    public void A_condition_is_compared_with_the_current_etag(
         string? match, string? noneMatch, string? current, ObjectError expected)
     {
-        ConditionPreview.Check(new ObjectCondition(match, noneMatch), current).ShouldBe(expected);
-
-        var decided = ObjectCommands.Check(new WriteCondition(match, noneMatch), Entry(current));
+        var decided = EntryTranslation.ToRecord(new ObjectCondition(match, noneMatch)).Check(Entry(current));
         ObjectErrorMap.From(decided).ShouldBe(expected);
     }
 
