@@ -78,7 +78,7 @@ internal sealed class SingleNode : IAsyncDisposable
     public async Task StopAsync(string signal)
     {
         _isStopped = true;
-        using (var kill = Process.Start("kill", ["-" + signal, _process.Id.ToString(CultureInfo.InvariantCulture)]))
+        using (var kill = Process.Start("sh", ["-c", $"kill -{signal} {_process.Id}"]))
         {
             await kill.WaitForExitAsync();
         }

@@ -61,7 +61,7 @@ internal sealed class Nginx : IAsyncDisposable
         if (!_process.HasExited)
         {
             string id = _process.Id.ToString(CultureInfo.InvariantCulture);
-            using var kill = Process.Start("kill", ["-TERM", id]);
+            using var kill = Process.Start("sh", ["-c", $"kill -TERM {id}"]);
             await kill.WaitForExitAsync();
         }
 
