@@ -18,7 +18,7 @@ internal static class ConfigurationPage
         White space around keys and tokens from secret files and environment variables is ignored.
 
         The S3 root keys come from `AMBRY_ACCESS_KEY` and `AMBRY_SECRET_KEY`, else from `credentials.json` in `dataDir`,
-        made at the first start; how to exchange them is in [operations](operations.md#another-root-key).
+        made at the first start; how to exchange them is in [operations](operations/users.md#rotate-the-root-key).
         `AMBRY_ADMIN_TOKEN` takes the place of `adminToken`, `AMBRY_KEY_RING` that of `keyRing`.
 
         This page is generated from the keys and compared with them in a test; to write it anew, run the architecture

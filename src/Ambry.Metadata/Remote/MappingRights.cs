@@ -8,7 +8,7 @@ namespace Ambry.Metadata.Remote;
 
 /// <summary>
 /// Which roles may ask a member for what: the one place that says it. A kind without a row may be asked for by nobody.
-/// Pure; drawn in docs/operations.md, "What each role may ask for".
+/// Pure; drawn in docs/operations/peer-authentication.md, "Permissions by role".
 /// </summary>
 internal static class MappingRights
 {

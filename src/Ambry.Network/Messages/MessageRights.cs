@@ -5,7 +5,7 @@ namespace Ambry.Network;
 
 /// <summary>
 /// Which roles may send which request: the one place that says it. A type without a row may be sent by nobody.
-/// Immutable; drawn in docs/operations.md, "What each role may ask for".
+/// Immutable; drawn in docs/operations/peer-authentication.md, "Permissions by role".
 /// </summary>
 internal static class MessageRights
 {

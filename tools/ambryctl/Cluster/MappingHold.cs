@@ -56,8 +56,8 @@ internal static class MappingHolds
             + "('ambryctl mapping add-member'), so that there are as many as before, then run "
             + $"'ambryctl mapping remove-member {(ShellWord)node.ToString()}'",
         MappingHold.Alone =>
-            $"{node} also holds the mapping, and nobody else does: give it more members first (docs/operations.md, "
-            + $"\"One member grows to three\"), then run 'ambryctl mapping remove-member {(ShellWord)node.ToString()}'",
+            $"{node} also holds the mapping, and nobody else does: give it more members first "
+            + $"(docs/operations/metadata.md), then run 'ambryctl mapping remove-member {(ShellWord)node.ToString()}'",
         MappingHold.Unknown =>
             $"no node says whether {node} is also a member of the mapping: before it is stopped, look with "
             + "'ambryctl mapping status', through a gateway",
