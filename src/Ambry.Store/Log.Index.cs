@@ -8,9 +8,6 @@ internal static partial class Log
     [LoggerMessage(3040, LogLevel.Warning, "Store {Store} made index file {File} anew from the log: {Reason}")]
     public static partial void IndexFileRebuilt(ILogger logger, string store, string file, string reason);
 
-    [LoggerMessage(3041, LogLevel.Information, "Store {Store} converted index file {File} of version 1")]
-    public static partial void IndexFileConverted(ILogger logger, string store, string file);
-
     [LoggerMessage(3042, LogLevel.Warning,
         "Store {Store} could not delete index file {File} of an abandoned compaction, the next start does")]
     public static partial void IndexFileLeft(ILogger logger, string store, string file, Exception cause);

@@ -24,8 +24,8 @@ internal static class BucketCodec
     /// <summary>Names are keys of the state too; S3 allows 63 bytes, once 255.</summary>
     public const int MaxNameBytes = 255;
 
-    private const byte Old = 1;
-    private const byte Newest = 2;
+    // Version 1 is reserved: data older than format 1 has it.
+    private const byte Version = 2;
 
     /// <summary>Where a bucket is, without its settings.</summary>
     public static void Write(RecordWriter writer, BucketRecord bucket)
@@ -96,7 +96,7 @@ internal static class BucketCodec
     public static byte[] Encode(StoredBucket bucket)
     {
         var writer = new RecordWriter();
-        writer.Byte(Newest);
+        writer.Byte(Version);
         Write(writer, bucket.Record);
         writer.Bool(bucket.IsDeleting);
         WriteSettings(writer, bucket.Record);
@@ -106,10 +106,10 @@ internal static class BucketCodec
     public static bool TryDecode(ReadOnlySpan<byte> source, out StoredBucket bucket)
     {
         var reader = new RecordReader(source);
-        byte version = reader.VersionUpTo(Newest);
+        reader.Version(Version);
         var record = Read(ref reader);
         bool isDeleting = reader.Bool();
-        record = version == Old ? record : record with { Settings = ReadSettings(ref reader) };
+        record = record with { Settings = ReadSettings(ref reader) };
         bucket = new StoredBucket(record, isDeleting);
         return reader.AtEnd;
     }

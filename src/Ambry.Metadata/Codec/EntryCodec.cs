@@ -5,23 +5,22 @@ namespace Ambry.Metadata.Codec;
 /// <summary>Versions of names; docs/formats.md, "Mapping: keys and values of a shard".</summary>
 internal static class EntryCodec
 {
-    /// <summary>Before there were versions: what it holds was the null version, without tags or fields.</summary>
-    public const byte Old = 1;
-
-    public const byte Newest = 2;
+    // Version 1 is reserved: data older than format 1 has it.
+    private const byte Version = 2;
 
     public static byte[] Encode(ObjectEntry entry)
     {
         var writer = new RecordWriter();
-        writer.Byte(Newest);
-        Write(writer, entry, Newest);
+        writer.Byte(Version);
+        Write(writer, entry);
         return writer.ToArray();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out ObjectEntry entry)
     {
         var reader = new RecordReader(source);
-        entry = Read(ref reader, reader.VersionUpTo(Newest));
+        reader.Version(Version);
+        entry = Read(ref reader);
         return reader.AtEnd;
     }
 
@@ -30,8 +29,8 @@ internal static class EntryCodec
     public static bool TryDecodeInPlace(ReadOnlyMemory<byte> stored, out ObjectEntry entry)
     {
         var reader = new RecordReader(stored.Span);
-        byte version = reader.VersionUpTo(Newest);
-        entry = Read(ref reader, ReadKind(ref reader), version, stored);
+        reader.Version(Version);
+        entry = Read(ref reader, ReadKind(ref reader), stored);
         return reader.AtEnd;
     }
 
@@ -43,7 +42,7 @@ internal static class EntryCodec
     public static bool TryReadVersion(ReadOnlySpan<byte> stored, out ulong version)
     {
         var reader = new RecordReader(stored);
-        reader.VersionUpTo(Newest);
+        reader.Version(Version);
         ReadKind(ref reader);
         version = reader.Number();
         return !reader.Failed;
@@ -53,7 +52,7 @@ internal static class EntryCodec
     public static bool TryReadBlob(ReadOnlySpan<byte> stored, out BlobId? blob)
     {
         var reader = new RecordReader(stored);
-        reader.VersionUpTo(Newest);
+        reader.Version(Version);
         bool isMarker = ReadKind(ref reader) == EntryKind.DeleteMarker;
         reader.Number();
         reader.Id();
@@ -66,7 +65,7 @@ internal static class EntryCodec
     public static bool TryReadHandle(ReadOnlySpan<byte> stored, out Guid holder, out BlobHandle? handle)
     {
         var reader = new RecordReader(stored);
-        reader.VersionUpTo(Newest);
+        reader.Version(Version);
         bool isMarker = ReadKind(ref reader) == EntryKind.DeleteMarker;
         reader.Number();
         holder = reader.Id();
@@ -82,11 +81,11 @@ internal static class EntryCodec
     public static ReadOnlyMemory<byte> ForListing(ReadOnlyMemory<byte> stored, bool withVersion = false)
     {
         var reader = new RecordReader(stored.Span);
-        byte version = reader.VersionUpTo(Newest);
+        reader.Version(Version);
         var kind = ReadKind(ref reader);
         reader.Number();
         reader.Id();
-        if (HasHandle(kind, version))
+        if (kind == EntryKind.Object)
         {
             FieldCodec.SkipHandle(ref reader);
         }
@@ -106,26 +105,25 @@ internal static class EntryCodec
 
         var head = stored.Span[..^reader.Remaining];
         bool isNull = true;
-        if (withVersion && version != Old)
+        if (withVersion)
         {
             PackedParts.Skip(ref reader, out _);
             reader.OptionalId();
             isNull = reader.Bool();
         }
 
-        // No parts and no upload; of the newer form also: the null flag, no tags, no fields.
-        ReadOnlySpan<byte> end = version == Old ? [0, 0] : [0, 0, isNull ? (byte)1 : (byte)0, 0, 0];
+        // No parts, no upload, the null flag, no tags, no fields.
+        ReadOnlySpan<byte> end = [0, 0, isNull ? (byte)1 : (byte)0, 0, 0];
         return reader.Failed ? stored : (byte[])[.. head, .. end];
     }
 
-    /// <exception cref="ArgumentException">A field is out of its bounds, or the old form has no place for it.
-    /// </exception>
-    public static void Write(RecordWriter writer, ObjectEntry entry, byte version)
+    /// <exception cref="ArgumentException">A field is out of its bounds.</exception>
+    public static void Write(RecordWriter writer, ObjectEntry entry)
     {
         writer.Byte((byte)entry.Kind);
         writer.Number(entry.Version);
         writer.Id(entry.HolderId);
-        if (HasHandle(entry.Kind, version))
+        if (entry.Kind == EntryKind.Object)
         {
             FieldCodec.WriteHandle(writer, entry.Handle);
         }
@@ -144,31 +142,22 @@ internal static class EntryCodec
 
         WriteParts(writer, entry.Parts);
         writer.OptionalId(entry.UploadId);
-        if (version == Old)
-        {
-            bool fits = entry is { IsNull: true, Tags.Count: 0, Fields.Count: 0 };
-            ArgumentOutOfRangeException.ThrowIfEqual(fits, false, nameof(entry));
-            return;
-        }
-
         writer.Bool(entry.IsNull);
         FieldCodec.WritePairs(writer, entry.Tags);
         FieldCodec.WriteFields(writer, entry.Fields);
     }
 
-    public static ObjectEntry Read(ref RecordReader reader, byte version) =>
-        Read(ref reader, ReadKind(ref reader), version, stored: default);
-
-    private static bool HasHandle(EntryKind kind, byte version) => kind == EntryKind.Object || version == Old;
+    public static ObjectEntry Read(ref RecordReader reader) =>
+        Read(ref reader, ReadKind(ref reader), stored: default);
 
     // In the order of the fields. Made in one go: every look-up and every row of a listing comes by here.
     private static ObjectEntry Read(
-        ref RecordReader reader, EntryKind kind, byte version, ReadOnlyMemory<byte> stored) => new()
+        ref RecordReader reader, EntryKind kind, ReadOnlyMemory<byte> stored) => new()
         {
             Kind = kind,
             Version = reader.Number(),
             HolderId = reader.Id(),
-            Handle = HasHandle(kind, version) ? FieldCodec.ReadHandle(ref reader) : ObjectEntry.NoHandle,
+            Handle = kind == EntryKind.Object ? FieldCodec.ReadHandle(ref reader) : ObjectEntry.NoHandle,
             SizeBytes = reader.NumberUpTo(long.MaxValue),
             ETag = reader.Text(),
             LastModified = reader.Time(),
@@ -178,9 +167,9 @@ internal static class EntryCodec
             Checksum = reader.Bool() ? FieldCodec.ReadChecksum(ref reader) : null,
             Parts = stored.IsEmpty ? PackedParts.Read(ref reader) : PackedParts.ReadInPlace(ref reader, stored),
             UploadId = reader.OptionalId(),
-            IsNull = version == Old || reader.Bool(),
-            Tags = version == Old ? [] : FieldCodec.ReadPairs(ref reader),
-            Fields = version == Old ? [] : FieldCodec.ReadFields(ref reader),
+            IsNull = reader.Bool(),
+            Tags = FieldCodec.ReadPairs(ref reader),
+            Fields = FieldCodec.ReadFields(ref reader),
         };
 
     private static EntryKind ReadKind(ref RecordReader reader)

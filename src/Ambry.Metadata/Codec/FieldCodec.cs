@@ -130,14 +130,6 @@ internal static class FieldCodec
     {
         writer.OptionalText(condition.IfMatch);
         writer.OptionalText(condition.IfNoneMatch);
-    }
-
-    public static WriteCondition ReadCondition(ref RecordReader reader) =>
-        new(reader.OptionalText(), reader.OptionalText());
-
-    public static void WriteFullCondition(RecordWriter writer, WriteCondition condition)
-    {
-        WriteCondition(writer, condition);
         writer.Bool(condition.IfLastModified is not null);
         if (condition.IfLastModified is { } modified)
         {
@@ -148,15 +140,11 @@ internal static class FieldCodec
         writer.OptionalNumber((ulong?)condition.IfSizeBytes);
     }
 
-    public static WriteCondition ReadFullCondition(ref RecordReader reader)
-    {
-        var condition = ReadCondition(ref reader);
-        return condition with
-        {
-            IfLastModified = reader.Bool() ? reader.Time() : null,
-            IfSizeBytes = reader.Bool() ? reader.NumberUpTo(long.MaxValue) : null,
-        };
-    }
+    public static WriteCondition ReadCondition(ref RecordReader reader) => new(
+        reader.OptionalText(),
+        reader.OptionalText(),
+        reader.Bool() ? reader.Time() : null,
+        reader.Bool() ? reader.NumberUpTo(long.MaxValue) : null);
 
     public static void WriteMode(RecordWriter writer, VersioningMode mode)
     {

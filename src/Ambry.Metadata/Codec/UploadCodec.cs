@@ -3,25 +3,24 @@ namespace Ambry.Metadata.Codec;
 /// <summary>Uploads and their parts; docs/formats.md, "Mapping: keys and values of a shard".</summary>
 internal static class UploadCodec
 {
-    /// <summary>Of an upload before there were tags.</summary>
-    public const byte Old = 1;
-
-    public const byte Newest = 2;
+    // Version 1 is reserved: data older than format 1 has it.
+    private const byte Version = 2;
 
     private const byte PartVersion = 1;
 
     public static byte[] Encode(UploadRecord upload)
     {
         var writer = new RecordWriter();
-        writer.Byte(Newest);
-        Write(writer, upload, Newest);
+        writer.Byte(Version);
+        Write(writer, upload);
         return writer.ToArray();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out UploadRecord upload)
     {
         var reader = new RecordReader(source);
-        upload = Read(ref reader, reader.VersionUpTo(Newest));
+        reader.Version(Version);
+        upload = Read(ref reader);
         return reader.AtEnd;
     }
 
@@ -41,9 +40,8 @@ internal static class UploadCodec
         return reader.AtEnd;
     }
 
-    /// <exception cref="ArgumentException">A field is out of its bounds, or the old form has no place for it.
-    /// </exception>
-    public static void Write(RecordWriter writer, UploadRecord upload, byte version)
+    /// <exception cref="ArgumentException">A field is out of its bounds.</exception>
+    public static void Write(RecordWriter writer, UploadRecord upload)
     {
         writer.Id(upload.Id);
         writer.Key(upload.Key);
@@ -53,26 +51,11 @@ internal static class UploadCodec
         FieldCodec.WritePairs(writer, upload.UserMetadata);
         writer.OptionalText(upload.ChecksumAlgorithm);
         writer.Bool(upload.ChecksumIsComposite);
-        if (version == Old)
-        {
-            bool fits = upload is { Tags.Count: 0, Fields.Count: 0 };
-            ArgumentOutOfRangeException.ThrowIfEqual(fits, false, nameof(upload));
-            return;
-        }
-
         FieldCodec.WritePairs(writer, upload.Tags);
         FieldCodec.WriteFields(writer, upload.Fields);
     }
 
-    public static UploadRecord Read(ref RecordReader reader, byte version)
-    {
-        var upload = ReadOld(ref reader);
-        return version == Old
-            ? upload
-            : upload with { Tags = FieldCodec.ReadPairs(ref reader), Fields = FieldCodec.ReadFields(ref reader) };
-    }
-
-    private static UploadRecord ReadOld(ref RecordReader reader) => new()
+    public static UploadRecord Read(ref RecordReader reader) => new()
     {
         Id = reader.Id(),
         Key = reader.Key(),
@@ -82,6 +65,8 @@ internal static class UploadCodec
         UserMetadata = FieldCodec.ReadPairs(ref reader),
         ChecksumAlgorithm = reader.OptionalText(),
         ChecksumIsComposite = reader.Bool(),
+        Tags = FieldCodec.ReadPairs(ref reader),
+        Fields = FieldCodec.ReadFields(ref reader),
     };
 
     public static void WritePart(RecordWriter writer, PartRecord part)

@@ -44,5 +44,6 @@ internal static class BatchCodec
     public static List<Command> Decode(ReadOnlySpan<byte> source) =>
         TryDecode(source, out var commands)
             ? commands
-            : throw new CorruptRecordException("A log entry of the mapping is not a batch of commands.");
+            : throw new CorruptRecordException(
+                "A metadata log entry does not decode: it is damaged, older than format 1, or from a newer release.");
 }

@@ -23,13 +23,6 @@ internal static class BucketCommandCodec
                 }
 
                 break;
-            case ChangeBucketCommand change:
-                writer.Number((long)change.Bucket.Value);
-                BucketCodec.WriteName(writer, change.Name);
-                break;
-            case CloseBucketCommand close:
-                writer.Number((long)close.Bucket.Value);
-                break;
             case SetBucketSettingCommand set:
                 writer.Number((long)set.Bucket.Value);
                 BucketCodec.WriteName(writer, set.Name);
@@ -49,11 +42,9 @@ internal static class BucketCommandCodec
     public static Command Read(ref RecordReader reader, CommandKind kind) => kind switch
     {
         CommandKind.CreateBucket or CommandKind.CreateBucketWithSettings => ReadCreate(ref reader, kind),
-        CommandKind.CloseBucket or CommandKind.ReopenBucket =>
-            new CloseBucketCommand(kind, BucketCodec.ReadId(ref reader)),
         CommandKind.SetBucketSetting => new SetBucketSettingCommand(
             BucketCodec.ReadId(ref reader), BucketCodec.ReadName(ref reader), reader.Text(), ReadValue(ref reader)),
-        _ => new ChangeBucketCommand(kind, BucketCodec.ReadId(ref reader), BucketCodec.ReadName(ref reader)),
+        _ => throw new UnreachableException(),
     };
 
     private static CreateBucketCommand ReadCreate(ref RecordReader reader, CommandKind kind)

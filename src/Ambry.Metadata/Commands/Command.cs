@@ -3,34 +3,23 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Commands;
 
-/// <summary>What a command does; the values are stored in log entries and never change.</summary>
+/// <summary>
+/// The type of a command. Log entries store the values, so they never change. 2 to 6, 10, 11, 20, 23 and 30 are
+/// reserved: logs older than format 1 hold them.
+/// </summary>
 internal enum CommandKind : byte
 {
     CreateBucket = 1,
-
-    /// <summary>Of logs before deletions were numbered, as are the kinds up to ReopenBucket.</summary>
-    MarkBucketDeleting = 2,
-    UnmarkBucketDeleting = 3,
-    RemoveBucket = 4,
-    CloseBucket = 5,
-    ReopenBucket = 6,
     SetBucketSetting = 7,
     CreateBucketWithSettings = 8,
-
-    /// <summary>Of logs before there were versions, as are DeleteObject, CreateUpload and CompleteUpload.</summary>
-    CommitObject = 10,
-    DeleteObject = 11,
     CommitVersion = 12,
     DeleteCurrent = 13,
     DeleteVersion = 14,
     SetTags = 15,
-    CreateUpload = 20,
     PutPart = 21,
     AbortUpload = 22,
-    CompleteUpload = 23,
     BeginUpload = 24,
     CompleteVersion = 25,
-    AddHolder = 30,
     ReleaseHolder = 31,
     AddVersionHolder = 32,
     AcknowledgeReclaim = 40,
@@ -57,7 +46,7 @@ internal enum CommandKind : byte
 /// </summary>
 internal abstract record Command(CommandKind Kind);
 
-/// <param name="Settings">Null or empty for a bucket without any, as those of older logs are.</param>
+/// <param name="Settings">Null or empty for a bucket without any.</param>
 internal sealed record CreateBucketCommand(
     string Name,
     string Owner,
@@ -68,12 +57,6 @@ internal sealed record CreateBucketCommand(
     : Command(Settings is null or { IsEmpty: true }
         ? CommandKind.CreateBucket
         : CommandKind.CreateBucketWithSettings);
-
-/// <summary>Marks, unmarks or removes the record of a bucket in the system shard.</summary>
-internal sealed record ChangeBucketCommand(CommandKind Kind, BucketId Bucket, string Name) : Command(Kind);
-
-/// <summary>Closes a bucket in one shard if it is empty there, or opens it again.</summary>
-internal sealed record CloseBucketCommand(CommandKind Kind, BucketId Bucket) : Command(Kind);
 
 /// <summary>
 /// Marks a bucket as being deleted, in the system shard, by a new attempt whose number is the outcome's version: older
@@ -103,16 +86,14 @@ internal sealed record CommitObjectCommand(
     ObjectKey Key,
     ObjectEntry Entry,
     WriteCondition Condition,
-    VersioningMode Mode = VersioningMode.Off,
-    CommandKind Kind = CommandKind.CommitVersion) : Command(Kind);
+    VersioningMode Mode = VersioningMode.Off) : Command(CommandKind.CommitVersion);
 
 internal sealed record DeleteObjectCommand(
     BucketId Bucket,
     ObjectKey Key,
     WriteCondition Condition,
     VersioningMode Mode = VersioningMode.Off,
-    MarkerSeed? Marker = null,
-    CommandKind Kind = CommandKind.DeleteCurrent) : Command(Kind);
+    MarkerSeed? Marker = null) : Command(CommandKind.DeleteCurrent);
 
 internal sealed record DeleteVersionCommand(
     BucketId Bucket, ObjectKey Key, VersionRef Version, WriteCondition Condition)
@@ -137,7 +118,7 @@ internal sealed record ExchangeCommand(
     CommandKind Kind = CommandKind.ExchangeVersion) : Command(Kind);
 
 internal sealed record CreateUploadCommand(
-    BucketId Bucket, UploadRecord Upload, CommandKind Kind = CommandKind.BeginUpload) : Command(Kind);
+    BucketId Bucket, UploadRecord Upload) : Command(CommandKind.BeginUpload);
 
 internal sealed record PutPartCommand(BucketId Bucket, ObjectKey Key, Guid Upload, PartRecord Part)
     : Command(CommandKind.PutPart);
@@ -152,8 +133,7 @@ internal sealed record CompleteUploadCommand(
     IReadOnlyList<UsedPart> UsedParts,
     ObjectEntry Entry,
     WriteCondition Condition,
-    VersioningMode Mode = VersioningMode.Off,
-    CommandKind Kind = CommandKind.CompleteVersion) : Command(Kind);
+    VersioningMode Mode = VersioningMode.Off) : Command(CommandKind.CompleteVersion);
 
 /// <summary>A part a Complete was built from; its blob tells it from another upload of the same number.</summary>
 internal readonly record struct UsedPart(int Number, BlobId Blob);
@@ -165,8 +145,7 @@ internal sealed record AddHolderCommand(
     ObjectKey HomeKey,
     Guid Source,
     Guid NewHolder,
-    ulong Version = 0,
-    CommandKind Kind = CommandKind.AddVersionHolder) : Command(Kind);
+    ulong Version = 0) : Command(CommandKind.AddVersionHolder);
 
 internal sealed record ReleaseHolderCommand(BlobId Blob, Guid Holder) : Command(CommandKind.ReleaseHolder);
 

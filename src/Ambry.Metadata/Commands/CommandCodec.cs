@@ -15,7 +15,7 @@ internal static class CommandCodec
         writer.Byte((byte)command.Kind);
         switch (command)
         {
-            case CreateBucketCommand or ChangeBucketCommand or CloseBucketCommand or SetBucketSettingCommand:
+            case CreateBucketCommand or SetBucketSettingCommand:
                 BucketCommandCodec.Write(writer, command);
                 break;
             case BeginDeletionCommand or EndDeletionCommand or CloseForDeletionCommand:
@@ -49,12 +49,12 @@ internal static class CommandCodec
         var kind = (CommandKind)reader.Byte();
         command = kind switch
         {
-            >= CommandKind.CreateBucket and <= CommandKind.CreateBucketWithSettings =>
+            CommandKind.CreateBucket or CommandKind.SetBucketSetting or CommandKind.CreateBucketWithSettings =>
                 BucketCommandCodec.Read(ref reader, kind),
-            >= CommandKind.CommitObject and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
-            >= CommandKind.CreateUpload and <= CommandKind.CompleteVersion =>
+            >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
+            CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>
                 UploadCommandCodec.Read(ref reader, kind),
-            (>= CommandKind.AddHolder and <= CommandKind.AddVersionHolder) or CommandKind.AcknowledgeReclaim =>
+            CommandKind.ReleaseHolder or CommandKind.AddVersionHolder or CommandKind.AcknowledgeReclaim =>
                 HolderCommandCodec.Read(ref reader, kind),
             >= CommandKind.BeginDeletion and <= CommandKind.ReopenAfterDeletion =>
                 DeletionCommandCodec.Read(ref reader, kind),
@@ -70,7 +70,5 @@ internal static class CommandCodec
     /// Whether an encoded command takes all parts of an upload away: that is up to 20,000 changes, however short it is.
     /// </summary>
     public static bool EndsUpload(ReadOnlySpan<byte> command) =>
-        command.Length > 1
-        && (CommandKind)command[1]
-            is CommandKind.AbortUpload or CommandKind.CompleteUpload or CommandKind.CompleteVersion;
+        command.Length > 1 && (CommandKind)command[1] is CommandKind.AbortUpload or CommandKind.CompleteVersion;
 }

@@ -13,7 +13,7 @@ internal static class ExchangeCommandCodec
         writer.Bool(exchange.Entry is not null);
         if (exchange.Entry is { } entry)
         {
-            EntryCodec.Write(writer, entry, EntryCodec.Newest);
+            EntryCodec.Write(writer, entry);
         }
     }
 
@@ -23,7 +23,7 @@ internal static class ExchangeCommandCodec
         var key = reader.Key();
         var present = reader.Id();
         bool absorbs = reader.Bool();
-        var entry = reader.Bool() ? EntryCodec.Read(ref reader, EntryCodec.Newest) : null;
+        var entry = reader.Bool() ? EntryCodec.Read(ref reader) : null;
         return new ExchangeCommand(bucket, key, present, entry, absorbs, kind);
     }
 }

@@ -15,11 +15,7 @@ internal static class HolderCommandCodec
                 ObjectCommandCodec.WriteName(writer, add.HomeBucket, add.HomeKey);
                 writer.Id(add.Source);
                 writer.Id(add.NewHolder);
-                if (add.Kind == CommandKind.AddVersionHolder)
-                {
-                    writer.Number(add.Version);
-                }
-
+                writer.Number(add.Version);
                 break;
             case ReleaseHolderCommand release:
                 writer.Blob(release.Blob);
@@ -40,14 +36,13 @@ internal static class HolderCommandCodec
 
     public static Command Read(ref RecordReader reader, CommandKind kind) => kind switch
     {
-        CommandKind.AddHolder or CommandKind.AddVersionHolder => new AddHolderCommand(
+        CommandKind.AddVersionHolder => new AddHolderCommand(
             reader.Blob(),
             BucketCodec.ReadId(ref reader),
             reader.Key(),
             reader.Id(),
             reader.Id(),
-            kind == CommandKind.AddVersionHolder ? reader.Number() : 0,
-            kind),
+            reader.Number()),
         CommandKind.ReleaseHolder => new ReleaseHolderCommand(reader.Blob(), reader.Id()),
         _ => new AcknowledgeReclaimCommand(ReadSequences(ref reader)),
     };

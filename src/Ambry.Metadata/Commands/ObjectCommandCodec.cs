@@ -19,7 +19,7 @@ internal static class ObjectCommandCodec
             case DeleteVersionCommand delete:
                 WriteName(writer, delete.Bucket, delete.Key);
                 writer.OptionalNumber(delete.Version.Number);
-                FieldCodec.WriteFullCondition(writer, delete.Condition);
+                FieldCodec.WriteCondition(writer, delete.Condition);
                 break;
             case SetTagsCommand set:
                 WriteName(writer, set.Bucket, set.Key);
@@ -42,16 +42,15 @@ internal static class ObjectCommandCodec
         var key = reader.Key();
         return kind switch
         {
-            CommandKind.CommitObject or CommandKind.DeleteObject => ReadOld(ref reader, kind, bucket, key),
             CommandKind.CommitVersion => ReadCommit(ref reader, bucket, key),
             CommandKind.DeleteCurrent => new DeleteObjectCommand(
                 bucket,
                 key,
-                FieldCodec.ReadFullCondition(ref reader),
+                FieldCodec.ReadCondition(ref reader),
                 FieldCodec.ReadMode(ref reader),
                 reader.Bool() ? new MarkerSeed(reader.Id(), reader.Time(), reader.Text()) : null),
             CommandKind.DeleteVersion => new DeleteVersionCommand(
-                bucket, key, new VersionRef(reader.OptionalNumber()), FieldCodec.ReadFullCondition(ref reader)),
+                bucket, key, new VersionRef(reader.OptionalNumber()), FieldCodec.ReadCondition(ref reader)),
             _ => new SetTagsCommand(
                 bucket,
                 key,
@@ -69,28 +68,15 @@ internal static class ObjectCommandCodec
     private static void WriteCommit(RecordWriter writer, CommitObjectCommand commit)
     {
         WriteName(writer, commit.Bucket, commit.Key);
-        if (commit.Kind == CommandKind.CommitObject)
-        {
-            FieldCodec.WriteCondition(writer, commit.Condition);
-            EntryCodec.Write(writer, commit.Entry, EntryCodec.Old);
-            return;
-        }
-
-        FieldCodec.WriteFullCondition(writer, commit.Condition);
+        FieldCodec.WriteCondition(writer, commit.Condition);
         FieldCodec.WriteMode(writer, commit.Mode);
-        EntryCodec.Write(writer, commit.Entry, EntryCodec.Newest);
+        EntryCodec.Write(writer, commit.Entry);
     }
 
     private static void WriteDelete(RecordWriter writer, DeleteObjectCommand delete)
     {
         WriteName(writer, delete.Bucket, delete.Key);
-        if (delete.Kind == CommandKind.DeleteObject)
-        {
-            FieldCodec.WriteCondition(writer, delete.Condition);
-            return;
-        }
-
-        FieldCodec.WriteFullCondition(writer, delete.Condition);
+        FieldCodec.WriteCondition(writer, delete.Condition);
         FieldCodec.WriteMode(writer, delete.Mode);
         writer.Bool(delete.Marker is not null);
         if (delete.Marker is { } marker)
@@ -101,19 +87,10 @@ internal static class ObjectCommandCodec
         }
     }
 
-    private static Command ReadOld(ref RecordReader reader, CommandKind kind, BucketId bucket, ObjectKey key)
-    {
-        var condition = FieldCodec.ReadCondition(ref reader);
-        return kind == CommandKind.CommitObject
-            ? new CommitObjectCommand(
-                bucket, key, EntryCodec.Read(ref reader, EntryCodec.Old), condition, VersioningMode.Off, kind)
-            : new DeleteObjectCommand(bucket, key, condition, VersioningMode.Off, null, kind);
-    }
-
     private static CommitObjectCommand ReadCommit(ref RecordReader reader, BucketId bucket, ObjectKey key)
     {
-        var condition = FieldCodec.ReadFullCondition(ref reader);
+        var condition = FieldCodec.ReadCondition(ref reader);
         var mode = FieldCodec.ReadMode(ref reader);
-        return new CommitObjectCommand(bucket, key, EntryCodec.Read(ref reader, EntryCodec.Newest), condition, mode);
+        return new CommitObjectCommand(bucket, key, EntryCodec.Read(ref reader), condition, mode);
     }
 }

@@ -12,10 +12,7 @@ internal static class UploadCommandCodec
         {
             case CreateUploadCommand create:
                 writer.Number((long)create.Bucket.Value);
-                UploadCodec.Write(
-                    writer,
-                    create.Upload,
-                    create.Kind == CommandKind.CreateUpload ? UploadCodec.Old : UploadCodec.Newest);
+                UploadCodec.Write(writer, create.Upload);
                 break;
             case PutPartCommand put:
                 ObjectCommandCodec.WriteName(writer, put.Bucket, put.Key);
@@ -37,10 +34,9 @@ internal static class UploadCommandCodec
     public static Command Read(ref RecordReader reader, CommandKind kind)
     {
         var bucket = BucketCodec.ReadId(ref reader);
-        if (kind is CommandKind.CreateUpload or CommandKind.BeginUpload)
+        if (kind == CommandKind.BeginUpload)
         {
-            byte version = kind == CommandKind.CreateUpload ? UploadCodec.Old : UploadCodec.Newest;
-            return new CreateUploadCommand(bucket, UploadCodec.Read(ref reader, version), kind);
+            return new CreateUploadCommand(bucket, UploadCodec.Read(ref reader));
         }
 
         var key = reader.Key();
@@ -49,24 +45,14 @@ internal static class UploadCommandCodec
         {
             CommandKind.PutPart => new PutPartCommand(bucket, key, upload, UploadCodec.ReadPart(ref reader)),
             CommandKind.AbortUpload => new AbortUploadCommand(bucket, key, upload),
-            CommandKind.CompleteUpload => new CompleteUploadCommand(
-                bucket,
-                key,
-                upload,
-                ReadUsedParts(ref reader),
-                EntryCodec.Read(ref reader, EntryCodec.Old),
-                FieldCodec.ReadCondition(ref reader),
-                VersioningMode.Off,
-                kind),
             _ => new CompleteUploadCommand(
                 bucket,
                 key,
                 upload,
                 ReadUsedParts(ref reader),
-                EntryCodec.Read(ref reader, EntryCodec.Newest),
-                FieldCodec.ReadFullCondition(ref reader),
-                FieldCodec.ReadMode(ref reader),
-                kind),
+                EntryCodec.Read(ref reader),
+                FieldCodec.ReadCondition(ref reader),
+                FieldCodec.ReadMode(ref reader)),
         };
     }
 
@@ -81,15 +67,8 @@ internal static class UploadCommandCodec
             writer.Blob(part.Blob);
         }
 
-        if (complete.Kind == CommandKind.CompleteUpload)
-        {
-            EntryCodec.Write(writer, complete.Entry, EntryCodec.Old);
-            FieldCodec.WriteCondition(writer, complete.Condition);
-            return;
-        }
-
-        EntryCodec.Write(writer, complete.Entry, EntryCodec.Newest);
-        FieldCodec.WriteFullCondition(writer, complete.Condition);
+        EntryCodec.Write(writer, complete.Entry);
+        FieldCodec.WriteCondition(writer, complete.Condition);
         FieldCodec.WriteMode(writer, complete.Mode);
     }
 

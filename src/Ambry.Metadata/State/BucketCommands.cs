@@ -12,9 +12,7 @@ internal static class BucketCommands
         command switch
         {
             CreateBucketCommand create => CreateAsync(context, create, token),
-            ChangeBucketCommand change => ChangeAsync(context, change, token),
             SetBucketSettingCommand set => SetAsync(context, set, token),
-            CloseBucketCommand close => CloseAsync(context, close, token),
             _ => throw new UnreachableException(),
         };
 
@@ -44,35 +42,6 @@ internal static class BucketCommands
         return new CommandOutcome(MetadataError.None, Bucket: record);
     }
 
-    private static async ValueTask<CommandOutcome> ChangeAsync(
-        ApplyContext context, ChangeBucketCommand command, CancellationToken token)
-    {
-        if (await context.Writes.GetAsync(StateKeys.Bucket(command.Name), token) is not { } bytes)
-        {
-            return new CommandOutcome(MetadataError.NoSuchBucket);
-        }
-
-        var present = StoredValues.Bucket(bytes);
-        if (present.Record.Id != command.Bucket)
-        {
-            return new CommandOutcome(MetadataError.NoSuchBucket);
-        }
-
-        switch (command.Kind)
-        {
-            case CommandKind.RemoveBucket when !present.IsDeleting:
-                return new CommandOutcome(MetadataError.BucketNotEmpty);
-            case CommandKind.RemoveBucket:
-                context.RemoveBucket(command.Name);
-                break;
-            default:
-                context.SetBucket(present with { IsDeleting = command.Kind == CommandKind.MarkBucketDeleting });
-                break;
-        }
-
-        return CommandOutcome.Done;
-    }
-
     private static async ValueTask<CommandOutcome> SetAsync(
         ApplyContext context, SetBucketSettingCommand command, CancellationToken token)
     {
@@ -95,25 +64,5 @@ internal static class BucketCommands
         var record = stored.Record with { Settings = settings };
         context.SetBucket(stored with { Record = record });
         return new CommandOutcome(MetadataError.None, Bucket: record);
-    }
-
-    private static async ValueTask<CommandOutcome> CloseAsync(
-        ApplyContext context, CloseBucketCommand command, CancellationToken token)
-    {
-        byte[] mark = StateKeys.Closed(command.Bucket);
-        if (command.Kind == CommandKind.ReopenBucket)
-        {
-            context.Writes.Remove(mark);
-            return CommandOutcome.Done;
-        }
-
-        if (await context.IsAnyAsync(StateKeys.BucketPrefix(StateKeys.ObjectTable, command.Bucket), token)
-            || await context.IsAnyAsync(StateKeys.BucketPrefix(StateKeys.UploadTable, command.Bucket), token))
-        {
-            return new CommandOutcome(MetadataError.BucketNotEmpty);
-        }
-
-        context.Writes.Set(mark, new byte[] { 1 });
-        return CommandOutcome.Done;
     }
 }

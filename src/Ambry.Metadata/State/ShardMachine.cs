@@ -37,7 +37,7 @@ internal sealed class ShardMachine(IShardState state, BucketCatalog buckets)
         ApplyContext context, Command command, CancellationToken token) =>
         command switch
         {
-            CreateBucketCommand or ChangeBucketCommand or CloseBucketCommand or SetBucketSettingCommand =>
+            CreateBucketCommand or SetBucketSettingCommand =>
                 BucketCommands.ApplyAsync(context, command, token),
             BeginDeletionCommand or EndDeletionCommand or CloseForDeletionCommand =>
                 DeletionCommands.ApplyAsync(context, command, token),

@@ -38,5 +38,6 @@ internal static class StoredValues
     public static (BucketId Bucket, ObjectKey Key) Home(ReadOnlyMemory<byte> bytes) =>
         HomeCodec.TryDecode(bytes.Span, out var bucket, out var key) ? (bucket, key) : throw Corrupt("home");
 
-    private static CorruptRecordException Corrupt(string what) => new($"A stored {what} does not decode.");
+    private static CorruptRecordException Corrupt(string what) =>
+        new($"A stored {what} does not decode: it is damaged, older than format 1, or from a newer release.");
 }

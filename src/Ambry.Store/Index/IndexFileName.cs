@@ -3,8 +3,7 @@ using System.Globalization;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// The name of an index file: first LSN and log segment in hexadecimal, so that names sort by age. Files of version 1
-/// have no log segment in theirs. Immutable.
+/// The name of an index file: first LSN and log segment in hexadecimal, so that names sort by age. Immutable.
 /// </summary>
 internal readonly record struct IndexFileName(long FirstLsn, uint LogSegment) : IComparable<IndexFileName>
 {
@@ -13,8 +12,6 @@ internal readonly record struct IndexFileName(long FirstLsn, uint LogSegment) : 
     private const string Suffix = ".index";
     private const int LsnDigits = 16;
     private const int SegmentDigits = 8;
-
-    public static string ForVersion1(long firstLsn) => firstLsn.ToString("x16", CultureInfo.InvariantCulture) + Suffix;
 
     public static bool TryParse(string name, out IndexFileName parsed)
     {
@@ -32,13 +29,6 @@ internal readonly record struct IndexFileName(long FirstLsn, uint LogSegment) : 
 
         parsed = new IndexFileName(firstLsn, segment);
         return parsed.ToString() == name;
-    }
-
-    public static bool TryParseVersion1(string name, out long firstLsn)
-    {
-        firstLsn = 0;
-        return name.Length == LsnDigits + Suffix.Length && TryParseLsn(name, out firstLsn)
-            && ForVersion1(firstLsn) == name;
     }
 
     public int CompareTo(IndexFileName other) =>

@@ -28,14 +28,10 @@ internal sealed class IndexFolder(IDisk disk, string folder)
         return IndexFile.Of(disk.Open(PathOf(NameOf(image)), create: false), image);
     }
 
-    /// <summary>
-    /// The files there, oldest first, and first LSNs of those of version 1; deletes the left-overs of writes that did
-    /// not finish.
-    /// </summary>
-    public (IReadOnlyList<IndexFileName> Files, IReadOnlyList<long> Version1) List()
+    /// <summary>Lists the index files, oldest first, and deletes the leftovers of unfinished writes.</summary>
+    public IReadOnlyList<IndexFileName> List()
     {
         var files = new List<IndexFileName>();
-        var version1 = new List<long>();
         foreach (string name in disk.ListFiles(folder))
         {
             if (name.EndsWith(IndexFileName.TemporarySuffix, StringComparison.Ordinal))
@@ -46,28 +42,17 @@ internal sealed class IndexFolder(IDisk disk, string folder)
             {
                 files.Add(parsed);
             }
-            else if (IndexFileName.TryParseVersion1(name, out long firstLsn))
-            {
-                version1.Add(firstLsn);
-            }
         }
 
         files.Sort();
-        version1.Sort();
-        return (files, version1);
+        return files;
     }
 
     public ValueTask<IndexFile?> TryOpenAsync(IndexFileName name, CancellationToken token) =>
         IndexFile.TryOpenAsync(disk, PathOf(name), token);
 
-    /// <summary>The entries of a file of version 1; null when it is not intact.</summary>
-    public ValueTask<IndexEntry[]?> TryReadVersion1Async(long firstLsn, CancellationToken token) =>
-        LegacyIndexFile.TryReadAsync(disk, $"{folder}/{IndexFileName.ForVersion1(firstLsn)}", firstLsn, token);
-
     /// <summary>Deletes a file; durable after <see cref="SyncDropsAsync"/>.</summary>
     public void Drop(IndexFileName name) => disk.Delete(PathOf(name));
-
-    public void DropVersion1(long firstLsn) => disk.Delete($"{folder}/{IndexFileName.ForVersion1(firstLsn)}");
 
     public ValueTask SyncDropsAsync(CancellationToken token) => disk.SyncDirectoryAsync(folder, token);
 

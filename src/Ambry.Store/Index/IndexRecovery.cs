@@ -30,15 +30,10 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         .Select(file => (LogRecoveryHint?)file.Newest)
         .LastOrDefault();
 
-    /// <summary>Opens the files that are intact, after those of version 1 have got the layout of today.</summary>
+    /// <summary>Opens the files that are intact and drops the others.</summary>
     public async ValueTask LoadFilesAsync(CancellationToken token)
     {
-        foreach (long firstLsn in services.Folder.List().Version1)
-        {
-            await ConvertAsync(firstLsn, token);
-        }
-
-        foreach (IndexFileName name in services.Folder.List().Files)
+        foreach (IndexFileName name in services.Folder.List())
         {
             IndexFile? file = await services.Folder.TryOpenAsync(name, token);
             if (file is not null && file.Name == name)
@@ -87,25 +82,6 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         {
             file.Dispose();
         }
-    }
-
-    private async ValueTask ConvertAsync(long firstLsn, CancellationToken token)
-    {
-        string name = IndexFileName.ForVersion1(firstLsn);
-        if (await services.Folder.TryReadVersion1Async(firstLsn, token) is { } entries
-            && entries.All(entry => entry.Position.Segment == entries[0].Position.Segment))
-        {
-            var range = new IndexRange(firstLsn, entries[^1].Lsn, entries[0].Position.Segment);
-            await services.Folder.WriteAsync(range, entries, token);
-            Log.IndexFileConverted(services.Logger, services.Store, name);
-        }
-        else
-        {
-            _filesDropped++;
-            Log.IndexFileDropped(services.Logger, services.Store, name);
-        }
-
-        services.Folder.DropVersion1(firstLsn);
     }
 
     private void Drop(IndexFileName name)

@@ -6,7 +6,7 @@ using Ambry.Store.Index;
 namespace Ambry.Store.Inspection;
 
 /// <summary>
-/// Reads index files of every version without changing them, damaged ones as far as they go. Memory is that of one
+/// Reads index files without changing them, damaged ones as far as they go. Memory is that of one
 /// file's entries. Stateless.
 /// </summary>
 public static class IndexInspector
@@ -50,7 +50,7 @@ public static class IndexInspector
                 _shape = IndexFileShape.TryRead(page.AsSpan(0, read));
                 if (_shape is null)
                 {
-                    Add(0, "the header is damaged or of a newer version");
+                    Add(0, "the header is damaged or of an unsupported version");
                     return;
                 }
 

@@ -2,7 +2,7 @@ using Ambry.Log;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>The first page of an index file, of any version.</summary>
+/// <summary>The first page of an index file.</summary>
 /// <param name="FirstLsn">Its range: every live record of the segment from here to <paramref name="LastLsn"/>.</param>
 /// <param name="Newest">Where the record of the newest entry starts.</param>
 public sealed record InspectedIndexHeader(

@@ -15,7 +15,7 @@ public sealed class ControlDumpTests
     [InlineData("index")]
     public async Task A_closed_store_is_dumped(string what)
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         var before = sample.Fingerprint();
 
         ControlRun text = await ControlRun.OfAsync("dump", what, sample.Store);
@@ -56,7 +56,7 @@ public sealed class ControlDumpTests
     [Fact]
     public async Task A_killed_store_is_dumped_with_its_torn_end()
     {
-        using var sample = new UnpackedSample(SamplesV1.KilledStore);
+        using var sample = new UnpackedSample(SamplesV2.KilledStore);
 
         ControlRun run = await ControlRun.OfAsync("dump", "log", sample.Store);
 
@@ -79,7 +79,7 @@ public sealed class ControlDumpTests
     [Fact]
     public async Task One_index_file_and_the_folder_of_the_index_are_dumped_too()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         ControlRun store = await ControlRun.OfAsync("dump", "index", sample.Store);
         string folder = Path.Combine(sample.Store, "index");
 
@@ -97,7 +97,7 @@ public sealed class ControlDumpTests
     [InlineData(new[] { "--from-lsn", "3", "--limit", "2" }, new long[] { 3, 4 })]
     public async Task A_range_is_dumped(string[] options, long[] lsns)
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         foreach (string what in new[] { "log", "index" })
         {
             ControlRun run = await ControlRun.OfAsync(["dump", what, sample.Store, "--json", .. options]);
@@ -109,7 +109,7 @@ public sealed class ControlDumpTests
     [Fact]
     public async Task One_blob_is_dumped()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         string id = SamplesV1.Closed[5].Id.ToString();
         foreach (string what in new[] { "log", "index" })
         {
@@ -121,7 +121,7 @@ public sealed class ControlDumpTests
     [Fact]
     public async Task A_damaged_index_file_is_dumped_as_far_as_it_goes()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         string file = Directory.GetFiles(Path.Combine(sample.Store, "index")).Order(StringComparer.Ordinal).First();
         byte[] bytes = File.ReadAllBytes(file);
         bytes[4096 + 20] ^= 1;
@@ -137,7 +137,7 @@ public sealed class ControlDumpTests
     [Fact]
     public async Task Tokens_are_dumped()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         var tokens = new ReplicaTokens(
             SamplesV1.Incarnation,
             [
@@ -158,7 +158,7 @@ public sealed class ControlDumpTests
     [Fact]
     public async Task A_single_token_is_dumped()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         string file = Path.Combine(sample.Root, "token");
         await File.WriteAllBytesAsync(file, SampleArchive.Read(SamplesV1.FindTokenFile));
 
@@ -205,7 +205,7 @@ public sealed class ControlDumpTests
     [Fact]
     public void The_disk_of_the_tool_refuses_every_change()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         var disk = new Ambry.Control.ReadOnlyDisk(sample.Root);
         string path = $"{SamplesV1.StoreFolder}/store.descriptor";
         using IDiskFile file = disk.Open(path, create: true);

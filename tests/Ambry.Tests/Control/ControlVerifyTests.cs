@@ -11,8 +11,8 @@ namespace Ambry.Tests.Control;
 public sealed class ControlVerifyTests
 {
     [Theory]
-    [InlineData(SamplesV1.ClosedStore, "verify-closed")]
-    [InlineData(SamplesV1.KilledStore, "verify-killed")]
+    [InlineData(SamplesV2.ClosedStore, "verify-closed")]
+    [InlineData(SamplesV2.KilledStore, "verify-killed")]
     [InlineData(SamplesV1.Mapping, "verify-mapping")]
     [InlineData(SamplesV2.CompactedStore, "verify-compacted")]
     [InlineData(SamplesV2.CompactingStore, "verify-compacting")]
@@ -35,7 +35,7 @@ public sealed class ControlVerifyTests
     [Fact]
     public async Task A_damaged_record_is_found_and_a_way_out_is_named()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         Damage(Path.Combine(sample.Store, "log", "0000000001.log"), 5000);
 
         ControlRun text = await ControlRun.OfAsync("verify", sample.Store);
@@ -55,7 +55,7 @@ public sealed class ControlVerifyTests
     [Fact]
     public async Task Damage_of_the_index_alone_is_told_apart()
     {
-        using var sample = new UnpackedSample(SamplesV1.ClosedStore);
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
         Damage(Directory.GetFiles(Path.Combine(sample.Store, "index")).Order(StringComparer.Ordinal).First(), 5000);
 
         ControlRun run = await ControlRun.OfAsync("verify", sample.Store);

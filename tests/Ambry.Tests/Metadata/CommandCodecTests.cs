@@ -116,42 +116,26 @@ public sealed class CommandCodecTests
         }
     }
 
-    /// <summary>What stands in folders and logs of the time before there were versions.</summary>
     [Fact]
-    public void Records_of_the_first_form_read_as_null_versions_without_tags_or_settings()
+    public void Reserved_command_kinds_are_refused_whatever_their_body()
     {
         var samples = new MetadataSamples(6);
-        var entry = samples.FullEntry(Home);
-        var old = new RecordWriter();
-        old.Byte(1);
-        EntryCodec.Write(old, entry, EntryCodec.Old);
-        EntryCodec.TryDecode(old.Written, out var read).ShouldBeTrue();
-        EntryCodec.Encode(read).ShouldBe(EntryCodec.Encode(entry with { IsNull = true }));
-
-        var upload = samples.Upload("k");
-        var oldUpload = new RecordWriter();
-        oldUpload.Byte(1);
-        UploadCodec.Write(oldUpload, upload, UploadCodec.Old);
-        UploadCodec.TryDecode(oldUpload.Written, out var readUpload).ShouldBeTrue();
-        UploadCodec.Encode(readUpload).ShouldBe(UploadCodec.Encode(upload));
-
-        var oldBucket = new RecordWriter();
-        oldBucket.Byte(1);
-        BucketCodec.Write(oldBucket, Home);
-        oldBucket.Bool(false);
-        BucketCodec.TryDecode(oldBucket.Written, out var readBucket).ShouldBeTrue();
-        readBucket.ShouldBe(new StoredBucket(Home, IsDeleting: false));
-        readBucket.Record.Versioning.ShouldBe(VersioningMode.Off);
+        foreach (byte kind in new byte[] { 2, 3, 4, 5, 6, 10, 11, 20, 23, 30 })
+        {
+            Enum.IsDefined((CommandKind)kind).ShouldBeFalse($"kind {kind}");
+            foreach (byte[] command in Commands(samples, samples.Entry()).Select(CommandCodec.Encode))
+            {
+                command[1] = kind;
+                Should.Throw<Ambry.Log.CorruptRecordException>(() => BatchCodec.Decode(BatchCodec.Encode([command])))
+                    .Message.ShouldContain("older than format 1");
+            }
+        }
     }
 
     [Fact]
-    public void The_first_form_has_no_place_for_what_came_later()
+    public void A_field_number_may_not_repeat()
     {
         var samples = new MetadataSamples(7);
-        var tagged = samples.Entry() with { Tags = [new NameValue("t", "v")] };
-        Should.Throw<ArgumentException>(() => EntryCodec.Write(new RecordWriter(), tagged, EntryCodec.Old));
-        var kept = samples.Entry() with { IsNull = false };
-        Should.Throw<ArgumentException>(() => EntryCodec.Write(new RecordWriter(), kept, EntryCodec.Old));
         var fields = samples.Entry() with { Fields = [new EntryField(2, default), new EntryField(2, default)] };
         Should.Throw<ArgumentException>(() => EntryCodec.Encode(fields));
     }
@@ -171,46 +155,21 @@ public sealed class CommandCodecTests
         [
             new CreateBucketCommand("bucket", "owner", "region", 3, MetadataSamples.Time),
             new CreateBucketCommand("bucket", "owner", "region", 3, MetadataSamples.Time, SomeSettings),
-            new ChangeBucketCommand(CommandKind.MarkBucketDeleting, bucket, "bucket"),
-            new ChangeBucketCommand(CommandKind.UnmarkBucketDeleting, bucket, "bucket"),
-            new ChangeBucketCommand(CommandKind.RemoveBucket, bucket, "bucket"),
-            new CloseBucketCommand(CommandKind.CloseBucket, bucket),
-            new CloseBucketCommand(CommandKind.ReopenBucket, bucket),
             new BeginDeletionCommand(bucket, "bucket", OnlyIfBegun: true),
             new EndDeletionCommand(CommandKind.RemoveDeleted, bucket, "bucket", 1UL << 40),
             new EndDeletionCommand(CommandKind.AbandonDeletion, bucket, "bucket", 1),
             new CloseForDeletionCommand(CommandKind.CloseForDeletion, bucket, 1UL << 40),
             new CloseForDeletionCommand(CommandKind.ReopenAfterDeletion, bucket, 1),
             new SetBucketSettingCommand(bucket, "bucket", "versioning", "Enabled"u8.ToArray()),
-            new CommitObjectCommand(
-                bucket,
-                key,
-                samples.FullEntry(Home),
-                new WriteCondition("a", "*"),
-                VersioningMode.Off,
-                CommandKind.CommitObject),
-            new DeleteObjectCommand(
-                bucket, key, new WriteCondition("a"), VersioningMode.Off, null, CommandKind.DeleteObject),
             new CommitObjectCommand(bucket, key, tagged, whole, VersioningMode.Enabled),
             new DeleteObjectCommand(bucket, key, whole, VersioningMode.Suspended, marker),
             new DeleteVersionCommand(bucket, key, new VersionRef(300), whole),
             new SetTagsCommand(bucket, key, VersionRef.Null, tagged.Tags),
-            new CreateUploadCommand(bucket, samples.Upload("k"), CommandKind.CreateUpload),
             new CreateUploadCommand(bucket, upload),
             new PutPartCommand(bucket, key, samples.Id(), samples.Part(10_000)),
             new AbortUploadCommand(bucket, key, samples.Id()),
             new CompleteUploadCommand(
-                bucket,
-                key,
-                samples.Id(),
-                [new UsedPart(1, samples.Blob()), new UsedPart(9, samples.Blob())],
-                samples.Entry(),
-                new WriteCondition(null, "*"),
-                VersioningMode.Off,
-                CommandKind.CompleteUpload),
-            new CompleteUploadCommand(
                 bucket, key, samples.Id(), [new UsedPart(1, samples.Blob())], tagged, whole, VersioningMode.Suspended),
-            new AddHolderCommand(samples.Blob(), bucket, key, samples.Id(), samples.Id(), 0, CommandKind.AddHolder),
             new AddHolderCommand(samples.Blob(), bucket, key, samples.Id(), samples.Id(), 1UL << 40),
             new ReleaseHolderCommand(samples.Blob(), samples.Id()),
             new AcknowledgeReclaimCommand([1, 128, ulong.MaxValue]),

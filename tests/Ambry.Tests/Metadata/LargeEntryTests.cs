@@ -14,13 +14,11 @@ public sealed class LargeEntryTests
     private static readonly BucketRecord Home = new(
         new BucketId(7), "home", MetadataSamples.Time, "owner", "region", 4);
 
-    [Theory]
-    [InlineData(EntryCodec.Old)]
-    [InlineData(EntryCodec.Newest)]
-    public void A_listing_gets_what_it_shows_and_no_parts(byte form)
+    [Fact]
+    public void A_listing_gets_what_it_shows_and_no_parts()
     {
         var entry = Entry(parts: 2000);
-        byte[] stored = Encode(entry, form);
+        byte[] stored = EntryCodec.Encode(entry);
         var listed = EntryCodec.ForListing(stored);
         listed.Length.ShouldBeLessThan(400);
         stored.Length.ShouldBeGreaterThan(20_000);
@@ -44,7 +42,7 @@ public sealed class LargeEntryTests
     [Fact]
     public void What_is_cut_short_is_left_to_others()
     {
-        byte[] stored = Encode(Entry(parts: 3), EntryCodec.Newest);
+        byte[] stored = EntryCodec.Encode(Entry(parts: 3));
         for (int length = 0; length < stored.Length; length++)
         {
             var cut = stored.AsMemory(0, length);
@@ -57,14 +55,14 @@ public sealed class LargeEntryTests
     public void Parts_are_decoded_when_somebody_looks()
     {
         var entry = Entry(parts: 2000);
-        byte[] stored = Encode(entry, EntryCodec.Newest);
+        byte[] stored = EntryCodec.Encode(entry);
         EntryCodec.TryDecode(stored, out _).ShouldBeTrue();
         long before = GC.GetAllocatedBytesForCurrentThread();
         EntryCodec.TryDecode(stored, out var read).ShouldBeTrue();
         read.Parts.Count.ShouldBe(2000);
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(stored.Length + 4096);
         read.Parts.ShouldBe(entry.Parts);
-        Encode(read, EntryCodec.Newest).ShouldBe(stored);
+        EntryCodec.Encode(read).ShouldBe(stored);
     }
 
     [Fact]
@@ -159,12 +157,4 @@ public sealed class LargeEntryTests
             .. Enumerable.Range(1, parts).Select(n => new PartSummary(n, 8 << 20, n % 3 == 0 ? null : "AAAAAA==")),
         ],
     };
-
-    private static byte[] Encode(ObjectEntry entry, byte form)
-    {
-        var writer = new RecordWriter();
-        writer.Byte(form);
-        EntryCodec.Write(writer, entry, form);
-        return writer.ToArray();
-    }
 }

@@ -236,8 +236,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
 
     private async Task MarkDeletingAsync()
     {
-        var mark = new Ambry.Metadata.Commands.ChangeBucketCommand(
-            Ambry.Metadata.Commands.CommandKind.MarkBucketDeleting, Bucket.Id, Bucket.Name);
+        var mark = new Ambry.Metadata.Commands.BeginDeletionCommand(Bucket.Id, Bucket.Name, OnlyIfBegun: false);
         await _store!.Shards[0].SubmitPatientlyAsync(Ambry.Metadata.Commands.CommandCodec.Encode(mark));
     }
 

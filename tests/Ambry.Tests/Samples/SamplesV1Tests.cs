@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Ambry.Tests.Samples;
 
-/// <summary>Old samples are read for ever.</summary>
+/// <summary>Samples older than format 1: a store rebuilds its index from the log, metadata is refused.</summary>
 public sealed class SamplesV1Tests
 {
     [Fact]
@@ -61,9 +61,18 @@ public sealed class SamplesV1Tests
             SampleBlob.CreatedAt.AddHours(1).ToUnixTimeMilliseconds()));
     }
 
-    [Fact]
-    public async Task A_mapping_reads_back() => await ShouldHoldMappingAsync(
-        await SampleArchive.LoadAsync(SamplesV1.Mapping));
+    [Theory]
+    [InlineData(SamplesV1.Mapping)]
+    [InlineData(SamplesV2.Mapping)]
+    public async Task Metadata_older_than_format_1_is_refused_at_opening(string sample)
+    {
+        SimDisk disk = await SampleArchive.LoadAsync(sample);
+
+        var refusal = await Should.ThrowAsync<CorruptRecordException>(
+            () => SampleWriter.OpenMappingAsync(disk).AsTask());
+
+        refusal.Message.ShouldContain("older than format 1");
+    }
 
     [Fact]
     public async Task The_log_of_a_mapping_reads_back_alone()

@@ -17,11 +17,10 @@ public sealed class SamplesV2Tests
     private const string Folder = SamplesV1.StoreFolder;
 
     [Fact]
-    public async Task Stores_and_a_mapping_read_back()
+    public async Task Stores_read_back()
     {
         await SamplesV1Tests.ShouldHoldClosedAsync(await SampleArchive.LoadAsync(SamplesV2.ClosedStore));
         await SamplesV1Tests.ShouldHoldKilledAsync(await SampleArchive.LoadAsync(SamplesV2.KilledStore));
-        await SamplesV1Tests.ShouldHoldMappingAsync(await SampleArchive.LoadAsync(SamplesV2.Mapping));
     }
 
     [Fact]

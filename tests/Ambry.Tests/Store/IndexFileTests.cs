@@ -179,8 +179,6 @@ public class IndexFileTests
         IndexFileName.TryParse("0000000000001234-8000000A.index", out _).ShouldBeFalse();
         IndexFileName.TryParse("0000000000001234_8000000a.index", out _).ShouldBeFalse();
         IndexFileName.TryParse("0000000000001234.index", out _).ShouldBeFalse();
-        IndexFileName.TryParseVersion1("0000000000001234.index", out long firstLsn).ShouldBeTrue();
-        firstLsn.ShouldBe(0x1234);
         string[] names = [.. new[] { 1L, 9, 15, 16, 255, 256 }.Select(lsn => new IndexFileName(lsn, 1).ToString())];
         names.Order(StringComparer.Ordinal).ShouldBe(names);
     }

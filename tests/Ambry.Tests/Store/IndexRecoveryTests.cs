@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Index;
@@ -230,35 +229,6 @@ public class IndexRecoveryTests
         (await index.VerifyAsync((_, _) => default, CancellationToken.None)).Rebuilt.ShouldBe(0);
     }
 
-    [Fact]
-    public async Task A_file_of_version_1_is_converted_and_a_damaged_one_made_anew()
-    {
-        FakeLog log = Log(80);
-        IndexEntry[] entries = [.. log.Records];
-        byte[] version1 = Version1(entries[..70]);
-        for (int at = -1; at < 3 * IndexPage.Bytes; at += at < 0 ? 1 : 61)
-        {
-            SimDisk disk = NewDisk();
-            string path = $"{Folder}/{IndexFileName.ForVersion1(1)}";
-            using (IDiskFile file = disk.Open(path, create: true))
-            {
-                await file.WriteAsync(0, [version1], CancellationToken.None);
-            }
-
-            if (at >= 0)
-            {
-                disk.FlipBit(path, at, at % 8);
-            }
-
-            (BlobIndex index, RecoveryReport report) = await RecoverAsync(disk, log, rollEntries: 1000);
-            using BlobIndex owned = index;
-            report.RecordsScanned.ShouldBe(at < 0 ? 10 : 80, $"byte {at}");
-            report.FilesDropped.ShouldBe(at < 0 ? 0 : 1, $"byte {at}");
-            disk.FileExists(path).ShouldBeFalse();
-            (await AllAsync(index)).ShouldBe(entries);
-        }
-    }
-
     private static FakeLog Log(int records)
     {
         var log = new FakeLog();
@@ -285,38 +255,4 @@ public class IndexRecoveryTests
 
     private static IndexEntry Moved(IndexEntry entry) =>
         entry with { Position = new LogPosition(Compacted, (uint)entry.Lsn * 128) };
-
-    /// <summary>A file of version 1 as docs/formats.md draws it.</summary>
-    private static byte[] Version1(IndexEntry[] entries)
-    {
-        int pages = (entries.Length + IndexPage.EntriesPerPage - 1) / IndexPage.EntriesPerPage;
-        int words = (entries.Length + 1) / 2;
-        byte[] bytes = new byte[(IndexPage.Bytes * (1 + pages)) + (8 * words) + 4];
-        "AMBRYIDX"u8.CopyTo(bytes);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(8), 1);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(10), 72);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(12), entries.Length);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(16), entries[0].Lsn);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), entries[^1].Lsn);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(40), words);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(44), 16);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(48), entries.Length);
-        bytes[56] = 1;
-        IndexPage.Seal(bytes);
-        IndexEntry[] sorted = [.. entries.OrderBy(entry => IndexKey.Of(entry.Id))];
-        for (int i = 0; i < sorted.Length; i++)
-        {
-            int page = 1 + (i / IndexPage.EntriesPerPage);
-            sorted[i].Write(bytes.AsSpan((page * IndexPage.Bytes) + (i % IndexPage.EntriesPerPage * 72)));
-        }
-
-        for (int page = 1; page <= pages; page++)
-        {
-            IndexPage.Seal(bytes.AsSpan(page * IndexPage.Bytes, IndexPage.Bytes));
-        }
-
-        BinaryPrimitives.WriteUInt32LittleEndian(
-            bytes.AsSpan(bytes.Length - 4), Crc32C.Compute(bytes.AsSpan(bytes.Length - 4 - (8 * words), 8 * words)));
-        return bytes;
-    }
 }

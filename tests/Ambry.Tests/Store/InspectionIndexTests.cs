@@ -7,12 +7,23 @@ using Xunit;
 
 namespace Ambry.Tests.Store;
 
-/// <summary>Index files of every version are read, and every byte of them counts.</summary>
+/// <summary>Index files are read, and every byte of them counts.</summary>
 public sealed class InspectionIndexTests
 {
     private const string Folder = $"{SamplesV1.StoreFolder}/index";
 
-    public static TheoryData<int> Versions => [.. Enumerable.Range(1, SampleWriter.Version + 1)];
+    public static TheoryData<int> Versions => [.. Enumerable.Range(2, SampleWriter.Version)];
+
+    [Fact]
+    public async Task A_file_older_than_format_1_is_reported_as_unsupported()
+    {
+        SimDisk disk = await StoreOfAsync(1);
+
+        InspectedIndexFile file = await IndexInspector.ReadAsync(disk, Folder, disk.ListFiles(Folder)[0], default);
+
+        file.Header.ShouldBeNull();
+        file.Faults.ShouldHaveSingleItem().ToString().ShouldContain("unsupported version");
+    }
 
     [Theory]
     [MemberData(nameof(Versions))]
