@@ -1,370 +1,319 @@
 using Ambry.Log;
 using Ambry.Protocol;
-using Ambry.Store.Index;
+using Ambry.Store.Compaction;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Store;
 
 /// <summary>
-/// One replica of one partition in one folder: a log of records and an index over it. Many callers at once; changes of
-/// one blob run one after the other. The index learns of a record only when it is durable, so what a read shows
-/// survives a crash. Expected outcomes are values; a fault of the disk turns the store <see cref="StoreState.Failed"/>,
-/// and from then on it answers <see cref="StoreError.Unavailable"/> until it is opened anew.
+/// One replica of one partition in one folder: a log of records and an index over it. Thread safe; the changes of one
+/// blob run one at a time. Expected outcomes are values. A disk fault makes the store <see cref="StoreState.Failed"/>,
+/// and it then answers <see cref="StoreError.Unavailable"/> until it is reopened.
 /// </summary>
 /// <remarks>
-/// Memory: about 300 bytes for each entry of the newest index segment and at most <see cref="MaxSealedInMemory"/> more
-/// whose files are being written, 72 bytes for each journal entry, 5 bytes for each entry of the index files.
-/// Background work holds 4,096 index entries, and statistics a filter of at most 8 MiB. Disk: compaction needs one
-/// segment and its index files beside what is there.
+/// <para>
+/// Lock order: admission by <see cref="StoreLifecycle"/>, the permit of <see cref="MaintenanceRunner"/> (background
+/// tasks only), one blob's lock in <see cref="PendingTable"/>, the locks inside the index and the log. The gates of the
+/// store's other parts are leaf locks.
+/// </para>
+/// <para>
+/// Durability order: a record becomes durable by the log's mode, the index adds it, and the caller gets its answer.
+/// Index files, compaction commits and erasures each follow a sync of the log.
+/// </para>
+/// <para>
+/// Memory: about 300 bytes for each entry of the newest index segment and of up to <see
+/// cref="IndexedLog.MaxSealedInMemory"/> sealed ones, 72 bytes for each journal entry, and 5 bytes for each entry of
+/// the index files. Background work holds 4,096 index entries and a filter of at most 8 MiB. On disk, compaction needs
+/// room for one more segment and its index files.
+/// </para>
 /// </remarks>
-public sealed partial class BlobStore : IAsyncDisposable
+public sealed class BlobStore : IAsyncDisposable
 {
-    /// <summary>
-    /// Index segments that may wait for their files; changes wait, or answer Full, when there are more.
-    /// </summary>
-    internal const int MaxSealedInMemory = 4;
-
-    /// <summary>The file whose presence tells that there is a store in a folder.</summary>
+    /// <summary>The file that marks a folder as a store.</summary>
     public const string DescriptorFileName = StoreDescriptor.FileName;
 
-    private readonly BlobStoreOptions _options;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly string _name;
-    private readonly string _disk;
+    internal const string LogFolderName = "log";
+    internal const string IndexFolderName = "index";
+
+    private readonly StoreServices _services;
     private readonly StoreDescriptor _descriptor;
     private readonly IDisposable _folderLock;
-    private readonly Lock _gate = new();
-    private readonly PendingTable _pending = new();
+    private readonly StoreLifecycle _lifecycle;
+    private readonly IndexedLog _data;
+    private readonly StoreSeal _seal;
+    private readonly BlobReader _reader;
+    private readonly ClientWriter _clientWriter;
+    private readonly ReplicaWriter _replicaWriter;
+    private readonly MaintenanceRunner _maintenance;
+    private readonly Compactor _compactor;
+    private readonly HardDeleter _hardDeleter;
+    private readonly Scrubber _scrubber;
+    private readonly StatisticsScanner _statistics;
 
-    // Null in a store that was quarantined when it was opened, which lets no operation in.
-    private readonly IAppendLog? _log;
-    private readonly BlobIndex? _index;
-
-    // Guarded by _gate.
-    private StoreStatus _status;
-    private int _operations;
-    private long _validBytes;
-    private long _overdueDeletes;
-    private TaskCompletionSource? _drained;
-    private bool _sealed;
-
-    // Whether the last change met a full disk or log: one line when that begins, not one for each refusal.
-    private bool _full;
-    private Task _sealedFlush = Task.CompletedTask;
-
-    private BlobStore(OpenedStore opened, BlobStoreOptions options, TimeProvider time, ILogger logger)
+    private BlobStore(StoreServices services, OpenedStore opened)
     {
-        _options = options;
-        _time = time;
-        Clock = new StoreClock(time);
-        _logger = logger;
-        _name = opened.Name;
-        _disk = opened.Disk;
+        _services = services;
         _descriptor = opened.Descriptor;
         _folderLock = opened.FolderLock;
-        _log = opened.Log;
-        _index = opened.Index;
-        _status = opened.Status;
-        Metrics.Register(this, _disk);
-        if (_status.State == StoreState.Quarantined)
+        _lifecycle = new StoreLifecycle(services, opened.Status);
+        _data = new IndexedLog(services, _lifecycle, opened.Log, opened.Index);
+        _seal = new StoreSeal(services, _data);
+        _reader = new BlobReader(services, _lifecycle, _data);
+
+        var blobLocks = new PendingTable();
+        var appender = new BlobAppender(services, _lifecycle, _data, blobLocks);
+        _clientWriter = new ClientWriter(services, _data, appender, _reader, _seal);
+        _replicaWriter = new ReplicaWriter(services, _lifecycle, _data, appender, _reader, _seal);
+
+        _maintenance = new MaintenanceRunner(services, _lifecycle);
+        _compactor = new Compactor(services, _data, _maintenance, blobLocks, _seal);
+        _hardDeleter = new HardDeleter(services, _data, _maintenance, blobLocks);
+        _scrubber = new Scrubber(services, _lifecycle, _data, _maintenance);
+        _statistics = new StatisticsScanner(services, _data, _maintenance);
+
+        services.Metrics.Register(this, services.Disk);
+        if (opened.Status.State == StoreState.Quarantined)
         {
-            Metrics.Quarantined(_disk);
+            services.Metrics.Quarantined(services.Disk);
         }
     }
 
     public PartitionId PartitionId => _descriptor.Partition;
 
-    /// <summary>
-    /// Given to the store at its creation and to no other: tells tokens of a replaced replica from this one's.
-    /// </summary>
+    /// <summary>A unique id from the store's creation. It distinguishes the tokens of a replaced replica.</summary>
     public Guid IncarnationId => _descriptor.Incarnation;
 
-    public StoreStatus Status
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _status;
-            }
-        }
-    }
+    public StoreStatus Status => _lifecycle.Status;
 
-    /// <summary>Decides what is expired and what is kept; compaction raises its floor.</summary>
-    internal StoreClock Clock { get; }
+    public long CapacityBytes => _services.Options.CapacityBytes;
 
-    public long CapacityBytes => _options.CapacityBytes;
-
-    /// <summary>Whether it was closed and everything it acknowledged is on the disk, in every mode.</summary>
+    /// <summary>Whether the store is closed and every acknowledged record is on the disk, in any mode.</summary>
     public bool IsClosedCleanly { get; private set; }
 
+    /// <summary>Whether clients' puts are refused. Set above 95 % of the capacity and cleared below 90 %.</summary>
+    public bool IsSealed => _seal.Refresh();
+
     /// <summary>Bytes of records, headers and wasted segment tails; 0 where the log could not be opened.</summary>
-    public long UsedBytes => _log?.UsedBytes ?? 0;
+    public long UsedBytes => _data.UsedBytes;
 
-    /// <summary>Bytes of records still needed, as statistics found them last; 0 before the first time.</summary>
-    internal long ValidBytes
-    {
-        get => Volatile.Read(ref _validBytes);
-        set => Volatile.Write(ref _validBytes, value);
-    }
-
-    /// <summary>The newest acknowledged record's LSN: the token of a replica that is level with this one.</summary>
-    public long LastLsn => _log?.DurableLsn ?? 0;
+    /// <summary>The LSN of the newest acknowledged record, which is the token of a replica that is in sync.</summary>
+    public long LastLsn => _data.LastLsn;
 
     /// <summary>
-    /// The newest record's LSN that no power cut takes back: peers hear of no later one, as in interval mode those may
-    /// give way to others with the same LSNs.
+    /// The newest LSN that survives a power cut. Peers see no later record, because in interval mode a later LSN may be
+    /// lost and assigned again.
     /// </summary>
-    public long SyncedLsn => _log?.SyncedLsn ?? 0;
+    public long SyncedLsn => _data.SyncedLsn;
 
-    /// <summary>Blobs put, deleted or not.</summary>
-    public long PutCount => _index?.Puts ?? 0;
+    /// <summary>The number of blobs put, including deleted ones.</summary>
+    public long PutCount => _data.PutCount;
+
+    /// <summary>The number of deleted blobs whose records still exist.</summary>
+    public long DeleteCount => _data.DeleteCount;
 
     /// <summary>
-    /// Deletions taken over since the opening that were older than deleted blobs are kept: their content is garbage at
+    /// Counts the deletes replicated since opening that were already past the retention. Their content is garbage at
     /// once.
     /// </summary>
-    public long OverdueDeletes => Interlocked.Read(ref _overdueDeletes);
+    public long OverdueDeletes => _replicaWriter.OverdueDeletes;
 
-    /// <summary>Blobs deleted whose records are still there.</summary>
-    public long DeleteCount => _index?.Deletes ?? 0;
+    /// <summary>The results of compaction and scrubbing since the store was opened.</summary>
+    public MaintenanceStatus Maintenance => _maintenance.Ledger.Status;
 
-    private StoreMetrics Metrics => _options.Metrics;
+    /// <summary>The clock for expiry and retention. Compaction raises its floor.</summary>
+    internal StoreClock Clock => _services.Clock;
 
-    private IAppendLog LogOfRunning =>
-        _log ?? throw new InvariantViolationException("a running store has a log");
-
-    private BlobIndex IndexOfRunning =>
-        _index ?? throw new InvariantViolationException("a running store has an index");
+    /// <summary>Bytes of live records according to the latest statistics; 0 before the first.</summary>
+    internal long ValidBytes
+    {
+        get => _statistics.ValidBytes;
+        set => _statistics.ValidBytes = value;
+    }
 
     /// <summary>
-    /// Up to <paramref name="max"/> records above an LSN: from the journal, or from the index when they are older. Only
-    /// those that no power cut takes back, up to <see cref="SyncedLsn"/>.
+    /// Opens or creates the store in a folder. A store with a damaged log opens as <see
+    /// cref="StoreState.Quarantined"/>, so that the node stays up and reports it.
     /// </summary>
-    public async ValueTask<StoreEntries> FindSinceAsync(long lsn, int max, CancellationToken token)
+    /// <exception cref="StoreLockedException">The folder is already open.</exception>
+    /// <exception cref="StoreFormatException">The folder is not this partition's store, or of a newer
+    /// version.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static async ValueTask<BlobStore> OpenAsync(
+        BlobStoreOptions options, IDisk disk, string folder, TimeProvider time, ILogger logger, CancellationToken token)
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(lsn);
-        ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
-        if (!TryEnter())
-        {
-            return new StoreEntries(StoreError.Unavailable, [], lsn);
-        }
-
+        options.Validate();
+        var services = new StoreServices(options, time, logger, $"{disk.Name}/{folder}", disk.Name);
+        OpenedStore opened = await new StoreOpener(services, disk, folder).OpenAsync(token);
         try
         {
-            // Before the index is asked: what is synced by then, it knows.
-            long synced = LogOfRunning.SyncedLsn;
-            (List<StoreEntry> entries, long coveredTo) = await IndexOfRunning.FindSinceAsync(lsn, max, token);
-            int kept = entries.FindLastIndex(entry => entry.Lsn <= synced) + 1;
-            entries.RemoveRange(kept, entries.Count - kept);
-            return new StoreEntries(StoreError.None, entries, Math.Min(coveredTo, Math.Max(lsn, synced)));
+            return new BlobStore(services, opened);
         }
-        catch (IOException fault)
+        catch
         {
-            return new StoreEntries(OnFault(fault), [], lsn);
-        }
-        finally
-        {
-            Exit();
-        }
-    }
-
-    /// <summary>Raises <see cref="SyncedLsn"/> to what is acknowledged now, ahead of the interval.</summary>
-    public async ValueTask<StoreError> SyncAsync(CancellationToken token)
-    {
-        if (!TryEnter())
-        {
-            return StoreError.Unavailable;
-        }
-
-        try
-        {
-            await LogOfRunning.SyncAsync(token);
-            return StoreError.None;
-        }
-        catch (IOException fault)
-        {
-            return OnFault(fault);
-        }
-        finally
-        {
-            Exit();
-        }
-    }
-
-    /// <summary>Writes what the index holds in memory, so that the next start scans only what comes after.</summary>
-    public async ValueTask<StoreError> FlushIndexAsync(CancellationToken token)
-    {
-        if (!TryEnter())
-        {
-            return StoreError.Unavailable;
-        }
-
-        try
-        {
-            long lsn = await SyncLogAsync(LogOfRunning, token);
-            await IndexOfRunning.FlushAsync(checkpoint: true, lsn, token);
-            Metrics.IndexFlushed(_disk);
-            return StoreError.None;
-        }
-        catch (IOException fault)
-        {
-            return OnFault(fault);
-        }
-        finally
-        {
-            Exit();
+            opened.FolderLock.Dispose();
+            throw;
         }
     }
 
     /// <summary>
-    /// Lets nothing more in, waits for what runs, closes the log and writes the index. Faults of the disk are logged:
-    /// the next start finds what is durable.
+    /// Reads properties, user metadata and a range of content, clipped to the content's end. It reads and verifies only
+    /// the 64 KiB blocks that the range touches. The caller disposes the result.
+    /// </summary>
+    public ValueTask<StoreReadResult> GetAsync(GetBlobRequest request, CancellationToken token) =>
+        _reader.GetAsync(request, token);
+
+    /// <summary>
+    /// Like <see cref="GetAsync"/>, but leaves the content in its file for a zero-copy send. The segment's space is not
+    /// freed until the caller disposes the lease.
+    /// </summary>
+    public ValueTask<ContentLease> OpenContentAsync(GetBlobRequest request, CancellationToken token) =>
+        _reader.OpenContentAsync(request, token);
+
+    /// <summary>
+    /// Stores a blob. None means that the blob is durable by the store's mode, or already exists with the same bytes.
+    /// Cancellation has no effect once the record is queued, so the outcome is always known.
+    /// </summary>
+    public ValueTask<StoreError> PutAsync(PutBlobRequest request, CancellationToken token) =>
+        _clientWriter.PutAsync(request, token);
+
+    /// <summary>
+    /// Deletes a blob: its record stays, reads answer Deleted, and the id cannot be put again. Not found when the blob
+    /// was never here.
+    /// </summary>
+    public ValueTask<StoreError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
+        _clientWriter.DeleteAsync(request, token);
+
+    /// <summary>
+    /// Extends or removes the expiry of a blob. It refuses an earlier expiry, and a blob that expires within <see
+    /// cref="BlobStoreOptions.TtlUpdateBuffer"/>.
+    /// </summary>
+    public ValueTask<StoreError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
+        _clientWriter.UpdateTtlAsync(request, token);
+
+    /// <summary>
+    /// Restores a blob within <see cref="BlobStoreOptions.DeletedRetention"/> of its deletion. The blob gets the next
+    /// life version and keeps its expiry.
+    /// </summary>
+    public ValueTask<StoreError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
+        _clientWriter.UndeleteAsync(request, token);
+
+    /// <summary>
+    /// Stores a blob from another replica, even in a sealed store. It overrides a delete of an earlier life version.
+    /// The result is also None if the blob exists with the same bytes.
+    /// </summary>
+    /// <param name="request">Carries the blob's current expiry.</param>
+    /// <param name="lifeVersion">The life version at the other replica.</param>
+    public ValueTask<StoreError> PutReplicatedAsync(
+        PutBlobRequest request, ushort lifeVersion, CancellationToken token) =>
+        _replicaWriter.PutReplicatedAsync(request, lifeVersion, token);
+
+    /// <summary>
+    /// Merges a record of another replica. None means that a record was written. NotFound means that <see
+    /// cref="PutReplicatedAsync"/> must store the content first. AlreadyUpdated, Deleted and LifeVersionConflict mean
+    /// that the record has nothing new.
+    /// </summary>
+    public ValueTask<StoreError> ApplyAsync(StoreEntry entry, CancellationToken token) =>
+        _replicaWriter.ApplyAsync(entry, token);
+
+    /// <summary>
+    /// Returns the result that <see cref="ApplyAsync"/> would have, without writing. AlreadyExists means that the entry
+    /// is a put and the id has other bytes here.
+    /// </summary>
+    public ValueTask<StoreError> PreviewAsync(StoreEntry entry, CancellationToken token) =>
+        _replicaWriter.PreviewAsync(entry, token);
+
+    /// <summary>
+    /// Rewrites a corrupt or unreadable blob from another replica's copy, with the same life version and expiry. None
+    /// means that the blob was rewritten or was intact. AlreadyExists means that the copy has other bytes. A deleted
+    /// blob is not repaired.
+    /// </summary>
+    public ValueTask<StoreError> RepairAsync(PutBlobRequest request, CancellationToken token) =>
+        _replicaWriter.RepairAsync(request, token);
+
+    /// <summary>
+    /// Returns up to <paramref name="max"/> records above an LSN and up to <see cref="SyncedLsn"/>. Recent records come
+    /// from the journal, older ones from the index.
+    /// </summary>
+    public ValueTask<StoreEntries> FindSinceAsync(long lsn, int max, CancellationToken token) =>
+        _data.FindSinceAsync(lsn, max, token);
+
+    /// <summary>Estimates the bytes of the records above an LSN from the sizes of the segments.</summary>
+    public long EstimateBytesSince(long lsn) => _data.EstimateBytesSince(lsn);
+
+    /// <summary>Raises <see cref="SyncedLsn"/> to <see cref="LastLsn"/> without waiting for the interval.</summary>
+    public ValueTask<StoreError> SyncAsync(CancellationToken token) => _data.SyncAsync(token);
+
+    /// <summary>Writes the in-memory index to disk, so that the next start scans only later records.</summary>
+    public ValueTask<StoreError> FlushIndexAsync(CancellationToken token) => _data.FlushIndexAsync(token);
+
+    /// <summary>
+    /// Measures the used and live bytes, or returns null if the store is not running. Valid bytes are never
+    /// underestimated, so a policy cannot choose a compaction that frees nothing.
+    /// </summary>
+    public ValueTask<StoreStatistics?> CollectStatisticsAsync(CompactionPacer? pacer, CancellationToken token) =>
+        _statistics.CollectStatisticsAsync(pacer, token);
+
+    /// <summary>
+    /// Compacts the sealed segments of a range until one new segment is full. Full means that the disk has no room for
+    /// that segment; the store keeps running. Corrupt means that a damaged header has excluded its segment.
+    /// </summary>
+    public ValueTask<CompactionResult> CompactAsync(
+        CompactionRange range, CompactionPacer? pacer, CancellationToken token) =>
+        _compactor.CompactAsync(range, pacer, token);
+
+    /// <summary>
+    /// Seals the tail segment if an eighth of it is garbage, and returns whether it did. On a full disk the tail would
+    /// otherwise never fill up and never be compacted.
+    /// </summary>
+    public ValueTask<bool> TrySealTailAsync(StoreStatistics statistics, CancellationToken token) =>
+        _compactor.TrySealTailAsync(statistics, token);
+
+    /// <summary>
+    /// Erases about <paramref name="maxBytes"/> of blobs whose deletes follow an LSN and are past the retention.
+    /// </summary>
+    public ValueTask<EraseStep> EraseDeletedAsync(long afterLsn, long maxBytes, CancellationToken token) =>
+        _hardDeleter.EraseDeletedAsync(afterLsn, maxBytes, token);
+
+    /// <summary>
+    /// Verifies about <paramref name="maxBytes"/> of the next records. A pass ends at the record that was newest when
+    /// the pass began. A restart begins a new pass.
+    /// </summary>
+    public ValueTask<ScrubStep> ScrubAsync(long maxBytes, CancellationToken token) =>
+        _scrubber.ScrubAsync(maxBytes, token);
+
+    /// <summary>Verifies the index files and rebuilds damaged ones from the log. Other maintenance may run.</summary>
+    public ValueTask<StoreError> ScrubIndexAsync(CompactionPacer? pacer, CancellationToken token) =>
+        _scrubber.ScrubIndexAsync(pacer, token);
+
+    /// <summary>
+    /// Refuses new operations, waits for running ones, closes the log and writes the index. Disk faults are only
+    /// logged, because the next start recovers the durable state.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        if (!TryClose(out bool ran, out Task idle))
+        if (!_lifecycle.TryClose(out bool wasRunning, out Task idle))
         {
             return;
         }
 
-        _maintenanceStop.Cancel();
-        Metrics.Unregister(this);
+        _maintenance.Cancel();
+        _services.Metrics.Unregister(this);
         await idle;
         try
         {
-            await _sealedFlush;
-            if (_log is not null)
-            {
-                await CloseLogAsync(_log, ran);
-                IsClosedCleanly = ran;
-            }
+            await _data.CloseAsync(flush: wasRunning);
+            IsClosedCleanly = wasRunning;
         }
         catch (IOException fault)
         {
-            Log.Failed(_logger, _name, fault.Message, fault);
+            Log.Failed(_services.Logger, _services.Name, fault.Message, fault);
         }
         finally
         {
-            _index?.Dispose();
             _maintenance.Dispose();
-            _maintenanceStop.Dispose();
             _folderLock.Dispose();
         }
 
-        Log.Closed(_logger, _name);
-    }
-
-    /// <summary>
-    /// Syncs the log and returns the newest LSN that is on the disk for sure: in interval mode the index has heard of
-    /// records that are not, and its files must not.
-    /// </summary>
-    private static async ValueTask<long> SyncLogAsync(IAppendLog log, CancellationToken token)
-    {
-        long lsn = log.DurableLsn;
-        await log.SyncAsync(token);
-        return lsn;
-    }
-
-    /// <summary>Closes the log in any case, and writes the index if the log's last record is on the disk.</summary>
-    private async ValueTask CloseLogAsync(IAppendLog log, bool ran)
-    {
-        long lastLsn = 0;
-        try
-        {
-            lastLsn = ran ? await SyncLogAsync(log, CancellationToken.None) : 0;
-        }
-        finally
-        {
-            await log.DisposeAsync();
-        }
-
-        if (ran && _index is not null)
-        {
-            await _index.FlushAsync(checkpoint: true, lastLsn, CancellationToken.None);
-        }
-    }
-
-    private bool TryClose(out bool ran, out Task idle)
-    {
-        lock (_gate)
-        {
-            ran = _status.State == StoreState.Running;
-            idle = Task.CompletedTask;
-            if (_status.State == StoreState.Closed)
-            {
-                return false;
-            }
-
-            _status = new StoreStatus(StoreState.Closed, "closed");
-            if (_operations > 0)
-            {
-                _drained = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                idle = _drained.Task;
-            }
-
-            return true;
-        }
-    }
-
-    private bool TryEnter()
-    {
-        lock (_gate)
-        {
-            if (_status.State != StoreState.Running)
-            {
-                return false;
-            }
-
-            _operations++;
-            return true;
-        }
-    }
-
-    private void Exit()
-    {
-        TaskCompletionSource? drained = null;
-        lock (_gate)
-        {
-            _operations--;
-            if (_operations == 0)
-            {
-                drained = _drained;
-            }
-        }
-
-        drained?.TrySetResult();
-    }
-
-    private void OnRoom() => Volatile.Write(ref _full, false);
-
-    /// <summary>
-    /// Sorts faults of the disk: a full one only refuses changes, any other ends the store's service.
-    /// </summary>
-    private StoreError OnFault(IOException fault)
-    {
-        if (fault is DiskFullException or LogFullException)
-        {
-            if (!Interlocked.Exchange(ref _full, true))
-            {
-                Log.DiskFull(_logger, _name, fault);
-            }
-
-            return StoreError.Full;
-        }
-
-        lock (_gate)
-        {
-            if (_status.State != StoreState.Running)
-            {
-                return StoreError.Unavailable;
-            }
-
-            _status = new StoreStatus(StoreState.Failed, fault.Message);
-        }
-
-        Log.Failed(_logger, _name, fault.Message, fault);
-        return StoreError.Unavailable;
+        Log.Closed(_services.Logger, _services.Name);
     }
 }

@@ -1,54 +1,47 @@
 using Ambry.Log;
 using Ambry.Protocol;
-using Ambry.Store.Compaction;
 using Ambry.Store.Index;
 
-namespace Ambry.Store;
+namespace Ambry.Store.Compaction;
 
-/// <content>
-/// Compaction: a cycle copies what is worth keeping of neighbouring sealed segments into one new segment, commits it in
-/// the log, switches the index, and gives the old ones back. It needs one segment of free space. Reads and changes go
-/// on beside it; what is stopped or crashes before the commit leaves nothing.
-/// </content>
-public sealed partial class BlobStore
+/// <summary>
+/// Compacts a store while reads and changes continue. A cycle copies the live records of adjacent sealed segments into
+/// one new segment, so it needs one segment of free space.
+/// </summary>
+/// <remarks>
+/// Durability order: the new segment, its index files, a sync of the log, and then the log's manifest, which is the
+/// commit. After that the index switches, and the old segments and index files are deleted. A cycle that stops or
+/// crashes before the commit has no effect.
+/// </remarks>
+internal sealed class Compactor(
+    StoreServices services, IndexedLog data, MaintenanceRunner maintenance, PendingTable blobLocks, StoreSeal seal)
 {
-    // About what a record takes beside its content: header, properties, user metadata, checksums.
-    private const int RecordOverheadBytes = 512;
-
-    // 1 while the disk has no room for a target: one line when that begins, not one for each cycle.
+    // 1 while the disk has no room for a target segment, so that only the first such cycle is logged.
     private int _noRoomToCompact;
 
-    /// <summary>
-    /// Compacts the sealed segments of a range, or as much of them as fills one new segment. Full: no room for that,
-    /// the store serves on. Corrupt: a damaged header; its segment is left out from now on.
-    /// </summary>
     public ValueTask<CompactionResult> CompactAsync(
         CompactionRange range, CompactionPacer? pacer, CancellationToken token) =>
-        MaintainAsync(
+        maintenance.RunAsync(
             stop => CompactOneCycleAsync(range, pacer, stop), static error => new CompactionResult(error), token);
 
-    /// <summary>
-    /// Lets go of the segment that records are appended to, when an eighth of it is garbage: on a disk that has no room
-    /// for new content it would never fill up, and never be compacted. False when it stays.
-    /// </summary>
     public ValueTask<bool> TrySealTailAsync(StoreStatistics statistics, CancellationToken token)
     {
         SegmentUse tail = statistics.Segments[^1];
-        return tail.UsedBytes - tail.ValidBytes < _options.SegmentBytes / 8
+        return tail.UsedBytes - tail.ValidBytes < services.Options.SegmentBytes / 8
             ? ValueTask.FromResult(false)
-            : MaintainAsync(SealTailAsync, static _ => false, token);
+            : maintenance.RunAsync(SealTailAsync, static _ => false, token);
     }
 
     private async ValueTask<bool> SealTailAsync(CancellationToken token)
     {
         try
         {
-            await LogOfRunning.SealTailAsync(token);
+            await data.Log.SealTailAsync(token);
             return true;
         }
         catch (IOException fault) when (fault is DiskFullException or LogFullException)
         {
-            // The next round tries again: other partitions of the disk may give some room back.
+            // The next round tries again: other partitions on the disk may free space.
             return false;
         }
     }
@@ -63,18 +56,19 @@ public sealed partial class BlobStore
 
         try
         {
-            long started = _time.GetTimestamp();
+            long started = services.Time.GetTimestamp();
             long usedBefore = UsedBytesUpTo(sources.LastLsn);
             CompactionResult result = await RunCycleAsync(sources.First, sources.LastLsn, pacer, token);
             return result.Error == StoreError.None
-                ? OnCompacted(result, usedBefore - UsedBytesUpTo(sources.LastLsn), _time.GetElapsedTime(started))
+                ? OnCompacted(
+                    result, usedBefore - UsedBytesUpTo(sources.LastLsn), services.Time.GetElapsedTime(started))
                 : result;
         }
         catch (IOException fault) when (fault is DiskFullException or LogFullException)
         {
             if (Interlocked.Exchange(ref _noRoomToCompact, 1) == 0)
             {
-                Log.NoRoomToCompact(_logger, _name, fault);
+                Log.NoRoomToCompact(services.Logger, services.Name, fault);
             }
 
             return new CompactionResult(StoreError.Full);
@@ -84,9 +78,9 @@ public sealed partial class BlobStore
     private async ValueTask<CompactionResult> RunCycleAsync(
         uint firstSegment, long lastLsn, CompactionPacer? pacer, CancellationToken token)
     {
-        await using ILogRewrite rewrite = await LogOfRunning.BeginRewriteAsync(firstSegment, token);
-        await using IndexReplacement replacement = IndexOfRunning.BeginReplacement(rewrite.FirstLsn);
-        var cycle = new CompactionCycle(rewrite, replacement, FreezeRules(rewrite.FirstLsn), lastLsn);
+        await using ILogRewrite rewrite = await data.Log.BeginRewriteAsync(firstSegment, token);
+        await using IndexReplacement replacement = data.Index.BeginReplacement(rewrite.FirstLsn);
+        var cycle = new CompactionCycle(rewrite, replacement, maintenance.FreezeRules(rewrite.FirstLsn), lastLsn);
         if (!await CopyAsync(cycle, pacer, token))
         {
             return new CompactionResult(StoreError.Corrupt);
@@ -94,20 +88,17 @@ public sealed partial class BlobStore
 
         await rewrite.SealAsync(token);
         await replacement.CompleteAsync(cycle.CompactedThrough, token);
-        // In interval mode a delete that was decided by may still be lost; its blob would not be there any more.
-        await SyncLogAsync(LogOfRunning, token);
+        // In interval mode a power cut could still lose a delete whose blob this cycle has dropped.
+        await data.SyncLogAsync(token);
         token.ThrowIfCancellationRequested();
         await SwitchAsync(cycle);
         return cycle.ToResult();
     }
 
-    /// <summary>
-    /// From the commit on there is no way back: a fault leaves it to the next opening to tell which state is the
-    /// durable one.
-    /// </summary>
+    /// <summary>Commits the cycle. After a fault here, only the next opening can tell which state is durable.</summary>
     private async ValueTask SwitchAsync(CompactionCycle cycle)
     {
-        // A full disk refuses the commit before it is done; that is the caller's to handle.
+        // A full disk refuses the commit without any effect, and the caller handles that.
         try
         {
             await cycle.Rewrite.CommitAsync(cycle.CompactedThrough, CancellationToken.None);
@@ -129,24 +120,24 @@ public sealed partial class BlobStore
         }
     }
 
-    // Wrapped, so that a full disk, too, ends the store's service.
+    // Wraps the fault, so that a full disk also fails the store.
     private static IOException Uncommitted(IOException fault) =>
         new($"A compaction could not be completed: {fault.Message}", fault);
 
     /// <summary>
-    /// The first sealed segment of a range, and the last LSN that can be compacted together with it: up to the range's
-    /// end, an excluded segment or the tail. Null when there is none.
+    /// Finds the first sealed segment of a range and the last LSN that can be compacted with it. The run stops at the
+    /// range's end, an excluded segment or the tail. Returns null if the run is empty.
     /// </summary>
     private (uint First, long LastLsn)? FindSources(CompactionRange range)
     {
-        IReadOnlySet<uint> excluded = _ledger.Excluded;
+        IReadOnlySet<uint> excluded = maintenance.Ledger.Excluded;
         uint? first = null;
         long lastLsn = 0;
-        foreach (LogSegmentState segment in LogOfRunning.Segments)
+        foreach (LogSegmentState segment in data.Log.Segments)
         {
             if (segment.LastLsn < segment.FirstLsn)
             {
-                // Without a record, or the tail.
+                // The segment has no records.
                 continue;
             }
 
@@ -169,16 +160,16 @@ public sealed partial class BlobStore
     }
 
     /// <summary>
-    /// Copies record by record until the range ends or the target is full. False at a damaged header, whose segment is
-    /// excluded then.
+    /// Copies records until the range ends or the target is full. At a damaged header it excludes the segment and
+    /// returns false.
     /// </summary>
     private async ValueTask<bool> CopyAsync(CompactionCycle cycle, CompactionPacer? pacer, CancellationToken token)
     {
         while (cycle.CompactedThrough < cycle.LastLsn)
         {
             cycle.Batch.Clear();
-            long covered = await IndexOfRunning.CollectSinceAsync(
-                cycle.CompactedThrough, EntriesPerBatch, cycle.Batch, token);
+            long covered = await data.Index.CollectSinceAsync(
+                cycle.CompactedThrough, MaintenanceRunner.EntriesPerBatch, cycle.Batch, token);
             Invariant.Check(covered > cycle.CompactedThrough);
             foreach (IndexEntry entry in cycle.Batch)
             {
@@ -206,10 +197,10 @@ public sealed partial class BlobStore
     private async ValueTask<CopyOutcome> CopyOneAsync(
         CompactionCycle cycle, IndexEntry entry, CompactionPacer? pacer, CancellationToken token)
     {
-        if (await JudgeAsync(cycle, entry, token) != CompactionVerdict.Keep)
+        if (await DecideAsync(cycle, entry, token) != CompactionVerdict.Keep)
         {
             cycle.Dropped++;
-            await SpendAsync(pacer, IndexEntry.EncodedLength, token);
+            await MaintenanceRunner.SpendAsync(pacer, IndexEntry.EncodedLength, token);
             return CopyOutcome.Done;
         }
 
@@ -232,15 +223,15 @@ public sealed partial class BlobStore
         if (record.IsDamaged)
         {
             cycle.Damaged++;
-            ReportDamage(entry, "a part of the record fails its checksum");
+            maintenance.ReportDamage(entry, "a part of the record fails its checksum");
         }
 
         await cycle.Replacement.AddAsync(entry with { Position = record.Position }, token);
-        long bytes = entry.SizeBytes + RecordOverheadBytes;
+        long bytes = entry.SizeBytes + MaintenanceRunner.RecordOverheadBytes;
         cycle.Kept++;
         cycle.BytesCopied += bytes;
-        Metrics.Copied(_disk, bytes);
-        await SpendAsync(pacer, bytes, token);
+        services.Metrics.Copied(services.Disk, bytes);
+        await MaintenanceRunner.SpendAsync(pacer, bytes, token);
         return CopyOutcome.Done;
     }
 
@@ -248,7 +239,7 @@ public sealed partial class BlobStore
     {
         if (cycle.Kept == 0)
         {
-            // Written when segments were larger: it fits none of today's.
+            // The record was written when segments were larger.
             Exclude(entry, "a record does not fit a segment of the present size");
             return CopyOutcome.Damaged;
         }
@@ -258,65 +249,62 @@ public sealed partial class BlobStore
     }
 
     /// <summary>
-    /// Whether a record is kept. That content is dropped is decided while nobody changes the blob: an undelete is
-    /// either seen here, or comes later and finds the blob too old by the same clock.
+    /// Decides whether to keep a record. Dropping content is confirmed under the blob's lock: an undelete is either
+    /// visible here, or runs later and finds the retention expired by the same clock.
     /// </summary>
-    private async ValueTask<CompactionVerdict> JudgeAsync(
+    private async ValueTask<CompactionVerdict> DecideAsync(
         CompactionCycle cycle, IndexEntry entry, CancellationToken token)
     {
-        CompactionVerdict verdict = await JudgeNowAsync(cycle, entry, token);
+        CompactionVerdict verdict = await ApplyFilterAsync(cycle, entry, token);
         if (verdict == CompactionVerdict.Keep || entry.Kind != StoreRecordKind.Put)
         {
             return verdict;
         }
 
-        await _pending.EnterAsync(entry.Id);
+        await blobLocks.EnterAsync(entry.Id);
         try
         {
-            return await JudgeNowAsync(cycle, entry, token);
+            return await ApplyFilterAsync(cycle, entry, token);
         }
         finally
         {
-            _pending.Exit(entry.Id);
+            blobLocks.Exit(entry.Id);
         }
     }
 
-    private async ValueTask<CompactionVerdict> JudgeNowAsync(
+    private async ValueTask<CompactionVerdict> ApplyFilterAsync(
         CompactionCycle cycle, IndexEntry entry, CancellationToken token)
     {
         cycle.Records.Clear();
-        await IndexOfRunning.FindAllAsync(entry.Id, cycle.Records, token);
+        await data.Index.FindAllAsync(entry.Id, cycle.Records, token);
         Invariant.Check(cycle.Records.Count > 0);
         return CompactionFilter.Decide(entry, cycle.Records, cycle.Rules);
     }
 
     private void Exclude(in IndexEntry entry, string reason)
     {
-        if (_ledger.Exclude(entry.Position.Segment, LogOfRunning.Segments.Select(s => s.Number)))
+        if (maintenance.Ledger.Exclude(entry.Position.Segment, data.Log.Segments.Select(s => s.Number)))
         {
-            ReportDamage(entry, reason);
-            Log.SegmentExcluded(_logger, _name, entry.Position.Segment, entry.Lsn, reason);
+            maintenance.ReportDamage(entry, reason);
+            Log.SegmentExcluded(services.Logger, services.Name, entry.Position.Segment, entry.Lsn, reason);
         }
     }
 
-    /// <summary>What the log takes for records up to an LSN: appends meanwhile do not count.</summary>
+    /// <summary>Sums the sealed segments up to an LSN, so concurrent appends do not count.</summary>
     private long UsedBytesUpTo(long lsn) =>
-        LogOfRunning.Segments.Where(s => s.FirstLsn <= lsn && !s.IsTail).Sum(s => s.UsedBytes);
+        data.Log.Segments.Where(s => s.FirstLsn <= lsn && !s.IsTail).Sum(s => s.UsedBytes);
 
     private CompactionResult OnCompacted(CompactionResult result, long freed, TimeSpan duration)
     {
         Volatile.Write(ref _noRoomToCompact, 0);
-        _ledger.Compacted(_time.GetUtcNow());
-        Metrics.Reclaimed(_disk, Math.Max(0, freed));
-        Metrics.Compacted(_disk, duration);
+        maintenance.Ledger.Compacted(services.Time.GetUtcNow());
+        services.Metrics.Reclaimed(services.Disk, Math.Max(0, freed));
+        services.Metrics.Compacted(services.Disk, duration);
         Log.Compacted(
-            _logger, _name, result.CompactedThrough, result.RecordsKept, result.RecordsDropped, freed);
-        RefreshSeal();
+            services.Logger, services.Name, result.CompactedThrough, result.RecordsKept, result.RecordsDropped, freed);
+        seal.Refresh();
         return result with { BytesFreed = freed };
     }
-
-    private static ValueTask SpendAsync(CompactionPacer? pacer, long bytes, CancellationToken token) =>
-        pacer?.SpendAsync(bytes, token) ?? ValueTask.CompletedTask;
 
     private enum CopyOutcome
     {
@@ -325,7 +313,7 @@ public sealed partial class BlobStore
         Damaged,
     }
 
-    /// <summary>One cycle on its way. Used by one task.</summary>
+    /// <summary>The progress of one cycle. Not thread safe.</summary>
     private sealed class CompactionCycle(
         ILogRewrite rewrite, IndexReplacement replacement, CompactionRules rules, long lastLsn)
     {
@@ -335,7 +323,7 @@ public sealed partial class BlobStore
 
         public CompactionRules Rules => rules;
 
-        /// <summary>Where the range ends.</summary>
+        /// <summary>The end of the range to compact.</summary>
         public long LastLsn => lastLsn;
 
         public List<IndexEntry> Batch { get; } = [];

@@ -1,38 +1,36 @@
 using Ambry.Log;
 using Ambry.Protocol;
-using Ambry.Store.Compaction;
 using Ambry.Store.Index;
+using Ambry.Store.Records;
 
-namespace Ambry.Store;
+namespace Ambry.Store.Compaction;
 
-/// <content>
-/// Statistics: two passes over the index in LSN order, the first one to learn which blobs have records beside their
-/// PUT, the second one to judge; only those blobs are looked up. Memory: a batch of entries, a bloom filter of at most
-/// 8 MiB, a few words for each segment and container.
-/// </content>
-public sealed partial class BlobStore
+/// <summary>
+/// Computes the statistics of a store in two passes over the index. The first pass finds the blobs that have records
+/// besides their PUT; the second classifies every record and looks up only those blobs. It holds one batch of entries,
+/// a Bloom filter of at most 8 MiB, and counters for each segment and container.
+/// </summary>
+internal sealed class StatisticsScanner(StoreServices services, IndexedLog data, MaintenanceRunner maintenance)
 {
-    // 36 bits each: 8 MiB at most. Beyond, more blobs are looked up than need be.
+    // At 36 bits each, the filter takes 8 MiB. More updated blobs only cause needless look-ups.
     private const int UpdatedBlobsMax = 1_800_000;
 
-    // As in CompactionRules.FirstLsn: every PUT counts as one that is not dropped together with its tombstone.
-    private const long NoCycle = long.MaxValue;
+    private long _validBytes;
 
-    // What the log puts before a record's parts; its records start at multiples of 8.
-    private const int RecordHeaderBytes = 64;
+    public long ValidBytes
+    {
+        get => Volatile.Read(ref _validBytes);
+        set => Volatile.Write(ref _validBytes, value);
+    }
 
-    /// <summary>
-    /// What the store holds, and what of it a compaction would keep; null when the store does not serve. Valid bytes
-    /// are never too low, so that a policy cannot ask for a compaction that gains nothing.
-    /// </summary>
     public ValueTask<StoreStatistics?> CollectStatisticsAsync(CompactionPacer? pacer, CancellationToken token) =>
-        MaintainAsync(stop => CollectAsync(pacer, stop), static _ => (StoreStatistics?)null, token);
+        maintenance.RunAsync(stop => CollectAsync(pacer, stop), static _ => (StoreStatistics?)null, token);
 
     private async ValueTask<StoreStatistics?> CollectAsync(CompactionPacer? pacer, CancellationToken token)
     {
-        CompactionRules rules = FreezeRules(NoCycle);
-        IReadOnlyList<LogSegmentState> segments = LogOfRunning.Segments;
-        var collector = new StatisticsCollector(segments, _ledger.Excluded);
+        CompactionRules rules = maintenance.FreezeRules(MaintenanceRunner.NoCycle);
+        IReadOnlyList<LogSegmentState> segments = data.Log.Segments;
+        var collector = new StatisticsCollector(segments, maintenance.Ledger.Excluded);
         BloomFilter updated = await FindUpdatedAsync(pacer, token);
         var records = new List<IndexEntry>();
         IndexEntry? last = null;
@@ -54,15 +52,15 @@ public sealed partial class BlobStore
         }
 
         StoreStatistics statistics = collector.Finish(
-            rules.ReferenceMillis, CapacityBytes, _options.SegmentBytes, UsedBytes);
-        statistics = statistics with { TargetsAreWhole = _options.ReserveSpace };
+            rules.ReferenceMillis, services.Options.CapacityBytes, services.Options.SegmentBytes, data.UsedBytes);
+        statistics = statistics with { TargetsAreWhole = services.Options.ReserveSpace };
         ValidBytes = statistics.Segments.Sum(s => s.ValidBytes);
         return statistics;
     }
 
     private async ValueTask<BloomFilter> FindUpdatedAsync(CompactionPacer? pacer, CancellationToken token)
     {
-        int blocks = BloomFilter.BlocksFor((int)Math.Clamp(LastLsn - PutCount, 1, UpdatedBlobsMax));
+        int blocks = BloomFilter.BlocksFor((int)Math.Clamp(data.LastLsn - data.PutCount, 1, UpdatedBlobsMax));
         var updated = new BloomFilter(new byte[blocks * BloomFilter.BlockBytes], 0, blocks);
         await ForEachEntryAsync(
             entry =>
@@ -85,21 +83,21 @@ public sealed partial class BlobStore
         Func<IndexEntry, ValueTask> visit, CompactionPacer? pacer, CancellationToken token)
     {
         var batch = new List<IndexEntry>();
-        long end = LastLsn;
+        long end = data.LastLsn;
         for (long next = 0; next < end;)
         {
             batch.Clear();
-            long covered = await IndexOfRunning.CollectSinceAsync(next, EntriesPerBatch, batch, token);
+            long covered = await data.Index.CollectSinceAsync(next, MaintenanceRunner.EntriesPerBatch, batch, token);
             foreach (IndexEntry entry in batch)
             {
                 token.ThrowIfCancellationRequested();
                 await visit(entry);
             }
 
-            await SpendAsync(pacer, (long)batch.Count * IndexEntry.EncodedLength, token);
+            await MaintenanceRunner.SpendAsync(pacer, (long)batch.Count * IndexEntry.EncodedLength, token);
             if (covered <= next)
             {
-                // The index has not heard of the newest records yet.
+                // The index does not have the newest records yet.
                 return;
             }
 
@@ -119,7 +117,7 @@ public sealed partial class BlobStore
         records.Clear();
         if (entry.Kind != StoreRecordKind.Put || updated.MayContain(KeyOf(entry)))
         {
-            await IndexOfRunning.FindAllAsync(entry.Id, records, token);
+            await data.Index.FindAllAsync(entry.Id, records, token);
         }
         else
         {
@@ -131,25 +129,25 @@ public sealed partial class BlobStore
             ? position.Offset - entry.Position.Offset
             : await ReadSizeAsync(entry, token);
 
-        // What is due already and kept all the same waits for something else than time.
+        // A record that is kept although it is due does not become garbage by time alone.
         long? garbageAt = isValid ? CompactionFilter.MaturityOf(records, rules) : null;
         collector.Add(entry, bytes, isValid, garbageAt < rules.ReferenceMillis ? null : garbageAt);
     }
 
-    /// <summary>What the last record of a segment takes, where no next one says it.</summary>
+    /// <summary>Reads the size of a segment's last record, padded to 8 bytes. No next offset gives that size.</summary>
     private async ValueTask<long> ReadSizeAsync(IndexEntry entry, CancellationToken token)
     {
         try
         {
-            LogRecordHeader header = await LogOfRunning.ReadHeaderAsync(entry.Position, token);
+            LogRecordHeader header = await data.Log.ReadHeaderAsync(entry.Position, token);
             LogPartLengths lengths = header.Lengths;
-            long bytes = RecordHeaderBytes + (long)lengths.Part0 + lengths.Part1 + lengths.Part2 + lengths.Part3;
+            long bytes = RecordChecks.HeaderBytes + (long)lengths.Part0 + lengths.Part1 + lengths.Part2 + lengths.Part3;
             return (bytes + 7) & ~7L;
         }
         catch (CorruptRecordException)
         {
-            // The scrubber and compaction report it; here a guess does.
-            return entry.SizeBytes + RecordOverheadBytes;
+            // The scrubber and compaction report the damage. An estimate is enough here.
+            return entry.SizeBytes + MaintenanceRunner.RecordOverheadBytes;
         }
     }
 }

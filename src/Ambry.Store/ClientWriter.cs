@@ -1,0 +1,107 @@
+using Ambry.Protocol;
+using Ambry.Store.Index;
+using Ambry.Store.Records;
+
+namespace Ambry.Store;
+
+/// <summary>Decides the changes that clients request: put, delete, TTL update and undelete. Thread safe.</summary>
+internal sealed class ClientWriter(
+    StoreServices services, IndexedLog data, BlobAppender appender, BlobReader reader, StoreSeal seal)
+{
+    public ValueTask<StoreError> PutAsync(PutBlobRequest request, CancellationToken token) =>
+        appender.ChangeAsync(
+            request.Id, StoreOperations.Put, appender.Check(request), () => PutLockedAsync(request, token), token);
+
+    public ValueTask<StoreError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
+        appender.ChangeAsync(
+            request.Id, StoreOperations.Delete, StoreError.None, () => DeleteLockedAsync(request, token), token);
+
+    public ValueTask<StoreError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
+        appender.ChangeAsync(
+            request.Id, StoreOperations.UpdateTtl, StoreError.None, () => UpdateTtlLockedAsync(request, token), token);
+
+    public ValueTask<StoreError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
+        appender.ChangeAsync(
+            request.Id, StoreOperations.Undelete, StoreError.None, () => UndeleteLockedAsync(request, token), token);
+
+    private async ValueTask<StoreError> PutLockedAsync(PutBlobRequest request, CancellationToken token)
+    {
+        if (await data.Index.FindAsync(request.Id, kind: null, token) is { } newest)
+        {
+            return await CompareAsync(newest, request, token);
+        }
+
+        return seal.Refresh()
+            ? StoreError.ReadOnly
+            : await appender.AppendPutAsync(request, lifeVersion: 0, UnixMillis.From(request.Properties.ExpiresAt));
+    }
+
+    /// <summary>Handles a second put of an id. The same bytes are a retry; other bytes are a collision.</summary>
+    private async ValueTask<StoreError> CompareAsync(
+        IndexEntry newest, PutBlobRequest request, CancellationToken token)
+    {
+        if (newest.Kind == StoreRecordKind.Delete)
+        {
+            return StoreError.Deleted;
+        }
+
+        IndexEntry? put = newest.Kind == StoreRecordKind.Put
+            ? newest
+            : await data.Index.FindAsync(request.Id, StoreRecordKind.Put, token);
+
+        // An update record outlives its PUT only if the blob has expired.
+        return put is not { } held ? StoreError.Expired
+            : RecordChecks.HasSameContent(held, request) ? StoreError.None : StoreError.AlreadyExists;
+    }
+
+    private async ValueTask<StoreError> DeleteLockedAsync(DeleteBlobRequest request, CancellationToken token)
+    {
+        IndexEntry? newest = await data.Index.FindAsync(request.Id, kind: null, token);
+        return newest is not { } found ? StoreError.NotFound
+            : found.Kind == StoreRecordKind.Delete ? StoreError.Deleted
+            : await appender.AppendDeleteAsync(
+                new DeleteHead(request.Id, found.LifeVersion, UnixMillis.From(request.DeletedAt)));
+    }
+
+    private async ValueTask<StoreError> UpdateTtlLockedAsync(UpdateTtlRequest request, CancellationToken token)
+    {
+        if (await data.Index.FindAsync(request.Id, kind: null, token) is not { } newest)
+        {
+            return StoreError.NotFound;
+        }
+
+        long expires = UnixMillis.From(request.ExpiresAt);
+        StoreError refused = LifetimeRules.CheckTtlUpdate(
+            newest, expires, services.Clock.NowMillis, services.Options.TtlUpdateBuffer);
+        return refused != StoreError.None
+            ? refused
+            : await appender.AppendUpdateAsync(
+                StoreRecordKind.TtlUpdate,
+                new UpdateHead(request.Id, newest.LifeVersion, UnixMillis.From(request.UpdatedAt), expires));
+    }
+
+    private async ValueTask<StoreError> UndeleteLockedAsync(UndeleteBlobRequest request, CancellationToken token)
+    {
+        if (await data.FindStateAsync(request.Id, token) is not { } state)
+        {
+            return StoreError.NotFound;
+        }
+
+        StoreError refused = LifetimeRules.CheckUndelete(
+            state, services.Clock.NowMillis, services.Options.DeletedRetention);
+        if (refused != StoreError.None)
+        {
+            return refused;
+        }
+
+        if (await reader.IsErasedAsync(request.Id, token) || state.ExpiresAtMillis is not { } expires)
+        {
+            return StoreError.NotFound;
+        }
+
+        ushort life = (ushort)(state.LifeVersion + 1);
+        return await appender.AppendUpdateAsync(
+            StoreRecordKind.Undelete,
+            new UpdateHead(request.Id, life, UnixMillis.From(request.UndeletedAt), expires));
+    }
+}

@@ -1,0 +1,159 @@
+using Ambry.Protocol;
+using Ambry.Store.Records;
+
+namespace Ambry.Store;
+
+/// <summary>
+/// Merges the records and content of other replicas into this store. It accepts any newer state, even where a client's
+/// request would be refused. Thread safe.
+/// </summary>
+internal sealed class ReplicaWriter(
+    StoreServices services,
+    StoreLifecycle lifecycle,
+    IndexedLog data,
+    BlobAppender appender,
+    BlobReader reader,
+    StoreSeal seal)
+{
+    private long _overdueDeletes;
+
+    public long OverdueDeletes => Interlocked.Read(ref _overdueDeletes);
+
+    public ValueTask<StoreError> PutReplicatedAsync(
+        PutBlobRequest request, ushort lifeVersion, CancellationToken token) => appender.ChangeAsync(
+        request.Id,
+        StoreOperations.Put,
+        appender.Check(request),
+        () => PutReplicatedLockedAsync(request, lifeVersion, token),
+        token);
+
+    public ValueTask<StoreError> ApplyAsync(StoreEntry entry, CancellationToken token) => appender.ChangeAsync(
+        entry.Id, StoreOperations.Apply, StoreError.None, () => ApplyLockedAsync(entry, token), token);
+
+    public ValueTask<StoreError> RepairAsync(PutBlobRequest request, CancellationToken token) => appender.ChangeAsync(
+        request.Id, StoreOperations.Repair, appender.Check(request), () => RepairLockedAsync(request, token), token);
+
+    public async ValueTask<StoreError> PreviewAsync(StoreEntry entry, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        if (!lifecycle.TryEnter())
+        {
+            return StoreError.Unavailable;
+        }
+
+        try
+        {
+            BlobState? here = await data.FindStateAsync(entry.Id, token);
+            if (entry.Kind == StoreRecordKind.Put && here?.Put is { } put
+                && (put.SizeBytes != entry.SizeBytes || put.ContentCrc != entry.ContentCrc))
+            {
+                return StoreError.AlreadyExists;
+            }
+
+            return (await MergeAsync(here, entry, token)).Error;
+        }
+        catch (IOException fault)
+        {
+            return lifecycle.OnFault(fault);
+        }
+        finally
+        {
+            lifecycle.Exit();
+        }
+    }
+
+    private async ValueTask<StoreError> PutReplicatedLockedAsync(
+        PutBlobRequest request, ushort lifeVersion, CancellationToken token)
+    {
+        BlobState? here = await data.FindStateAsync(request.Id, token);
+        var there = new StoreEntry(
+            Lsn: 0,
+            request.Id,
+            StoreRecordKind.Put,
+            lifeVersion,
+            request.Properties.CreatedAt,
+            request.Properties.ExpiresAt,
+            request.Content.Length,
+            ContentCrc: 0);
+        MergeVerdict verdict = await MergeAsync(here, there, token);
+        if (verdict.Error == StoreError.NotFound)
+        {
+            if (!seal.HasRoomForReplicated(request.Content.Length))
+            {
+                return StoreError.Full;
+            }
+
+            long expires = LifetimeRules.Later(here?.ExpiresAtMillis, UnixMillis.From(request.Properties.ExpiresAt));
+            return await appender.AppendPutAsync(request, lifeVersion, expires);
+        }
+
+        if (verdict.Error is not StoreError.None and not StoreError.AlreadyUpdated)
+        {
+            return verdict.Error;
+        }
+
+        if (here?.Put is { } put && !RecordChecks.HasSameContent(put, request))
+        {
+            return StoreError.AlreadyExists;
+        }
+
+        return verdict.Error == StoreError.None ? await AppendAsync(verdict, there) : StoreError.None;
+    }
+
+    private async ValueTask<StoreError> ApplyLockedAsync(StoreEntry entry, CancellationToken token)
+    {
+        MergeVerdict verdict = await MergeAsync(await data.FindStateAsync(entry.Id, token), entry, token);
+        StoreError error = verdict.Error == StoreError.None ? await AppendAsync(verdict, entry) : verdict.Error;
+        if (error == StoreError.None && verdict.Kind == StoreRecordKind.Delete
+            && services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
+                > services.Options.DeletedRetention.TotalMilliseconds)
+        {
+            Interlocked.Increment(ref _overdueDeletes);
+        }
+
+        return error;
+    }
+
+    private async ValueTask<StoreError> RepairLockedAsync(PutBlobRequest request, CancellationToken token)
+    {
+        if (await data.FindStateAsync(request.Id, token) is not { Put: { } put, ExpiresAtMillis: { } expires } state)
+        {
+            return StoreError.NotFound;
+        }
+
+        // A PUT after the tombstone would undo the deletion.
+        if (state.IsDeleted)
+        {
+            return StoreError.Deleted;
+        }
+
+        if (!RecordChecks.HasSameContent(put, request))
+        {
+            return StoreError.AlreadyExists;
+        }
+
+        StoreError error = await reader.VerifyAsync(request.Id, token);
+        return error is StoreError.Corrupt or StoreError.Unreadable
+            ? await appender.AppendPutAsync(request, state.LifeVersion, expires)
+            : error;
+    }
+
+    private async ValueTask<MergeVerdict> MergeAsync(BlobState? here, StoreEntry there, CancellationToken token)
+    {
+        // Erased content is normally past its retention, but the retention may have been raised since.
+        bool hasContent = here is { } state
+            && LifetimeRules.HasContent(state, services.Clock.NowMillis, services.Options.DeletedRetention)
+            && !(state.IsDeleted && await reader.IsErasedAsync(there.Id, token));
+        return LifetimeRules.Merge(here, hasContent, there);
+    }
+
+    private ValueTask<StoreError> AppendAsync(in MergeVerdict verdict, in StoreEntry entry)
+    {
+        long time = UnixMillis.From(entry.OperationTime);
+        return verdict.Kind == StoreRecordKind.Delete
+            ? appender.AppendDeleteAsync(new DeleteHead(
+                entry.Id, entry.LifeVersion, verdict.DeletedAtMillis ?? time, verdict.ExpiresAtMillis))
+            : appender.AppendUpdateAsync(
+                verdict.Kind, new UpdateHead(entry.Id, entry.LifeVersion, time, verdict.ExpiresAtMillis));
+    }
+}
