@@ -1,95 +1,64 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Log;
 
 /// <summary>
-/// The append log on a disk. Appenders frame their own checksums and queue; the append loop alone writes, syncs, tells
-/// observers and completes the appends. While it waits for a sync the queue fills: that is the group commit. Readers
-/// never wait for the loop. Layout: docs/formats.md, "Log record".
+/// The append log on a disk. Appenders compute their own checksums and enter the <see cref="AppendQueue"/>; only the
+/// <see cref="AppendLoop"/> appends and syncs. Thread safe. Layout: docs/formats.md, "Log record".
 /// </summary>
-public sealed partial class AppendLog : IAppendLog
+/// <remarks>
+/// Lock order: the semaphore of <see cref="SegmentEditor"/> comes before the locks of the segment set, the pool and the
+/// reclaimer. Appends and reads by position never take that semaphore.
+/// </remarks>
+public sealed class AppendLog : IAppendLog
 {
-    private readonly IDisk _disk;
-    private readonly string _folder;
     private readonly AppendLogOptions _options;
-    private readonly ILogger _logger;
     private readonly LogSegmentSet _segments;
-    private readonly LogWriter _writer;
-    private readonly Channel<PendingAppend> _queue;
-    private readonly ManifestFile _manifestFile;
-    private readonly SegmentPool _pool;
-    private readonly List<Task> _discards = [];
-
-    // Held while the set of segments changes but for a roll, and while records are erased.
-    private readonly SemaphoreSlim _changing = new(1);
+    private readonly AppendQueue _queue;
+    private readonly AppendLoop _loop;
+    private readonly SegmentReclaimer _reclaimer;
+    private readonly SegmentEditor _editor;
+    private readonly LogEraser _eraser;
+    private readonly LogReader _reader;
+    private readonly LogScanner _scanner;
     private readonly ITimer? _flushTimer;
-    private readonly long _maxRecordBytes;
-    private readonly TimeProvider _time;
-    private readonly Task _loop;
-
-    // Owned by the append loop.
-    private readonly List<PendingAppend> _batch = [];
-    private readonly List<PendingAppend> _syncs = [];
-    private bool _gathersMore;
-    private DiskFullException? _unrepaired;
-    private long _repairedAt;
-
-    // Guarded by _changing.
-    private bool _hasManifest;
-    private LogRewrite? _rewrite;
-
-    private volatile Exception? _fault;
-    private volatile bool _closed;
-    private volatile bool _flushDue;
-    private volatile bool _recount;
-    private volatile bool _unsynced;
-    private int _unanswered;
-    private long _durableLsn;
-    private long _syncedLsn;
-    private long _usedTailBytes;
-    private long _truncatedBelow;
-    private uint _nextCompacted;
+    private readonly Task _running;
 
     private AppendLog(
         IDisk disk, string folder, AppendLogOptions options, RecoveredLog recovered, TimeProvider time, ILogger logger)
     {
-        (_disk, _folder, _options, _logger) = (disk, folder, options, logger);
+        _options = options;
         _segments = new LogSegmentSet(recovered.Segments);
-        (_manifestFile, _pool) = (new ManifestFile(disk, folder), recovered.Pool);
-        (_hasManifest, _nextCompacted) = (recovered.Manifest is not null, recovered.NextCompacted);
-        // What a rewrite dropped at the beginning is not missing.
-        _truncatedBelow = options.IsNeverTruncated ? 1 : recovered.Segments[0].FirstLsn;
-        _writer = new LogWriter(disk, folder, options, _segments, recovered);
-        (_durableLsn, _syncedLsn) = (recovered.LastLsn, recovered.SyncedLsn);
-        (_time, _unsynced) = (time, recovered.Repair is not null);
-        _usedTailBytes = recovered.TailOffset;
-        _maxRecordBytes = options.SegmentBytes - SegmentHeader.Bytes;
-        _queue = Channel.CreateBounded<PendingAppend>(
-            new BoundedChannelOptions(options.MaxQueuedAppends) { SingleReader = true });
+        _queue = new AppendQueue(disk, folder, options);
+        _loop = new AppendLoop(disk, folder, options, _queue, _segments, recovered, time, logger);
+        _reclaimer = new SegmentReclaimer(disk, recovered.Pool, _segments, _queue, logger);
+        _editor = new SegmentEditor(disk, folder, options, recovered, _segments, _queue, _loop, _reclaimer, logger);
+        _eraser = new LogEraser(disk, folder, _segments, _queue, _editor);
+        _reader = new LogReader(_segments, _editor);
+        _scanner = new LogScanner(_segments, _loop, _editor);
         if (options.Mode == DurabilityMode.Interval)
         {
             _flushTimer = time.CreateTimer(
-                static log => ((AppendLog)log!).RequestFlush(), this, options.IntervalFlush, options.IntervalFlush);
+                static loop => ((AppendLoop)loop!).RequestFlush(), _loop, options.IntervalFlush, options.IntervalFlush);
         }
 
-        _loop = RunAsync();
+        _running = _loop.RunAsync();
     }
 
-    public long DurableLsn => Volatile.Read(ref _durableLsn);
+    public long DurableLsn => _loop.DurableLsn;
 
-    public long SyncedLsn => Volatile.Read(ref _syncedLsn);
+    public long SyncedLsn => _loop.SyncedLsn;
 
     public long FirstLsn => _segments.Oldest.FirstLsn;
 
-    public long UsedBytes => _segments.SealedBytes(_options.BytesOf) + Volatile.Read(ref _usedTailBytes);
+    public long UsedBytes => _segments.SealedBytes(_options.BytesOf) + _loop.UsedTailBytes;
 
     public IReadOnlyList<LogSegmentState> Segments
     {
         get
         {
-            // In this order: what is durable lies in the segments seen after.
+            // The LSN is read first, so that the segments contain its record.
             long durable = DurableLsn;
             LiveSegment[] live = _segments.Live;
             var states = new LogSegmentState[live.Length];
@@ -97,7 +66,7 @@ public sealed partial class AppendLog : IAppendLog
             {
                 LiveSegment one = live[i];
                 long last = one.IsTail ? Math.Max(durable, one.FirstLsn - 1) : one.LastLsn;
-                long used = one.IsTail ? Volatile.Read(ref _usedTailBytes) : _options.BytesOf(one);
+                long used = one.IsTail ? _loop.UsedTailBytes : _options.BytesOf(one);
                 states[i] = new LogSegmentState(
                     one.Number, one.FirstLsn, last, used, one.Segment.SizeBytes, one.IsTail);
             }
@@ -137,46 +106,73 @@ public sealed partial class AppendLog : IAppendLog
     }
 
     /// <remarks>
-    /// Cancelling ends only the wait for a place in the queue: an append that has one runs to its end, as its memory is
-    /// in use.
+    /// Cancellation ends only the wait for room in the queue. A queued append completes, because its memory is in use.
     /// </remarks>
-    public ValueTask<AppendedRecord> AppendAsync(LogAppend record, CancellationToken token)
-    {
-        token.ThrowIfCancellationRequested();
-        ThrowIfClosed();
-        PendingAppend pending = PendingAppend.Create(record, _maxRecordBytes);
-        Interlocked.Increment(ref _unanswered);
-        return EnqueueAsync(pending, token);
-    }
+    public ValueTask<AppendedRecord> AppendAsync(LogAppend record, CancellationToken token) =>
+        _queue.AppendAsync(record, token);
 
-    /// <remarks>
-    /// With nothing to wait for it returns at once; else it stands in the queue like an append, and cancelling it does
-    /// as little.
-    /// </remarks>
+    /// <remarks>Returns at once if all is synced. Otherwise it is queued, and cancelled, like an append.</remarks>
     public async ValueTask SyncAsync(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        ThrowIfClosed();
-        // In this order: the loop says that a batch is unsynced before it counts its appends as answered.
-        if (Volatile.Read(ref _unanswered) > 0 || _unsynced)
+        _queue.ThrowIfClosed();
+        if (_loop.NeedsSync)
         {
-            await EnqueueAsync(PendingAppend.CreateSync(), token);
+            await _queue.EnqueueAsync(PendingAppend.CreateSync(), token);
         }
     }
 
     public async ValueTask SealTailAsync(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        ThrowIfClosed();
-        await EnqueueAsync(PendingAppend.CreateSeal(), token);
+        _queue.ThrowIfClosed();
+        await _queue.EnqueueAsync(PendingAppend.CreateSeal(), token);
     }
 
-    /// <summary>Appends what is queued, syncs, and closes. Later calls wait for the first.</summary>
+    public ValueTask<LogRecordHeader> ReadHeaderAsync(LogPosition position, CancellationToken token) =>
+        _reader.ReadHeaderAsync(position, token);
+
+    public ValueTask<LogRecordStart> ReadStartAsync(
+        LogPosition position, Memory<byte> destination, CancellationToken token) =>
+        _reader.ReadStartAsync(position, destination, token);
+
+    public ValueTask ReadPartAsync(
+        LogPosition position, LogRecordHeader header, int part, Memory<byte> destination, CancellationToken token) =>
+        _reader.ReadPartAsync(position, header, part, destination, token);
+
+    public ValueTask ReadPartRangeAsync(
+        LogPosition position,
+        LogRecordHeader header,
+        int part,
+        int offsetInPart,
+        Memory<byte> destination,
+        CancellationToken token) =>
+        _reader.ReadPartRangeAsync(position, header, part, offsetInPart, destination, token);
+
+    public LogHold Hold(LogPosition position) => _reader.Hold(position);
+
+    /// <exception cref="ArgumentOutOfRangeException">Truncation has removed a requested record.</exception>
+    public IAsyncEnumerable<LogRecord> ReadFromAsync(long lsn, CancellationToken token) =>
+        _scanner.ReadFromAsync(lsn, token);
+
+    public ValueTask TruncateBelowAsync(long lsn, CancellationToken token) => _editor.TruncateBelowAsync(lsn, token);
+
+    public ValueTask<ILogRewrite> BeginRewriteAsync(uint segment, CancellationToken token) =>
+        _editor.BeginRewriteAsync(segment, token);
+
+    /// <remarks>
+    /// Erases at most <see cref="EraseRedo.MaxRecords"/> records. No rewrite may be running, because its copies would
+    /// survive the erasure. A reader that has the old header gets a checksum error; the new header shows the reason.
+    /// </remarks>
+    /// <exception cref="InvalidOperationException">The log is being rewritten.</exception>
+    public ValueTask EraseAsync(IReadOnlyList<LogPosition> records, byte erasedKind, CancellationToken token) =>
+        _eraser.EraseAsync(records, erasedKind, token);
+
+    /// <summary>Appends the queued records, syncs and closes. Later calls also wait for that sync.</summary>
     public async ValueTask DisposeAsync()
     {
-        bool first = !Interlocked.Exchange(ref _closed, true);
-        _queue.Writer.TryComplete();
-        await _loop;
+        bool first = _queue.Close();
+        await _running;
         if (first)
         {
             if (_flushTimer is not null)
@@ -185,56 +181,7 @@ public sealed partial class AppendLog : IAppendLog
             }
 
             _segments.ReleaseAll();
-            await WhenDiscardedAsync();
+            await _reclaimer.WhenDiscardedAsync();
         }
     }
-
-    private ValueTask<AppendedRecord> EnqueueAsync(PendingAppend pending, CancellationToken token) =>
-        _queue.Writer.TryWrite(pending)
-            ? new ValueTask<AppendedRecord>(pending.Task)
-            : EnqueueWhenThereIsRoomAsync(pending, token);
-
-    private async ValueTask<AppendedRecord> EnqueueWhenThereIsRoomAsync(PendingAppend pending, CancellationToken token)
-    {
-        bool entered = false;
-        try
-        {
-            await _queue.Writer.WriteAsync(pending, token);
-            entered = true;
-        }
-        catch (ChannelClosedException)
-        {
-            ThrowIfClosed();
-            throw;
-        }
-        finally
-        {
-            if (!entered && pending is { IsSync: false, IsSeal: false })
-            {
-                Interlocked.Decrement(ref _unanswered);
-            }
-        }
-
-        return await pending.Task;
-    }
-
-    private void RequestFlush()
-    {
-        _flushDue = true;
-        // A full queue keeps the loop awake anyway.
-        _queue.Writer.TryWrite(PendingAppend.Nudge);
-    }
-
-    private void ThrowIfClosed()
-    {
-        if (_fault is { } fault)
-        {
-            throw Poisoned(fault);
-        }
-
-        ObjectDisposedException.ThrowIf(_closed, this);
-    }
-
-    private IOException Poisoned(Exception fault) =>
-        new($"Log {_folder} on {_disk.Name} has failed and must be opened anew: {fault.Message}", fault);
 }

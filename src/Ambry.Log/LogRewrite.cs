@@ -4,7 +4,8 @@ namespace Ambry.Log;
 /// One rewrite of an open log. The target is made with the first copy, so that dropping everything needs no space. One
 /// user at a time; the log lets only one exist.
 /// </summary>
-internal sealed class LogRewrite(AppendLog log, LogSegmentSet segments, long firstLsn) : ILogRewrite
+internal sealed class LogRewrite(
+    SegmentEditor editor, SegmentReclaimer reclaimer, LogSegmentSet segments, long firstLsn) : ILogRewrite
 {
     // Reads and writes of this size keep a hard disk from seeking for most of its time.
     private const int BlockBytes = 1024 * 1024;
@@ -43,7 +44,7 @@ internal sealed class LogRewrite(AppendLog log, LogSegmentSet segments, long fir
         int size = (int)RecordCodec.SizeOf(header.Lengths);
         if (_target.Segment is null)
         {
-            _target.Start(await log.CreateTargetAsync(firstLsn, live.Segment.SizeBytes, token));
+            _target.Start(await editor.CreateTargetAsync(firstLsn, live.Segment.SizeBytes, token));
         }
 
         if (!_target.Fits(size))
@@ -75,7 +76,7 @@ internal sealed class LogRewrite(AppendLog log, LogSegmentSet segments, long fir
         {
             _step = Step.Failed;
             await _target.FlushAsync();
-            await log.SealTargetAsync(segment, _target.EndOffset);
+            await editor.SealTargetAsync(segment, _target.EndOffset);
             _isInSet = true;
         }
 
@@ -92,7 +93,7 @@ internal sealed class LogRewrite(AppendLog log, LogSegmentSet segments, long fir
             : null;
         try
         {
-            _released = await log.CommitRewriteAsync(firstLsn, lastLsn, target);
+            _released = await editor.CommitRewriteAsync(firstLsn, lastLsn, target);
             _step = Step.Committed;
         }
         catch (IOException fault) when (fault is not DiskFullException)
@@ -107,7 +108,7 @@ internal sealed class LogRewrite(AppendLog log, LogSegmentSet segments, long fir
         token.ThrowIfCancellationRequested();
         Expect(Step.Committed);
         _step = Step.Released;
-        await log.ReleaseAsync(_released);
+        await reclaimer.ReleaseAsync(_released);
     }
 
     public async ValueTask DisposeAsync()
@@ -123,10 +124,10 @@ internal sealed class LogRewrite(AppendLog log, LogSegmentSet segments, long fir
         _target.Dispose();
         if (isUseless && _target.Segment is { } segment && (!_isInSet || segments.RemoveBeside(segment)))
         {
-            segment.Retire(log.Discard);
+            segment.Retire(reclaimer.Discard);
         }
 
-        await log.EndRewriteAsync();
+        await editor.EndRewriteAsync();
     }
 
     /// <summary>
@@ -204,7 +205,7 @@ internal sealed class LogRewrite(AppendLog log, LogSegmentSet segments, long fir
         }
 
         // Nothing else takes segments from here on out of the log while this rewrite goes on, but closing it.
-        ObjectDisposedException.ThrowIf(!next.Segment.TryAcquire(), log);
+        ObjectDisposedException.ThrowIf(!next.Segment.TryAcquire(), typeof(AppendLog));
         CloseSource();
         (_source, _reader) = (next, new SegmentReader(next.Segment.File, BlockBytes));
         return (next, _reader);

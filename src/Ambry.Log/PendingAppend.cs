@@ -9,7 +9,7 @@ namespace Ambry.Log;
 internal sealed class PendingAppend : TaskCompletionSource<AppendedRecord>
 {
     /// <summary>Wakes the loop without appending.</summary>
-    public static readonly PendingAppend Nudge = new(default, default, default);
+    public static readonly PendingAppend WakeUp = new(default, default, default);
 
     private PendingAppend(LogAppend record, LogPartLengths lengths, LogPartChecksums checksums)
         : base(TaskCreationOptions.RunContinuationsAsynchronously)

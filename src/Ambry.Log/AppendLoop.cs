@@ -1,16 +1,88 @@
+using Microsoft.Extensions.Logging;
+
 namespace Ambry.Log;
 
-/// <content>The append loop: the only user of the writer.</content>
-public sealed partial class AppendLog
+/// <summary>
+/// The single task that writes the log's tail. It takes batches from the queue, which refills during each sync: this is
+/// the group commit. Public members are thread safe.
+/// </summary>
+/// <remarks>
+/// Order of a batch: write, sync (unless interval mode defers it), <see cref="DurableLsn"/>, the observers in LSN
+/// order, <see cref="SyncedLsn"/>, the appenders, the callers that wait for a sync.
+/// </remarks>
+internal sealed class AppendLoop
 {
-    // A log that opened on a full disk: each try may read and write the whole of its newest segment.
+    // Limits the repair attempts of a log that opened on a full disk. Each may rewrite the whole newest segment.
     private static readonly TimeSpan RepairPause = TimeSpan.FromSeconds(1);
 
-    private async Task RunAsync()
+    private readonly IDisk _disk;
+    private readonly string _folder;
+    private readonly AppendLogOptions _options;
+    private readonly ILogger _logger;
+    private readonly LogWriter _writer;
+    private readonly AppendQueue _queue;
+    private readonly TimeProvider _time;
+
+    // Only the loop uses these fields.
+    private readonly List<PendingAppend> _batch = [];
+    private readonly List<PendingAppend> _syncs = [];
+    private bool _gathersMore;
+    private DiskFullException? _unrepaired;
+    private long _repairedAt;
+
+    // Other threads read or set these fields.
+    private volatile bool _flushDue;
+    private volatile bool _recount;
+    private volatile bool _unsynced;
+    private long _durableLsn;
+    private long _syncedLsn;
+    private long _usedTailBytes;
+
+    public AppendLoop(
+        IDisk disk,
+        string folder,
+        AppendLogOptions options,
+        AppendQueue queue,
+        LogSegmentSet segments,
+        RecoveredLog recovered,
+        TimeProvider time,
+        ILogger logger)
+    {
+        (_disk, _folder, _options, _logger) = (disk, folder, options, logger);
+        _queue = queue;
+        _writer = new LogWriter(disk, folder, options, segments, recovered);
+        (_durableLsn, _syncedLsn) = (recovered.LastLsn, recovered.SyncedLsn);
+        (_time, _unsynced) = (time, recovered.Repair is not null);
+        _usedTailBytes = recovered.TailOffset;
+    }
+
+    public long DurableLsn => Volatile.Read(ref _durableLsn);
+
+    public long SyncedLsn => Volatile.Read(ref _syncedLsn);
+
+    public long UsedTailBytes => Volatile.Read(ref _usedTailBytes);
+
+    /// <summary>
+    /// Whether an append is pending or not yet synced. The order of the reads matters: the loop marks a batch as
+    /// unsynced before it counts the appends as answered.
+    /// </summary>
+    public bool NeedsSync => _queue.HasUnanswered || _unsynced;
+
+    public void RequestFlush()
+    {
+        _flushDue = true;
+        _queue.Wake();
+    }
+
+    /// <summary>Makes the loop recompute the used capacity, after the sealed segments have changed.</summary>
+    public void RequestRecount() => _recount = true;
+
+    /// <summary>Runs until the queue is closed and empty, or the log fails. Called once.</summary>
+    public async Task RunAsync()
     {
         try
         {
-            await LeaveTailAsync();
+            await LeaveCopyOnWriteTailAsync();
             while (await _queue.Reader.WaitToReadAsync(CancellationToken.None))
             {
                 await ServeQueueAsync();
@@ -25,12 +97,12 @@ public sealed partial class AppendLog
         }
     }
 
-    /// <summary>Takes what is queued, up to one batch, and commits it.</summary>
+    /// <summary>Takes up to one batch from the queue and commits it.</summary>
     private async ValueTask ServeQueueAsync()
     {
-        if (_fault is { } fault)
+        if (_queue.Fault is { } fault)
         {
-            // Found outside the loop: it may answer nobody any more.
+            // The log was poisoned outside the loop, so no further append may succeed.
             throw new IOException(fault.Message, fault);
         }
 
@@ -48,14 +120,14 @@ public sealed partial class AppendLog
 
         if (_gathersMore)
         {
-            // Those that the last sync answered run now and append again, so that the next sync takes all of them: with
-            // 32 writers 32 records a sync instead of 24.
+            // Lets the callers of the last batch append again, so that the next sync covers all of them. With 32
+            // writers a sync then covers 32 records instead of 24.
             await Task.Yield();
         }
 
         while (!BatchIsFull() && _queue.Reader.TryRead(out PendingAppend? append))
         {
-            if (append == PendingAppend.Nudge)
+            if (append == PendingAppend.WakeUp)
             {
                 continue;
             }
@@ -72,7 +144,7 @@ public sealed partial class AppendLog
                 continue;
             }
 
-            // In the batch from the start, so that a failure of the roll reaches it too.
+            // The append joins the batch first, so that a failed roll fails it too.
             _batch.Add(append);
             if (!_writer.FitsCapacity(append.SizeBytes))
             {
@@ -88,10 +160,10 @@ public sealed partial class AppendLog
     }
 
     /// <summary>
-    /// Where changed blocks are written elsewhere, a log that an earlier version began, or that was copied, goes on in
-    /// a segment that can be overwritten in place.
+    /// On a copy-on-write file system, rolls to a segment that can be overwritten in place. The tail of a copied log,
+    /// or one from an earlier release, may lack that attribute.
     /// </summary>
-    private async ValueTask LeaveTailAsync()
+    private async ValueTask LeaveCopyOnWriteTailAsync()
     {
         if (_writer.IsReadOnly || !_writer.IsTailToBeLeft)
         {
@@ -106,12 +178,12 @@ public sealed partial class AppendLog
         }
         catch (DiskFullException)
         {
-            // It goes on where it is, as long as there is room.
+            // The log stays in the current segment while that has room.
             return;
         }
     }
 
-    /// <summary>False when the disk still has no room for what the opening left to be done.</summary>
+    /// <summary>Finishes the tail repair that opening deferred. Returns false if the disk is still full.</summary>
     private async ValueTask<bool> TryRepairAsync()
     {
         if (_unrepaired is not null && _time.GetElapsedTime(_repairedAt) < RepairPause)
@@ -124,7 +196,7 @@ public sealed partial class AppendLog
             await _writer.RepairAsync();
             _unrepaired = null;
             PublishSynced();
-            await LeaveTailAsync();
+            await LeaveCopyOnWriteTailAsync();
             return true;
         }
         catch (DiskFullException full) when (!full.IsOfSync)
@@ -134,7 +206,7 @@ public sealed partial class AppendLog
         }
     }
 
-    /// <summary>Answers what waits, without having done anything.</summary>
+    /// <summary>Refuses up to one batch of queued requests without writing.</summary>
     private void RefuseQueue(DiskFullException full)
     {
         for (int i = 0; i < LogWriter.MaxBatchRecords && _queue.Reader.TryRead(out PendingAppend? append); i++)
@@ -143,7 +215,7 @@ public sealed partial class AppendLog
             {
                 append.SetException(new DiskFullException(full.Message, full));
             }
-            else if (append != PendingAppend.Nudge)
+            else if (append != PendingAppend.WakeUp)
             {
                 _batch.Add(append);
             }
@@ -158,7 +230,7 @@ public sealed partial class AppendLog
         || _syncs.Count >= LogWriter.MaxBatchRecords
         || _writer.GatheredBytes >= _options.MaxBatchBytes;
 
-    /// <summary>Commits what is gathered and starts a new segment; false when the disk has no room for one.</summary>
+    /// <summary>Commits the batch and starts a new segment. Returns false if the disk has no room for one.</summary>
     private async ValueTask<bool> RollAsync(PendingAppend append)
     {
         _batch.RemoveAt(_batch.Count - 1);
@@ -209,7 +281,7 @@ public sealed partial class AppendLog
         {
             if (!isDone)
             {
-                seal.TrySetException(Poisoned(_fault ?? new IOException("The disk failed.")));
+                seal.TrySetException(_queue.Poisoned(_queue.Fault ?? new IOException("The disk failed.")));
             }
         }
     }
@@ -225,7 +297,7 @@ public sealed partial class AppendLog
     private void Refuse(PendingAppend append, Exception? cause)
     {
         _batch.Remove(append);
-        Interlocked.Decrement(ref _unanswered);
+        _queue.MarkAnswered(1);
         append.SetException(new LogFullException($"Log {_folder} on {_disk.Name} is full.", cause));
     }
 
@@ -237,10 +309,7 @@ public sealed partial class AppendLog
         }
     }
 
-    /// <summary>
-    /// Writes and, if asked, syncs what is gathered; then observers in LSN order; then the appenders; then those who
-    /// wait for the sync.
-    /// </summary>
+    /// <summary>Writes the batch, syncs it if asked, and publishes the result.</summary>
     private async ValueTask CommitAsync(bool sync)
     {
         _flushDue &= !sync;
@@ -250,7 +319,7 @@ public sealed partial class AppendLog
         }
         catch (DiskFullException full) when (!full.IsOfSync)
         {
-            // The outcome is known: nothing of the batch is in the log, and all before it is on the disk.
+            // The outcome is known: the log has none of the batch, and all earlier records are on the disk.
             await _writer.TakeBackAsync();
             RefuseBatch(full);
             sync = true;
@@ -270,7 +339,7 @@ public sealed partial class AppendLog
         }
     }
 
-    /// <summary>Tells of what is committed: readers, observers, appenders.</summary>
+    /// <summary>Publishes the committed batch to readers, observers and appenders, in that order.</summary>
     private void Publish()
     {
         Volatile.Write(ref _usedTailBytes, _writer.TailBytes);
@@ -281,7 +350,7 @@ public sealed partial class AppendLog
         }
 
         PublishSynced();
-        Interlocked.Add(ref _unanswered, -_batch.Count);
+        _queue.MarkAnswered(_batch.Count);
         _gathersMore = _batch.Count > 1 && _options.Mode == DurabilityMode.Group;
         foreach (PendingAppend append in _batch)
         {
@@ -291,35 +360,26 @@ public sealed partial class AppendLog
         _batch.Clear();
     }
 
-    /// <summary>After the observers: whoever sees the LSN finds its record in what they keep.</summary>
+    /// <summary>Runs after the observers, so a reader of the LSN finds its record in their indexes.</summary>
     private void PublishSynced() => Volatile.Write(ref _syncedLsn, _writer.SyncedLsn);
 
-    /// <summary>Fails the log from outside the loop, which does the rest when it wakes.</summary>
-    private void Poison(Exception fault)
-    {
-        _fault = fault;
-        // A full queue keeps the loop awake anyway.
-        _queue.Writer.TryWrite(PendingAppend.Nudge);
-    }
-
-    /// <summary>What the disk holds is unknown now: fails everything waiting and everything to come.</summary>
+    /// <summary>Fails all waiting and future requests, because the state of the disk is unknown.</summary>
     private void Fail(Exception fault)
     {
-        _fault ??= fault;
-        _logger.Failed(_fault, _folder, _disk.Name);
-        _queue.Writer.TryComplete();
+        Exception first = _queue.Fail(fault);
+        _logger.Failed(first, _folder, _disk.Name);
         foreach (PendingAppend append in _batch.Concat(_syncs))
         {
-            append.TrySetException(Poisoned(fault));
+            append.TrySetException(_queue.Poisoned(fault));
         }
 
         _batch.Clear();
         _syncs.Clear();
         while (_queue.Reader.TryRead(out PendingAppend? append))
         {
-            if (append != PendingAppend.Nudge)
+            if (append != PendingAppend.WakeUp)
             {
-                append.SetException(Poisoned(fault));
+                append.SetException(_queue.Poisoned(fault));
             }
         }
     }
