@@ -6,7 +6,7 @@ namespace Ambry.Metadata.Engine;
 /// A shard as one fold left it. Reading goes leaf by leaf, each a job of its own on the engine's thread, so it never
 /// holds up the shard for longer than a fetch does. One reader at a time; releasing is idempotent.
 /// </summary>
-internal sealed class EngineSnapshot(ShardEngine engine, LeafDirectory directory, long index) : IShardSnapshot
+internal sealed class EngineSnapshot(SnapshotSource source, LeafDirectory directory, long index) : IShardSnapshot
 {
     private int _isReleased;
 
@@ -20,7 +20,7 @@ internal sealed class EngineSnapshot(ShardEngine engine, LeafDirectory directory
         long bytes = 0;
         for (LeafPlace? place = directory.Find(after.Span); place is { } here; place = directory.Next(here))
         {
-            var run = await engine.ReadHeldAsync(directory[here], token).ConfigureAwait(false);
+            var run = await source.ReadPinnedAsync(directory[here], token).ConfigureAwait(false);
             for (int i = FirstBehind(run, after); i < run.Count; i++)
             {
                 var item = run[i];
@@ -41,7 +41,7 @@ internal sealed class EngineSnapshot(ShardEngine engine, LeafDirectory directory
     {
         if (Interlocked.Exchange(ref _isReleased, 1) == 0)
         {
-            await engine.ReleaseAsync(index).ConfigureAwait(false);
+            await source.ReleaseAsync(index).ConfigureAwait(false);
         }
     }
 

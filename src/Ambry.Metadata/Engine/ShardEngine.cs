@@ -1,74 +1,60 @@
-using System.Diagnostics.CodeAnalysis;
 using Ambry.Log;
+using Ambry.Metadata.Snapshots;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Engine;
 
 /// <summary>
-/// One shard's ordered bytes: an overlay of applied changes in memory over leaves in a LiteDB file, which one
-/// dedicated thread owns. A read takes one reference to an immutable <see cref="ShardView"/> and finishes on the
-/// caller's thread when the leaves it needs are cached; else it runs on the engine's thread, over the newest view
-/// there. The files always hold the state at exactly <see cref="FoldedIndex"/>, never a mixture, because replaying
-/// conditional commands over a state that already knows their future would decide them differently.
+/// The ordered key-value store of one shard: memtables over leaves in a LiteDB file, which one dedicated thread owns. A
+/// read takes an immutable <see cref="ShardView"/> and completes on the caller's thread if its leaves are cached.
+/// Otherwise it runs on the engine thread, over the newest view.
 /// </summary>
-internal sealed partial class ShardEngine : IShardState
+/// <remarks>
+/// <para>
+/// The files always hold the state at exactly <see cref="FoldedIndex"/>. Conditional commands that were replayed over a
+/// partly newer state would have other outcomes. <see cref="ShardFlusher"/> states the durability order.
+/// </para>
+/// <para>
+/// Locks: the gates of <see cref="MemtableSet"/> and <see cref="EngineThread"/> are never held together or during I/O.
+/// The flusher, the leaf tree and the snapshot queue are confined to the engine thread.
+/// </para>
+/// </remarks>
+internal sealed class ShardEngine : IShardState, IShardSnapshots
 {
     private static readonly LeafSource Cached = leaf => leaf.Cached;
 
     private readonly ShardFiles _files;
-    private readonly ReplayLog _log;
-    private readonly ShardEngineOptions _options;
     private readonly ILogger _logger;
     private readonly EngineThread _thread;
-    private readonly LeafCache _cache;
-    private readonly ITimer _ageTimer;
+    private readonly MemtableSet _memtables;
+    private readonly LeafTree _leaves;
+    private readonly ShardFlusher _flusher;
+    private readonly SnapshotSource _snapshots;
     private readonly IDisposable[] _gauges;
-
-    // Guards changes of _view and the waiters; readers only read the reference.
-    private readonly object _gate = new();
-    private readonly List<Waiter> _foldWaiters = [];
-    private ShardView _view;
-    private TaskCompletionSource _room = NewSignal();
-    private ShardFailedException? _failure;
-    private long _foldedIndex;
-    private int _merged;
-    private bool _foldRequested;
-    private bool _disposed;
-
-    // Engine's thread only.
-    private readonly PageFile _pages;
-    private LeafStore _store;
-    private FoldRun? _fold;
-    private Task? _commit;
-    private bool _reopened;
 
     private ShardEngine(
         ShardFiles files,
-        Opened opened,
+        OpenedShard opened,
+        EngineThread thread,
         ReplayLog log,
         ShardEngineOptions options,
         TimeProvider time,
         ILogger logger)
     {
         _files = files;
-        _log = log;
-        _options = options;
         _logger = logger;
-        _thread = opened.Thread;
-        _pages = opened.Pages;
-        _store = opened.Store;
-        _cache = new LeafCache(options.CacheBytes);
-        _pins = new LeafPins(opened.Store.HeldAtOpening);
-        _foldedIndex = opened.Store.FoldedIndex;
-        _view = new ShardView(Overlay.Empty, Overlay.Empty, opened.Directory, _foldedIndex, _foldedIndex);
+        _thread = thread;
         WasRebuilt = opened.WasRebuilt;
         IsDamaged = opened.IsDamaged;
-        _retryTimer = time.CreateTimer(_ => EndPause(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _ageTimer = time.CreateTimer(_ => RequestFold(), null, options.FoldAgeMax, options.FoldAgeMax);
+        _memtables = new MemtableSet(options, thread, opened.Directory, opened.Store.FoldedIndex, IsDamaged);
+        _leaves = new LeafTree(files.Name, opened.Pages, opened.Store, options, logger);
+        var queue = new SnapshotQueue(_memtables, _leaves.Pins);
+        _flusher = new ShardFlusher(files, log, _memtables, _leaves, queue, thread, IsDamaged, options, time, logger);
+        _snapshots = new SnapshotSource(files.Name, _memtables, _leaves, _flusher, queue, thread);
         _gauges =
         [
-            options.Metrics.Watch(MetadataGauge.OverlayBytes, () => Volatile.Read(ref _view).OverlayBytes),
-            options.Metrics.Watch(MetadataGauge.CacheBytes, () => _cache.Bytes),
+            options.Metrics.Watch(MetadataGauge.OverlayBytes, () => _memtables.View.OverlayBytes),
+            options.Metrics.Watch(MetadataGauge.CacheBytes, () => _leaves.CacheBytes),
         ];
     }
 
@@ -78,29 +64,63 @@ internal sealed partial class ShardEngine : IShardState
     public bool WasRebuilt { get; }
 
     /// <summary>
-    /// A leaf was found bad by an earlier run, and the log cannot replace it: everything else is served, changes are
-    /// refused because the leaf may be what decides them.
+    /// An earlier run found a damaged leaf that the log cannot replace. Other leaves are readable. Changes are refused,
+    /// because their outcome may depend on that leaf.
     /// </summary>
     public bool IsDamaged { get; }
 
-    public bool HasFailed => Volatile.Read(ref _failure) is not null;
+    public bool HasFailed => _memtables.HasFailed;
 
-    public long AppliedIndex => Volatile.Read(ref _view).AppliedIndex;
+    public long AppliedIndex => _memtables.View.AppliedIndex;
 
-    public long FoldedIndex => Interlocked.Read(ref _foldedIndex);
+    public long FoldedIndex => _memtables.FlushedIndex;
 
     /// <summary>Leaves fetched from LiteDB since it was opened last.</summary>
-    public long LeavesRead => _store.LeavesRead;
+    public long LeavesRead => _leaves.Store.LeavesRead;
 
     /// <summary>Changes waiting to become leaves.</summary>
-    public int OverlayCount => Volatile.Read(ref _view).OverlayCount;
+    public int OverlayCount => _memtables.View.OverlayCount;
 
-    public int LeafCount => Volatile.Read(ref _view).Directory.LeafCount;
+    public int LeafCount => _memtables.View.Directory.LeafCount;
+
+    /// <summary>
+    /// Counts the leaves pinned by snapshots and those awaiting deletion. For tests, between flushes.
+    /// </summary>
+    internal (int Held, int Garbage) KeptLeaves => (_leaves.Pins.HeldCount, _leaves.Pins.GarbageCount);
+
+    /// <exception cref="MappingLostException">Entries between the files and the log are missing.</exception>
+    public static async ValueTask<ShardEngine> OpenAsync(
+        IDisk disk,
+        string folder,
+        ShardEngineOptions options,
+        ReplayLog log,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken token)
+    {
+        var files = new ShardFiles(disk, folder, options.RedoPreallocateBytes);
+        ShardEngine? engine = null;
+        var thread = new EngineThread(
+            $"shard {folder}", options.QueueMax, () => Volatile.Read(ref engine)?._flusher.BackgroundStep() ?? false);
+        try
+        {
+            var opened = await ShardOpener.OpenOrRebuildAsync(files, thread, log.OldestIndex, logger, token)
+                .ConfigureAwait(false);
+            EngineLog.Opened(logger, files.Name, opened.Store.FoldedIndex, opened.Directory.LeafCount);
+            engine = new ShardEngine(files, opened, thread, log, options, time, logger);
+            return engine;
+        }
+        catch
+        {
+            await thread.StopAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
 
     public ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token)
     {
-        ThrowIfFailed();
-        return ShardReader.TryGet(Volatile.Read(ref _view), key, Cached, out var value)
+        _memtables.ThrowIfFailed();
+        return ShardReader.TryGet(_memtables.View, key, Cached, out var value)
             ? new ValueTask<ReadOnlyMemory<byte>?>(value)
             : new ValueTask<ReadOnlyMemory<byte>?>(FetchAsync(key, token));
     }
@@ -115,121 +135,41 @@ internal sealed partial class ShardEngine : IShardState
     public ValueTask<ShardItem?> PeekAsync(
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, CancellationToken token)
     {
-        ThrowIfFailed();
+        _memtables.ThrowIfFailed();
         var range = new ScanRange(from, to, 1);
-        return ShardReader.TryPeek(Volatile.Read(ref _view), range, out var item)
+        return ShardReader.TryPeek(_memtables.View, range, out var item)
             ? new ValueTask<ShardItem?>(item)
             : new ValueTask<ShardItem?>(FetchFirstAsync(range, token));
     }
 
-    public void Apply(long index, IReadOnlyList<ShardChange> changes)
-    {
-        ThrowIfFailed();
-        foreach (var change in changes)
-        {
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(change.Key.Length, _options.KeyBytesMax);
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(change.Value?.Length ?? 0, _options.ValueBytesMax);
-        }
+    public void Apply(long index, IReadOnlyList<ShardChange> changes) => _memtables.Apply(index, changes);
 
-        bool full;
-        lock (_gate)
-        {
-            if (index <= _view.AppliedIndex)
-            {
-                return;
-            }
+    public ValueTask<MetadataError> WaitForRoomAsync(CancellationToken token) => _memtables.WaitForRoomAsync(token);
 
-            var active = changes.Count == 0 ? _view.Active : _view.Active.With(changes);
-            Volatile.Write(ref _view, _view with { Active = active, AppliedIndex = index });
-            full = active.Count >= _options.FoldEntries || active.MemoryBytes >= _options.FoldBytes;
-        }
+    /// <summary>Makes all applied changes durable in the shard's files. It ends a back-off pause early.</summary>
+    /// <exception cref="DiskFullException">The disk is full. The flush is retried later.</exception>
+    /// <exception cref="CorruptRecordException">The flush needs a damaged leaf.</exception>
+    public ValueTask FoldAsync(CancellationToken token) => _memtables.FlushAsync(token);
 
-        if (full)
-        {
-            _thread.SignalStep();
-        }
-    }
-
-    public async ValueTask<MetadataError> WaitForRoomAsync(CancellationToken token)
-    {
-        long? stalled = null;
-        while (true)
-        {
-            ThrowIfFailed();
-            if (IsDamaged)
-            {
-                return MetadataError.Unavailable;
-            }
-
-            Task room;
-            lock (_gate)
-            {
-                if (HasRoom())
-                {
-                    break;
-                }
-
-                if (_putOffFor is not null)
-                {
-                    return MetadataError.Full;
-                }
-
-                _foldRequested = true;
-                room = _room.Task;
-            }
-
-            stalled ??= _options.Metrics.Now;
-            _thread.SignalStep();
-            await room.WaitAsync(token).ConfigureAwait(false);
-        }
-
-        if (stalled is { } since)
-        {
-            _options.Metrics.Stalled(since);
-        }
-
-        return MetadataError.None;
-    }
-
-    /// <summary>Makes everything applied so far durable in the shard's files; does not sit out a pause.</summary>
-    /// <exception cref="DiskFullException">There is no room; it is tried again later.</exception>
-    /// <exception cref="CorruptRecordException">A damaged leaf is in the way.</exception>
-    public async ValueTask FoldAsync(CancellationToken token)
-    {
-        Waiter waiter;
-        lock (_gate)
-        {
-            // Inside: whoever fails the shard empties the list of waiters once, under this lock.
-            ThrowIfFailed();
-            if (_view.AppliedIndex <= FoldedIndex)
-            {
-                return;
-            }
-
-            waiter = new Waiter(_view.AppliedIndex, NewSignal());
-            _foldWaiters.Add(waiter);
-            _foldRequested = true;
-            _isPaused = false;
-        }
-
-        _thread.SignalStep();
-        await waiter.Signal.Task.WaitAsync(token).ConfigureAwait(false);
-    }
+    /// <exception cref="ShardFailedException">The shard has stopped.</exception>
+    /// <exception cref="DiskFullException">The memtables cannot be flushed now.</exception>
+    /// <exception cref="CorruptRecordException">The flush needs a damaged leaf.</exception>
+    public ValueTask<IShardSnapshot> TakeAsync(CancellationToken token) => _snapshots.TakeAsync(token);
 
     /// <inheritdoc/>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public async ValueTask<bool> TryForgetAsync(CancellationToken token)
     {
         await FoldAsync(token).ConfigureAwait(false);
-        return await _thread.RunAsync(TryEraseRemains, token).ConfigureAwait(false);
+        return await _thread.RunAsync(_flusher.TryEraseRemains, token).ConfigureAwait(false);
     }
 
-    /// <summary>Folds everything, so that a clean restart replays nothing, and closes the files.</summary>
+    /// <summary>Flushes everything, so that a clean restart replays nothing, and closes the files.</summary>
     public async ValueTask DisposeAsync()
     {
         try
         {
-            if (!_disposed)
+            if (!_flusher.IsClosed)
             {
                 await FoldAsync(CancellationToken.None).ConfigureAwait(false);
             }
@@ -242,42 +182,33 @@ internal sealed partial class ShardEngine : IShardState
         await CloseAsync().ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Closes at once, leaving to the log what is not folded. No other call may be under way or follow.
-    /// </summary>
+    /// <summary>Closes without a flush; the log has the rest. No other call may be running or follow.</summary>
     public async ValueTask CloseAsync()
     {
-        if (_disposed)
+        if (_flusher.IsClosed)
         {
             return;
         }
 
-        _disposed = true;
         Array.ForEach(_gauges, gauge => gauge.Dispose());
-        await _ageTimer.DisposeAsync().ConfigureAwait(false);
-        await _retryTimer.DisposeAsync().ConfigureAwait(false);
-        var commit = await _thread.RunAsync(() => _commit, CancellationToken.None).ConfigureAwait(false);
-        await (commit ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _thread.RunAsync(CloseStore, CancellationToken.None).ConfigureAwait(false);
+        await _flusher.CloseAsync().ConfigureAwait(false);
         await _thread.StopAsync().ConfigureAwait(false);
     }
 
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
-
     private ValueTask<ScannedPage> ScanAsync(ScanRange range, CancellationToken token)
     {
-        ThrowIfFailed();
-        return ShardReader.TryScan(Volatile.Read(ref _view), range, Cached, out var page)
+        _memtables.ThrowIfFailed();
+        return ShardReader.TryScan(_memtables.View, range, Cached, out var page)
             ? new ValueTask<ScannedPage>(page)
             : new ValueTask<ScannedPage>(FetchAsync(range, token));
     }
 
-    // Apart from their callers, so that a read answered from memory does not pay for these closures.
+    // These are separate methods, so that a read served from memory allocates no closure.
     private Task<ReadOnlyMemory<byte>?> FetchAsync(ReadOnlyMemory<byte> key, CancellationToken token) =>
-        _thread.RunAsync(() => Guarded(() => GetHere(key)), token);
+        _thread.RunAsync(() => _flusher.ReadWithRecovery(() => GetOnThread(key)), token);
 
     private Task<ScannedPage> FetchAsync(ScanRange range, CancellationToken token) =>
-        _thread.RunAsync(() => Guarded(() => ScanHere(range)), token);
+        _thread.RunAsync(() => _flusher.ReadWithRecovery(() => ScanOnThread(range)), token);
 
     private async Task<ShardItem?> FetchFirstAsync(ScanRange range, CancellationToken token)
     {
@@ -285,48 +216,15 @@ internal sealed partial class ShardEngine : IShardState
         return found.Items.Count > 0 ? found.Items[0] : null;
     }
 
-    private bool TryEraseRemains()
+    private ReadOnlyMemory<byte>? GetOnThread(ReadOnlyMemory<byte> key)
     {
-        if (_disposed || _fold is not null || _commit is not null || !_pages.IsStaging)
-        {
-            return false;
-        }
-
-        _pages.EraseRemains();
-        return true;
+        ShardReader.TryGet(_memtables.View, key, _leaves.Fetch, out var value);
+        return value;
     }
 
-    /// <summary>Under the lock.</summary>
-    private bool HasRoom()
+    private ScannedPage ScanOnThread(ScanRange range)
     {
-        var frozen = _view.Frozen;
-        long mergedBytes = frozen.Count == 0 ? 0 : frozen.MemoryBytes * _merged / frozen.Count;
-        return _view.OverlayCount < _options.OverlayEntriesMax
-            && _view.OverlayBytes < _options.OverlayBytesMax
-            && _view.OverlayCount - _merged < (_options.OverlayEntriesMax + 1) / 2
-            && _view.OverlayBytes - mergedBytes < (_options.OverlayBytesMax + 1) / 2;
+        ShardReader.TryScan(_memtables.View, range, _leaves.Fetch, out var page);
+        return page;
     }
-
-    private void RequestFold()
-    {
-        lock (_gate)
-        {
-            _foldRequested |= _view.AppliedIndex > _foldedIndex;
-        }
-
-        _thread.SignalStep();
-    }
-
-    private void ThrowIfFailed()
-    {
-        if (Volatile.Read(ref _failure) is { } failure)
-        {
-            Throw(failure);
-        }
-
-        [DoesNotReturn]
-        static void Throw(ShardFailedException failure) => throw new ShardFailedException(failure.Message, failure);
-    }
-
-    private readonly record struct Waiter(long Index, TaskCompletionSource Signal);
 }
