@@ -25,7 +25,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
     public async Task<RunReport> RunAsync(CancellationToken token)
     {
         using var health = new ClusterHealth(target.Nodes, options.AdminToken, time);
-        using var s3 = new S3Client(target.S3, time);
+        using var s3 = new S3Client([target.S3], time);
         await health.WaitAsync(isIdle: false, StartLimit, token);
         string bucket = string.Create(CultureInfo.InvariantCulture, $"faults-{time.GetUtcNow():yyyyMMddHHmmss}");
         S3Answer made = await s3.SendAsync(HttpMethod.Put, $"/{bucket}");

@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.ComponentModel;
 using Ambry.Faults.Disks;
 using Ambry.Faults.Load;
 using Ambry.Faults.Local;
 using Ambry.Faults.Plans;
 using Ambry.Faults.Targets;
+using Ambry.Faults.Upgrade;
 using Ambry.Host;
 using Ambry.Host.Serving;
 
@@ -40,6 +42,13 @@ internal static class FaultsCommand
         HelpName = "FILE",
     };
 
+    private static readonly Option<string?> UpgradeFrom = new("--upgrade-from")
+    {
+        Description = "Instead of injecting faults, start a new cluster with this older `ambry` executable and "
+            + "upgrade it node by node.",
+        HelpName = "FILE",
+    };
+
     private static readonly Option<string?> Dir = new("--dir")
     {
         Description = "Where a new cluster keeps its data and logs, which then stay. Else a temporary folder, which "
@@ -73,7 +82,7 @@ internal static class FaultsCommand
             "Puts a cluster under load, harms its nodes by a seeded plan, and checks that nothing acknowledged is lost "
             + "and that all that clients saw has one order.")
         {
-            server, Length, Seed, Kinds, Cluster, Dir, DataNodes, MetadataNodes, LiveBytes,
+            server, Length, Seed, Kinds, Cluster, UpgradeFrom, Dir, DataNodes, MetadataNodes, LiveBytes,
         };
         root.SetAction(RunAsync);
         ParseResult parsed = root.Parse(args);
@@ -99,6 +108,7 @@ internal static class FaultsCommand
     {
         try
         {
+            CheckUpgrade(line);
             RunOptions options = ToOptions(line);
             bool isKept = line.GetValue(Dir) is not null;
             string folder = Path.GetFullPath(
@@ -127,15 +137,52 @@ internal static class FaultsCommand
     {
         try
         {
-            await using IFaultTarget target = await OpenAsync(line, folder, token);
-            RunReport report = await new FaultRun(target, options, Console.Out, TimeProvider.System).RunAsync(token);
+            RunReport report = line.GetValue(UpgradeFrom) is { } old
+                ? await UpgradeAsync(Path.GetFullPath(old), ToShape(line), options, folder, token)
+                : await InjectAsync(line, options, folder, token);
             Console.Write(report);
             return report.IsClean;
         }
-        catch (Exception fault) when (fault is FaultException or OperationCanceledException)
+        catch (Exception fault) when (fault is FaultException or Win32Exception or OperationCanceledException)
         {
             await Console.Error.WriteLineAsync($"ambry-faults: {fault.Message}");
             return false;
+        }
+    }
+
+    private static async Task<RunReport> InjectAsync(
+        ParseResult line, RunOptions options, string folder, CancellationToken token)
+    {
+        await using IFaultTarget target = await OpenAsync(line, folder, token);
+        return await new FaultRun(target, options, Console.Out, TimeProvider.System).RunAsync(token);
+    }
+
+    private static async Task<RunReport> UpgradeAsync(
+        string oldProgram, LocalShape shape, RunOptions options, string folder, CancellationToken token)
+    {
+        await using var cluster = new UpgradeCluster(folder, shape, oldProgram);
+        return await new UpgradeRun(cluster, options, Console.Out, TimeProvider.System).RunAsync(token);
+    }
+
+    private static LocalShape ToShape(ParseResult line) =>
+        new(Between(line, DataNodes, LocalShape.NodesMax), Between(line, MetadataNodes, LocalShape.NodesMax));
+
+    private static void CheckUpgrade(ParseResult line)
+    {
+        if (line.GetValue(UpgradeFrom) is not { } old)
+        {
+            return;
+        }
+
+        if (!File.Exists(old))
+        {
+            throw new UsageFault($"--upgrade-from takes an `ambry` executable; there is no file {old}.");
+        }
+
+        Option[] others = [Cluster, Kinds, Length];
+        if (others.FirstOrDefault(option => line.GetResult(option) is { Implicit: false }) is { } other)
+        {
+            throw new UsageFault($"--upgrade-from cannot be combined with {other.Name}.");
         }
     }
 
@@ -143,9 +190,7 @@ internal static class FaultsCommand
     {
         if (line.GetValue(Cluster) is not { } path)
         {
-            var shape = new LocalShape(
-                Between(line, DataNodes, LocalShape.NodesMax), Between(line, MetadataNodes, LocalShape.NodesMax));
-            return await LocalCluster.StartAsync(folder, shape, token);
+            return await LocalCluster.StartAsync(folder, ToShape(line), token);
         }
 
         ClusterFile file;

@@ -30,6 +30,12 @@ internal sealed class ObjectLoad(
     private readonly Lock _gate = new();
     private readonly ConcurrentQueue<string> _faults = [];
     private readonly long _sharePerWriter = liveBytesMax / Writers;
+    private int _retries;
+
+    /// <summary>The pause before each retry; a request that needs more retries is a fault. Null for no limit.</summary>
+    public IReadOnlyList<TimeSpan>? RetryPauses { get; init; }
+
+    public int Retries => Volatile.Read(ref _retries);
 
     /// <summary>What no promise allows, the first of it.</summary>
     public IReadOnlyCollection<string> Faults => _faults;
@@ -46,7 +52,7 @@ internal sealed class ObjectLoad(
 
     /// <summary>Reads every object that must be there, to its last byte, and asks for every deleted one.</summary>
     /// <returns>Objects that were acknowledged and are lost or wrong, and deleted ones that came back.</returns>
-    public async Task<int> VerifyAsync(IProgress<int> progress, CancellationToken token)
+    public async Task<int> VerifyAsync(IProgress<int>? progress, CancellationToken token)
     {
         int done = 0;
         int wrong = 0;
@@ -58,7 +64,7 @@ internal sealed class ObjectLoad(
                 Interlocked.Increment(ref wrong);
             }
 
-            progress.Report(Interlocked.Increment(ref done));
+            progress?.Report(Interlocked.Increment(ref done));
         });
         return wrong;
     }
@@ -231,7 +237,14 @@ internal sealed class ObjectLoad(
                 return null;
             }
 
-            await WaitAsync(Again);
+            if (attempt > RetryPauses?.Count)
+            {
+                Note($"{what}: failed {attempt} times, last with {answer.Describe()}");
+                return null;
+            }
+
+            Interlocked.Increment(ref _retries);
+            await WaitAsync(RetryPauses?[attempt - 1] ?? Again);
         }
     }
 

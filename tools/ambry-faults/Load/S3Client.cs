@@ -5,7 +5,7 @@ namespace Ambry.Faults.Load;
 
 /// <summary>
 /// Sends signed requests, each once: what becomes of one that fails is the caller's to decide. Paths and queries need
-/// no escaping. Thread safe.
+/// no escaping. Requests go to one gateway until one fails there, then to the next. Thread safe.
 /// </summary>
 internal sealed class S3Client : IDisposable
 {
@@ -21,15 +21,18 @@ internal sealed class S3Client : IDisposable
         Timeout = RequestLimit,
     };
 
-    private readonly S3Endpoint _endpoint;
-    private readonly HeaderSigner _signer;
+    private readonly (Uri Address, HeaderSigner Signer)[] _gateways;
     private readonly TimeProvider _time;
+    private int _failovers;
 
-    public S3Client(S3Endpoint endpoint, TimeProvider time)
+    public S3Client(IReadOnlyList<S3Endpoint> gateways, TimeProvider time)
     {
-        _endpoint = endpoint;
         _time = time;
-        _signer = new HeaderSigner(endpoint.AccessKey, endpoint.SecretKey, endpoint.Region, endpoint.Address.Authority);
+        _gateways =
+        [
+            .. gateways.Select(
+                to => (to.Address, new HeaderSigner(to.AccessKey, to.SecretKey, to.Region, to.Address.Authority))),
+        ];
     }
 
     /// <param name="query">Parameters sorted by name.</param>
@@ -41,8 +44,10 @@ internal sealed class S3Client : IDisposable
         ReadOnlyMemory<byte> body = default,
         params (string Name, string Value)[] headers)
     {
+        int failovers = Volatile.Read(ref _failovers);
+        (Uri address, HeaderSigner signer) = _gateways[failovers % _gateways.Length];
         using var request = new HttpRequestMessage(
-            method, new Uri(_endpoint.Address, query.Length == 0 ? path : $"{path}?{query}"));
+            method, new Uri(address, query.Length == 0 ? path : $"{path}?{query}"));
         if (method == HttpMethod.Put || method == HttpMethod.Post)
         {
             request.Content = new ReadOnlyMemoryContent(body);
@@ -53,7 +58,20 @@ internal sealed class S3Client : IDisposable
             request.Headers.TryAddWithoutValidation(name, value);
         }
 
-        _signer.Sign(request, path, query, _time.GetUtcNow());
+        signer.Sign(request, path, query, _time.GetUtcNow());
+        S3Answer answer = await ExchangeAsync(request);
+        if (answer.IsOpen)
+        {
+            Interlocked.CompareExchange(ref _failovers, failovers + 1, failovers);
+        }
+
+        return answer;
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<S3Answer> ExchangeAsync(HttpRequestMessage request)
+    {
         try
         {
             using HttpResponseMessage answer = await _http.SendAsync(request);
@@ -65,8 +83,6 @@ internal sealed class S3Client : IDisposable
             return new S3Answer(null, [], null);
         }
     }
-
-    public void Dispose() => _http.Dispose();
 }
 
 /// <summary>What came back.</summary>

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Ambry.Control;
 using Ambry.Faults.Disks;
 using Ambry.Faults.Load;
 using Ambry.Faults.Plans;
@@ -31,28 +30,20 @@ internal sealed class LocalCluster : IFaultTarget
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly CancellationTokenSource _stopping = new();
     private readonly LocalLinks _links = new();
-    private readonly List<LocalNode> _nodes = [];
+    private readonly List<LocalNode> _nodes;
     private readonly Dictionary<string, string> _environment;
     private Task _restarting = Task.CompletedTask;
 
     private LocalCluster(string folder, LocalShape shape)
     {
-        Add(folder, Data, shape.DataNodes);
-        Add(folder, Metadata, shape.MetadataNodes);
-        Add(folder, Gateway, 1);
-        int port = FreePorts.Next();
-        S3 = new S3Endpoint(
-            new Uri($"http://127.0.0.1:{port}"), "us-east-1", "FAULTS", RandomNumberGenerator.GetHexString(32));
-        _environment = new Dictionary<string, string>
-        {
-            // Several processes share this machine: small heaps rather than fast collections.
-            ["DOTNET_gcServer"] = "0",
-            ["DOTNET_GCConserveMemory"] = "5",
-            ["DOTNET_GCgen0MaxBudget"] = "2000000",
-            ["DOTNET_TieredPGO"] = "0",
-            ["AMBRY_ACCESS_KEY"] = S3.AccessKey,
-            ["AMBRY_SECRET_KEY"] = S3.SecretKey,
-        };
+        _nodes =
+        [
+            .. CreateNodes(folder, Data, shape.DataNodes),
+            .. CreateNodes(folder, Metadata, shape.MetadataNodes),
+            .. CreateNodes(folder, Gateway, 1),
+        ];
+        S3 = ToEndpoint(_nodes[^1], RandomNumberGenerator.GetHexString(32));
+        _environment = ToEnvironment(S3);
     }
 
     public S3Endpoint S3 { get; }
@@ -69,19 +60,13 @@ internal sealed class LocalCluster : IFaultTarget
         var cluster = new LocalCluster(folder, shape);
         try
         {
-            var settings = new LocalSettings(folder, cluster._nodes, cluster.S3.Address.Port, cluster._links);
+            var settings = new LocalSettings(folder, cluster._nodes, cluster._links);
             foreach (LocalNode node in cluster._nodes)
             {
-                await settings.WriteAsync(node, token);
+                await settings.WriteAsync(node, SecretUse.Required, token);
             }
 
-            var said = new StringWriter();
-            var streams = new ControlStreams(said, said, ErrorIsTerminal: false, TimeProvider.System);
-            if (await ControlLine.RunAsync(settings.ToMapArguments(), streams, token) != 0)
-            {
-                throw new FaultException($"The cluster map cannot be made: {said}");
-            }
-
+            await settings.WriteMapAsync(token);
             cluster._nodes.ForEach(node => node.Start(cluster._environment));
             cluster._restarting = cluster.RestartAsync();
             return cluster;
@@ -92,6 +77,27 @@ internal sealed class LocalCluster : IFaultTarget
             throw;
         }
     }
+
+    public static IEnumerable<LocalNode> CreateNodes(string folder, string role, int count) =>
+        Enumerable.Range(1, count).Select(number => $"{role}{number}").Select(name => new LocalNode(
+            name, role, role == Gateway ? null : FreePorts.Next(), FreePorts.Next(), Path.Combine(folder, name))
+        {
+            S3Port = role == Gateway ? FreePorts.Next() : null,
+        });
+
+    public static S3Endpoint ToEndpoint(LocalNode gateway, string secretKey) =>
+        new(new Uri($"http://127.0.0.1:{gateway.S3Port}"), "us-east-1", "FAULTS", secretKey);
+
+    public static Dictionary<string, string> ToEnvironment(S3Endpoint s3) => new()
+    {
+        // Several processes share this machine: small heaps rather than fast collections.
+        ["DOTNET_gcServer"] = "0",
+        ["DOTNET_GCConserveMemory"] = "5",
+        ["DOTNET_GCgen0MaxBudget"] = "2000000",
+        ["DOTNET_TieredPGO"] = "0",
+        ["AMBRY_ACCESS_KEY"] = s3.AccessKey,
+        ["AMBRY_SECRET_KEY"] = s3.SecretKey,
+    };
 
     public Task BeginAsync(FaultKind kind, string node, CancellationToken token) =>
         ChangeAsync(Find(node), struck => BeginAsync(kind, struck, token), token);
@@ -199,16 +205,6 @@ internal sealed class LocalCluster : IFaultTarget
         FaultKind.UnreadableDisk => DiskSwitch.Unreadable,
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "No fault of a disk."),
     };
-
-    private void Add(string folder, string role, int count)
-    {
-        for (int number = 1; number <= count; number++)
-        {
-            string name = $"{role}{number}";
-            _nodes.Add(new LocalNode(
-                name, role, role == Gateway ? null : FreePorts.Next(), FreePorts.Next(), Path.Combine(folder, name)));
-        }
-    }
 
     private LocalNode Find(string name) => _nodes.Single(node => node.Name == name);
 }

@@ -27,6 +27,9 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     /// <summary>Where peers connect; null for a gateway.</summary>
     public int? Port => port;
 
+    /// <summary>Where clients connect; null unless it is a gateway.</summary>
+    public int? S3Port { get; init; }
+
     public string Admin => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{adminPort}");
 
     public string Folder => folder;
@@ -35,16 +38,17 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
 
     private string DataFolder => Path.Combine(folder, "data");
 
-    public void Start(IReadOnlyDictionary<string, string> environment)
+    /// <param name="program">An `ambry` executable to run in place of this program.</param>
+    public void Start(IReadOnlyDictionary<string, string> environment, string? program = null)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!)
+        var start = new ProcessStartInfo(program ?? Environment.ProcessPath!)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             WorkingDirectory = folder,
         };
-        if (Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet")
+        if (program is null && Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet")
         {
             start.ArgumentList.Add(typeof(LocalNode).Assembly.Location);
         }

@@ -1,18 +1,33 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Ambry.Control;
+using Ambry.Faults.Targets;
 
 namespace Ambry.Faults.Local;
 
 /// <summary>Writes the configuration of the processes of a cluster on this machine.</summary>
-internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> nodes, int s3Port, LocalLinks links)
+/// <param name="links">Null when nodes connect to each other directly.</param>
+internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> nodes, LocalLinks? links)
 {
     private const int Partitions = 8;
     private const int PartitionMebibytes = 4096;
 
     public string MapFile { get; } = Path.Combine(folder, "cluster-map.json");
 
-    /// <summary>Arguments of `ambryctl` that write the cluster map, and the secret beside it.</summary>
-    public string[] ToMapArguments()
+    /// <summary>Writes the cluster map, and the secret beside it.</summary>
+    /// <exception cref="FaultException">The cluster map cannot be made.</exception>
+    public async Task WriteMapAsync(CancellationToken token)
+    {
+        Directory.CreateDirectory(folder);
+        var output = new StringWriter();
+        var streams = new ControlStreams(output, output, ErrorIsTerminal: false, TimeProvider.System);
+        if (await ControlLine.RunAsync(ToMapArguments(), streams, token) != 0)
+        {
+            throw new FaultException($"The cluster map cannot be made: {output}");
+        }
+    }
+
+    private string[] ToMapArguments()
     {
         LocalNode[] data = [.. nodes.Where(node => node.Role == LocalCluster.Data)];
         int disk = 2 * Partitions * PartitionMebibytes;
@@ -29,7 +44,7 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
         ];
     }
 
-    public async Task WriteAsync(LocalNode node, CancellationToken token)
+    public async Task WriteAsync(LocalNode node, SecretUse secret, CancellationToken token)
     {
         var members = new JsonArray(
             [.. nodes.Where(member => member.Role == LocalCluster.Metadata).Select(member => Address(member))]);
@@ -41,14 +56,27 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
             ["dataDir"] = "data",
             ["clusterMap"] = MapFile,
             ["admin"] = node.Admin,
-            ["clusterSecret"] = new JsonObject { ["file"] = Path.Combine(folder, "cluster-secret") },
             ["metadata"] = metadata,
-            ["routes"] = ToRoutes(node),
 
             // What is deleted gives its space back within minutes, so that compaction meets the faults too.
             ["segmentSize"] = "32MiB",
             ["deletedRetention"] = "2m",
         };
+        if (links is not null)
+        {
+            settings["routes"] = ToRoutes(node, links);
+        }
+
+        if (secret != SecretUse.None)
+        {
+            settings["clusterSecret"] = new JsonObject { ["file"] = Path.Combine(folder, "cluster-secret") };
+        }
+
+        if (secret == SecretUse.Optional)
+        {
+            settings["clusterSecret"]!["required"] = false;
+        }
+
         if (node.Port is { } port)
         {
             settings["node"] = new JsonObject { ["host"] = "127.0.0.1", ["port"] = port };
@@ -59,7 +87,7 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
             metadata["shards"] = 4;
         }
 
-        if (node.Role == LocalCluster.Gateway)
+        if (node.S3Port is { } s3Port)
         {
             settings["s3"] = new JsonObject
             {
@@ -72,12 +100,12 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
         await File.WriteAllTextAsync(Path.Combine(node.Folder, "node.json"), settings.ToJsonString(), token);
     }
 
-    private JsonArray ToRoutes(LocalNode from) => new(
+    private JsonArray ToRoutes(LocalNode from, LocalLinks relays) => new(
     [
         .. nodes.Where(to => to != from && to.Port is not null).Select(to => new JsonObject
         {
             ["to"] = Address(to),
-            ["via"] = Text($"127.0.0.1:{links.Add(from.Name, to.Name, to.Port!.Value)}"),
+            ["via"] = Text($"127.0.0.1:{relays.Add(from.Name, to.Name, to.Port!.Value)}"),
         }),
     ]);
 

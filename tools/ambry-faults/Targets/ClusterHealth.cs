@@ -31,10 +31,20 @@ internal sealed class ClusterHealth : IDisposable
     /// <summary>Waits until all nodes are ready and all copies of data and metadata are in sync.</summary>
     /// <param name="isIdle">No client writes: no replica may lack a byte that another one has.</param>
     /// <exception cref="FaultException">They are not within the limit.</exception>
-    public async Task WaitAsync(bool isIdle, TimeSpan limit, CancellationToken token)
+    public Task WaitAsync(bool isIdle, TimeSpan limit, CancellationToken token) =>
+        WaitAsync(node => FindFaultAsync(node, isIdle, token), limit, token);
+
+    /// <summary>Waits until no node has a warning for `ambryctl cluster show`.</summary>
+    /// <exception cref="FaultException">A warning outlasts the limit.</exception>
+    public Task WaitForNoWarningsAsync(TimeSpan limit, CancellationToken token) =>
+        WaitAsync(node => FindWarningAsync(node, token), limit, token);
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task WaitAsync(Func<TargetNode, Task<string?>> check, TimeSpan limit, CancellationToken token)
     {
         long start = _time.GetTimestamp();
-        while (await FindFaultAsync(isIdle, token) is { } fault)
+        while (await FindFaultAsync(check, token) is { } fault)
         {
             if (_time.GetElapsedTime(start) > limit)
             {
@@ -45,49 +55,54 @@ internal sealed class ClusterHealth : IDisposable
         }
     }
 
-    public void Dispose() => _http.Dispose();
-
-    private async Task<string?> FindFaultAsync(bool isIdle, CancellationToken token)
+    private async Task<string?> FindFaultAsync(Func<TargetNode, Task<string?>> check, CancellationToken token)
     {
         foreach (TargetNode node in _nodes)
         {
-            string? fault = await FindFaultAsync(node, isIdle, token);
-            if (fault is not null)
+            try
             {
-                return $"{node.Name}: {fault}";
+                if (await check(node) is { } fault)
+                {
+                    return $"{node.Name}: {fault}";
+                }
+            }
+            catch (HttpRequestException fault)
+            {
+                return $"{node.Name}: {fault.Message}";
+            }
+            catch (OperationCanceledException) when (!token.IsCancellationRequested)
+            {
+                return $"{node.Name}: does not answer";
             }
         }
 
         return null;
     }
 
+    private async Task<string?> FindWarningAsync(TargetNode node, CancellationToken token) =>
+        NodeStatus.TryParse(await _http.GetByteArrayAsync($"http://{node.Admin}/cluster/status", token)) switch
+        {
+            null => "its status cannot be read",
+            { Warnings: [var first, ..] } => first,
+            _ => null,
+        };
+
     private async Task<string?> FindFaultAsync(TargetNode node, bool isIdle, CancellationToken token)
     {
-        try
+        using HttpResponseMessage ready = await _http.GetAsync($"http://{node.Admin}/health/ready", token);
+        if (!ready.IsSuccessStatusCode)
         {
-            using HttpResponseMessage ready = await _http.GetAsync($"http://{node.Admin}/health/ready", token);
-            if (!ready.IsSuccessStatusCode)
-            {
-                return (await ready.Content.ReadAsStringAsync(token)).Trim();
-            }
+            return (await ready.Content.ReadAsStringAsync(token)).Trim();
+        }
 
-            return node.Role switch
-            {
-                "data" => FaultOfReplicas(
-                    await _http.GetByteArrayAsync($"http://{node.Admin}/cluster/status", token), isIdle),
-                "metadata" => FaultOfMetadata(
-                    await _http.GetStringAsync($"http://{node.Admin}/mapping/status", token)),
-                _ => null,
-            };
-        }
-        catch (HttpRequestException fault)
+        return node.Role switch
         {
-            return fault.Message;
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            return "does not answer";
-        }
+            "data" => FaultOfReplicas(
+                await _http.GetByteArrayAsync($"http://{node.Admin}/cluster/status", token), isIdle),
+            "metadata" => FaultOfMetadata(
+                await _http.GetStringAsync($"http://{node.Admin}/mapping/status", token)),
+            _ => null,
+        };
     }
 
     private static string? FaultOfReplicas(byte[] status, bool isIdle)

@@ -1,0 +1,122 @@
+using System.Net;
+using Ambry.Faults.Load;
+using Ambry.Faults.Local;
+using Ambry.Faults.Targets;
+
+namespace Ambry.Faults.Upgrade;
+
+/// <summary>
+/// Upgrades a cluster under load, by the steps of docs/operations.md, until the cluster secret is required. Used once.
+/// </summary>
+internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, TextWriter output, TimeProvider time)
+{
+    private const string Bucket = "upgrade";
+    private const string Probe = $"/{Bucket}/probe";
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+
+    /// <summary>Clients work this long with each mix of releases.</summary>
+    private static readonly TimeSpan Dwell = TimeSpan.FromSeconds(3);
+
+    /// <summary>The standard retry mode of the AWS SDKs makes three attempts; these are its mean pauses.</summary>
+    private static readonly TimeSpan[] RetryPauses = [TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(1)];
+
+    private readonly WaitMeter _waits = new(time);
+    private readonly StrangerCheck _stranger = new(cluster, Probe, time);
+    private readonly Dictionary<string, int> _restarts = [];
+    private readonly long _start = time.GetTimestamp();
+
+    /// <exception cref="FaultException">The old release does not start or serve.</exception>
+    public async Task<RunReport> RunAsync(CancellationToken token)
+    {
+        using ClusterHealth health = HealthOf(cluster.Nodes);
+        using var s3 = new S3Client(cluster.Gateways, time);
+        await LogAsync($"starting {cluster.Nodes.Count} processes of the old release, seed {options.Seed}");
+        await cluster.StartAsync(token);
+        await health.WaitAsync(isIdle: false, Limit, token);
+        Require(await s3.SendAsync(HttpMethod.Put, $"/{Bucket}"));
+        Require(await s3.SendAsync(HttpMethod.Put, Probe, body: "probe"u8.ToArray()));
+
+        var objects = new ObjectLoad(s3, Bucket, options.Seed, options.LiveBytesMax, _waits, time)
+        {
+            RetryPauses = RetryPauses,
+        };
+        var names = new NameLoad(s3, Bucket, options.Seed, _waits, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+        Task load = Task.WhenAll(objects.RunAsync(stop.Token), names.RunAsync(stop.Token));
+        string? failure = await FailureOfAsync(UpgradeAsync(health, token));
+        await stop.CancelAsync();
+        await load;
+        failure ??= await FailureOfAsync(health.WaitAsync(isIdle: true, Limit, token));
+        await LogAsync($"{objects.Retries} retries so far; reading every object");
+        int lost = await objects.VerifyAsync(progress: null, token);
+        return new RunReport(
+            options.Seed, time.GetElapsedTime(_start), _restarts, _waits.Result, objects.Count, lost, names.Operations,
+            [.. objects.Faults, .. names.Faults], names.Violations, failure);
+    }
+
+    private static void Require(S3Answer answer)
+    {
+        if (answer.Status != HttpStatusCode.OK)
+        {
+            throw new FaultException($"The old release refuses a PUT: {answer.Describe()}");
+        }
+    }
+
+    private static async Task<string?> FailureOfAsync(Task step)
+    {
+        try
+        {
+            await step;
+            return null;
+        }
+        catch (FaultException fault)
+        {
+            return fault.Message;
+        }
+    }
+
+    private async Task UpgradeAsync(ClusterHealth health, CancellationToken token)
+    {
+        // The control for the last check: the same process, with the same configuration, is served now.
+        await CheckStrangerAsync(isServed: true, token);
+        await RestartAllAsync("upgrade", SecretUse.Optional, token);
+        await health.WaitForNoWarningsAsync(Limit, token);
+        await LogAsync("no node reports a peer without the secret");
+        await RestartAllAsync("require secret", SecretUse.Required, token);
+        _waits.Begin("none");
+        await CheckStrangerAsync(isServed: false, token);
+    }
+
+    private async Task RestartAllAsync(string step, SecretUse secret, CancellationToken token)
+    {
+        foreach (LocalNode node in cluster.Nodes)
+        {
+            await Task.Delay(Dwell, time, token);
+            string name = $"{step}: {node.Role}";
+            _restarts[name] = _restarts.GetValueOrDefault(name) + 1;
+            _waits.Begin(name);
+            await LogAsync($"{step}: {node.Name}");
+            await cluster.RestartAsync(node, secret, token);
+            using ClusterHealth health = HealthOf([node]);
+            await health.WaitAsync(isIdle: false, Limit, token);
+        }
+    }
+
+    private async Task CheckStrangerAsync(bool isServed, CancellationToken token)
+    {
+        bool canRead = await _stranger.CanReadAsync(token);
+        string result = $"a gateway without the secret {(canRead ? "reads an object" : "is refused by every node")}";
+        if (canRead != isServed)
+        {
+            throw new FaultException($"Unexpectedly, {result}.");
+        }
+
+        await LogAsync(result);
+    }
+
+    private ClusterHealth HealthOf(IEnumerable<LocalNode> nodes) =>
+        new([.. nodes.Select(UpgradeCluster.ToTarget)], options.AdminToken, time);
+
+    private Task LogAsync(string line) => output.WriteLineAsync($"{time.GetUtcNow():HH:mm:ss}  {line}");
+}
