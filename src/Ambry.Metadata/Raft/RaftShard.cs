@@ -22,6 +22,7 @@ internal sealed class RaftShard : IShard
     private readonly Guid _origin;
     private readonly ILogger _logger;
     private readonly IDisposable _gauge;
+    private readonly CommandLevelGuard? _levels;
     private Task _loop = Task.CompletedTask;
     private long _number;
     private int _isLogFull;
@@ -33,6 +34,7 @@ internal sealed class RaftShard : IShard
         _parts = parts;
         _group = new RaftGroup(parts);
         _queue = new CommandQueue(limits);
+        _levels = parts.Shard == 0 ? new CommandLevelGuard(this, parts) : null;
         _origin = ids.NextId();
         _logger = parts.Logs.CreateLogger<RaftShard>();
         _gauge = parts.Metrics.Watch(MetadataGauge.Leading, () => IsLeader ? 1 : 0);
@@ -87,7 +89,7 @@ internal sealed class RaftShard : IShard
     /// <summary>On the leader: adds a member. None when it is one afterwards; Unavailable when it did not catch up
     /// yet: ask again.</summary>
     public ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token) =>
-        _group.AddMemberAsync(node, token);
+        _levels?.AddMemberAsync(node, token) ?? _group.AddMemberAsync(node, token);
 
     /// <summary>On the leader: removes a member. None when it is none afterwards.</summary>
     public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token) =>
@@ -144,7 +146,13 @@ internal sealed class RaftShard : IShard
         await _group.DrainAsync(token).ConfigureAwait(false);
     }
 
-    public async ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token)
+    public ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token) =>
+        _levels is not null && CommandLevelGuard.RaisesLevel(command.Span)
+            ? _levels.RaiseAsync(command, token)
+            : EnqueueAsync(command, token);
+
+    /// <summary>Submits a command without the check of <see cref="CommandLevelGuard"/>.</summary>
+    public async ValueTask<CommandOutcome> EnqueueAsync(ReadOnlyMemory<byte> command, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         return IsLeader

@@ -154,14 +154,21 @@ internal sealed class MappingAdmin(MemberCaller caller, MemberPoll poll, MemberR
     private async ValueTask<string?> ChangeShardAsync(MemberRequest request, CancellationToken token)
     {
         long started = caller.Time.GetTimestamp();
-        while (await TryChangeShardAsync(request, token).ConfigureAwait(false) is { } failure)
+        while (await TryChangeShardAsync(request, token).ConfigureAwait(false) is var error and not MetadataError.None)
         {
+            if (error == MetadataError.PreconditionFailed)
+            {
+                return MemberRelease.TooOld(request.Member);
+            }
+
             bool isThere = request.Kind != MappingRequestKind.AddMember || await caller
                 .CallMemberAsync(request.Member, new PingRequest(), caller.Limits.Call, token)
                 .ConfigureAwait(false) is { Status: ReplyStatus.Done };
             if (!isThere || caller.Time.GetElapsedTime(started) > StepLimit)
             {
-                return isThere ? failure : $"{request.Member} does not answer as a member of a mapping.";
+                return isThere
+                    ? $"Shard {request.Shard}: {error}."
+                    : $"{request.Member} does not answer as a member of a mapping.";
             }
 
             await Task.Delay(caller.Limits.PauseMax, caller.Time, token).ConfigureAwait(false);
@@ -170,18 +177,17 @@ internal sealed class MappingAdmin(MemberCaller caller, MemberPoll poll, MemberR
         return null;
     }
 
-    private async ValueTask<string?> TryChangeShardAsync(MemberRequest request, CancellationToken token)
+    private async ValueTask<MetadataError> TryChangeShardAsync(MemberRequest request, CancellationToken token)
     {
         // Idempotent: it may be asked again whatever became of it.
         var call = new LeaderCall(request.Shard, request, MayRepeat: true, StepLimit);
         var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
-        var error = result.End switch
+        return result.End switch
         {
             CallEnd.Done => ReplyCodec.TryReadError(result.Payload) ?? MetadataError.Unavailable,
             CallEnd.NoLeader => MetadataError.NoLeader,
             CallEnd.Busy => MetadataError.Busy,
             _ => MetadataError.Unavailable,
         };
-        return error == MetadataError.None ? null : $"Shard {request.Shard}: {error}.";
     }
 }

@@ -40,9 +40,12 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
         }
 
         return page.Rows.Count > 0 && await LevelOfAsync(newcomer, token).ConfigureAwait(false) < CommandLevel.Newest
-            ? $"{newcomer} does not answer, or runs a release that is too old for this mapping: upgrade it first."
+            ? TooOld(newcomer)
             : null;
     }
+
+    public static string TooOld(DataNodeId newcomer) =>
+        $"{newcomer} does not answer, or runs a release that is too old for this mapping: upgrade it first.";
 
     /// <summary>A removed member may still be configured, and believe that it has a part.</summary>
     private IEnumerable<MappingShardStatus> ShardsByTheirLeaders() => caller.Directory.Members

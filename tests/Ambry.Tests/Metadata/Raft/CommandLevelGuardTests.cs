@@ -1,0 +1,72 @@
+using Ambry.Metadata;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Remote;
+using Ambry.Protocol;
+using Ambry.Testing.Metadata;
+using Shouldly;
+using Xunit;
+
+namespace Ambry.Tests.Metadata.Raft;
+
+/// <summary>The leader checks for itself, because a caller's check may be stale when its request arrives.</summary>
+public sealed class CommandLevelGuardTests : IAsyncLifetime
+{
+    private static readonly DataNodeId First = MappingCluster.Name(1);
+    private static readonly DataNodeId Older = MappingCluster.Name(2);
+
+    private readonly MappingCluster _cluster = new();
+
+    public async Task InitializeAsync()
+    {
+        _cluster.Network.Refuses = (to, body) => to == Older && MappingRequestCodec.TryDecode(body) is LevelRequest;
+        await _cluster.OpenAsync(First, First);
+        await _cluster.OpenAsync(Older);
+        await _cluster.LeaderAsync(0);
+    }
+
+    public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
+
+    [Fact]
+    public async Task An_older_process_cannot_join_after_the_level_was_raised()
+    {
+        (await RaiseAsync()).ShouldBe(MetadataError.None);
+
+        (await AddAsync()).ShouldBe(MetadataError.PreconditionFailed);
+
+        _cluster.Nodes[First].Shards[0].Members.ShouldBe([First]);
+        _cluster.Network.Refuses = null;
+        (await AddAsync()).ShouldBe(MetadataError.None);
+    }
+
+    [Fact]
+    public async Task The_level_is_not_raised_while_an_older_process_joins_or_afterwards()
+    {
+        Task<MetadataError>? raising = null;
+        _cluster.Network.Answered = (_, _, body) =>
+            raising ??= MappingRequestCodec.TryDecode(body) is WelcomeRequest ? RaiseAsync() : null;
+
+        (await AddAsync()).ShouldBe(MetadataError.None);
+
+        (await raising.ShouldNotBeNull()).ShouldBe(MetadataError.PreconditionFailed);
+        _cluster.Network.Refuses = null;
+        (await RaiseAsync()).ShouldBe(MetadataError.None);
+    }
+
+    private async Task<MetadataError> RaiseAsync()
+    {
+        var raise = new PutSettingCommand(
+            CommandLevel.SettingName, "2"u8.ToArray(), Expected: null, CommandKind.PutSettingOfMany);
+        return (await _cluster.SubmitAsync(0, raise)).Error;
+    }
+
+    private async Task<MetadataError> AddAsync()
+    {
+        var error = MetadataError.Unavailable;
+        var shard = _cluster.Nodes[First].Shards[0];
+        await _cluster.UntilAsync(
+            () => error is not (MetadataError.Unavailable or MetadataError.NoLeader or MetadataError.Busy),
+            "a decision on the new member",
+            async _ => new CommandOutcome(error = await shard.AddMemberAsync(Older, default)));
+        return error;
+    }
+}
