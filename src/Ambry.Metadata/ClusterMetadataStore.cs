@@ -90,7 +90,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappin
     public ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token)
     {
         var header = new BackupHeader(_setup.Time.GetUtcNow(), ShardCount, name, MappingId: null);
-        return MappingBackup.WriteAsync(target, header, OpenSnapshotAsync, _logger, token);
+        return MappingBackup.RunAsync(target, header, OpenSnapshotAsync, _logger, token);
     }
 
     public override async ValueTask DisposeAsync()

@@ -125,7 +125,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMappingBackup
     public ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token)
     {
         var header = new BackupHeader(_time.GetUtcNow(), Shards.Count, name, MappingId: null);
-        return MappingBackup.WriteAsync(
+        return MappingBackup.RunAsync(
             target, header, (shard, stop) => ((IShardSnapshots)Shards[shard].State).TakeAsync(stop), _logger, token);
     }
 

@@ -20,6 +20,10 @@ internal static class BackupFormat
 {
     /// <summary>The first one had no holders behind the shards.</summary>
     public const byte Version = 2;
+
+    /// <summary>The same layout, with a raised command level: releases that lack the level must refuse it.</summary>
+    public const byte ManySettingsVersion = 3;
+
     public const int HeadBytes = 8;
 
     /// <summary>Keys and values of one frame of items; a larger item has a frame of its own.</summary>

@@ -5,4 +5,8 @@ namespace Ambry.Metadata.Snapshots;
 /// <param name="MappingId">Null when unknown.</param>
 /// <param name="HasHolders">They are there behind the shards.</param>
 internal sealed record BackupHeader(
-    DateTimeOffset CreatedAt, int ShardCount, string? Name, Guid? MappingId, bool HasHolders = true);
+    DateTimeOffset CreatedAt, int ShardCount, string? Name, Guid? MappingId, bool HasHolders = true)
+{
+    /// <summary>The metadata store may hold more than 10,000 settings.</summary>
+    public bool HasManySettings { get; init; }
+}

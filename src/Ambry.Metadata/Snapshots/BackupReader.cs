@@ -28,7 +28,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
         _digest.AppendData(magic);
         var frame = await ReadAsync(token).ConfigureAwait(false);
         Require(frame.Kind == BackupFrame.Header, "does not begin with its header");
-        if (frame.Payload.Length > 0 && frame.Payload[0] is 0 or > BackupFormat.Version)
+        if (frame.Payload.Length > 0 && frame.Payload[0] is 0 or > BackupFormat.ManySettingsVersion)
         {
             throw new CorruptRecordException(
                 $"The backup has format {frame.Payload[0]}, which this program does not know.");
@@ -104,13 +104,16 @@ internal sealed class BackupReader(Stream source) : IDisposable
     private static BackupHeader DecodeHeader(byte[] payload)
     {
         var reader = new RecordReader(payload);
-        byte version = reader.VersionUpTo(BackupFormat.Version);
+        byte version = reader.VersionUpTo(BackupFormat.ManySettingsVersion);
         var header = new BackupHeader(
             reader.Time(),
             reader.Count(ushort.MaxValue),
             reader.OptionalText(),
             reader.OptionalId(),
-            HasHolders: version >= BackupFormat.Version);
+            HasHolders: version >= BackupFormat.Version)
+        {
+            HasManySettings = version >= BackupFormat.ManySettingsVersion,
+        };
         Require(reader.AtEnd && header.ShardCount > 0, "has a header that does not decode");
         return header;
     }

@@ -1,3 +1,4 @@
+using Ambry.Metadata.Commands;
 using Ambry.Metadata.State;
 using Microsoft.Extensions.Logging;
 
@@ -18,6 +19,20 @@ internal static class MappingBackup
     /// <summary>How often one shard begins anew because its snapshot was lost on the way.</summary>
     private const int RestartsMax = 5;
 
+    private static readonly byte[] LevelKey = StateKeys.Setting(CommandLevel.SettingName);
+
+    /// <summary>Writes a backup in the oldest format that can hold the metadata store.</summary>
+    /// <exception cref="IOException">A shard cannot be read; what was written is no backup.</exception>
+    public static async ValueTask<BackupSummary> RunAsync(
+        Stream target, BackupHeader header, BackupShardOpener open, ILogger logger, CancellationToken token)
+    {
+        bool isRaised = await ReadAsync(open, 0, system => HasLevelAsync(system, token), logger, token)
+            .ConfigureAwait(false);
+        return await WriteAsync(target, header with { HasManySettings = isRaised }, open, logger, token)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Writes a backup in the format that the header asks for.</summary>
     /// <exception cref="IOException">A shard cannot be read; what was written is no backup.</exception>
     public static async ValueTask<BackupSummary> WriteAsync(
         Stream target, BackupHeader header, BackupShardOpener open, ILogger logger, CancellationToken token)
@@ -29,7 +44,7 @@ internal static class MappingBackup
         {
             int shard = i % header.ShardCount;
             items += await ReadAsync(
-                open, shard, moment => WriteShardAsync(writer, shard, moment, token), logger, token)
+                open, shard, moment => WriteShardAsync(writer, header, shard, moment, token), logger, token)
                 .ConfigureAwait(false);
         }
 
@@ -46,11 +61,20 @@ internal static class MappingBackup
         return new BackupSummary(header.ShardCount, items, writer.BytesWritten);
     }
 
+    private static async ValueTask<bool> HasLevelAsync(IShardSnapshot system, CancellationToken token)
+    {
+        // No key lies between this one and the level's, because UTF-8 has no byte 0xFF.
+        byte[] before = [.. LevelKey[..^1], (byte)(LevelKey[^1] - 1), 0xFF];
+        return (await system.ReadAsync(before, BackupFormat.PageBytes, token).ConfigureAwait(false)).Any(IsLevel);
+    }
+
+    private static bool IsLevel(ShardItem item) => item.Key.Span.SequenceEqual(LevelKey);
+
     /// <summary>Takes a snapshot and reads it; begins anew when it is lost on the way.</summary>
-    private static async ValueTask<long> ReadAsync(
+    private static async ValueTask<T> ReadAsync<T>(
         BackupShardOpener open,
         int shard,
-        Func<IShardSnapshot, ValueTask<long>> read,
+        Func<IShardSnapshot, ValueTask<T>> read,
         ILogger logger,
         CancellationToken token)
     {
@@ -76,7 +100,7 @@ internal static class MappingBackup
     private static bool IsLost(Exception fault) => fault is SnapshotLostException or ObjectDisposedException;
 
     private static async ValueTask<long> WriteShardAsync(
-        BackupWriter writer, int shard, IShardSnapshot snapshot, CancellationToken token)
+        BackupWriter writer, BackupHeader header, int shard, IShardSnapshot snapshot, CancellationToken token)
     {
         await writer.BeginShardAsync(shard, snapshot.Index, token).ConfigureAwait(false);
         long items = 0;
@@ -84,6 +108,11 @@ internal static class MappingBackup
         while (await snapshot.ReadAsync(after, BackupFormat.PageBytes, token).ConfigureAwait(false)
             is { Count: > 0 } page)
         {
+            if (shard == 0 && !header.HasManySettings && page.Any(IsLevel))
+            {
+                throw new IOException("The number of settings passed 10,000 during the backup. Run the backup again.");
+            }
+
             await writer.ItemsAsync(page, token).ConfigureAwait(false);
             items += page.Count;
             after = page[^1].Key;
