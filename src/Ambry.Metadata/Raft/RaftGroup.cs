@@ -166,24 +166,7 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
 
     private bool MustNotLead => _isDraining || LacksState;
 
-    private bool HasGivenUp()
-    {
-        if (_cluster is not { } cluster || State.IsStuck)
-        {
-            return true;
-        }
-
-        try
-        {
-            _ = cluster.ConsensusToken;
-            return false;
-        }
-        catch (Exception failure) when (failure is not OutOfMemoryException)
-        {
-            // That is how the library says that it has stopped by itself.
-            return true;
-        }
-    }
+    private bool HasGivenUp() => _cluster is not { } cluster || State.IsStuck || DotNextInternals.HasStopped(cluster);
 
     private async ValueTask StartClusterAsync(CancellationToken token)
     {

@@ -94,7 +94,7 @@ internal sealed partial class RaftLogState
             }
 
             _host.OnFollowerBehind();
-            return HeardOnly(answer);
+            return DotNextInternals.ExcludeFromCommit(answer);
         }
 
         return await ReadReferenceAsync(reader, token).ConfigureAwait(false);
@@ -106,29 +106,13 @@ internal sealed partial class RaftLogState
     {
         var heartbeat = Heartbeat.Begin(LedTerm, _host.Now);
         var answer = await reader.ReadAsync<RaftLogItem, RaftLogItem[]>(items, null, token).ConfigureAwait(false);
-        if (answer is Result<ReplicationStatus>
-            {
-                Value.Result: HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm
-            })
+        if (DotNextInternals.IsAccepted(answer))
         {
             _host.OnConfirmed(heartbeat);
         }
 
         return answer;
     }
-
-    /// <summary>
-    /// The library commits up to the middle of the answers it got first, as if each member had all that the leader has.
-    /// Whoever was sent less is heard, so that the leader goes on leading, but is not counted for a commit: in a group
-    /// of five an entry of two members would be taken for committed.
-    /// </summary>
-    private static TResult HeardOnly<TResult>(TResult answer) =>
-        answer is Result<ReplicationStatus> { Value.Result: HeartbeatResult.ReplicatedWithLeaderTerm } status
-            ? (TResult)(object)WithResult(status, HeartbeatResult.Replicated)
-            : answer;
-
-    private static Result<ReplicationStatus> WithResult(Result<ReplicationStatus> status, HeartbeatResult result) =>
-        status with { Value = status.Value with { Result = result } };
 
     private static byte KindOf<TEntry>(TEntry entry, byte[] payload)
         where TEntry : IRaftLogEntry =>
@@ -345,12 +329,7 @@ internal sealed partial class RaftLogState
         RaftLogItem[] items = [new RaftLogItem(reference.Term, GroupLogKinds.Nothing, isSnapshot: true, payload)];
         var answer = await reader.ReadAsync<RaftLogItem, RaftLogItem[]>(items, reference.Index, token)
             .ConfigureAwait(false);
-
-        // Who refuses the state of this index without knowing of a newer leader has it: it is sent entries next.
-        return answer is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected } status
-            && status.Term <= _log.Term
-                ? (TResult)(object)WithResult(status, HeartbeatResult.Replicated)
-                : HeardOnly(answer);
+        return DotNextInternals.CorrectSnapshotAnswer(answer, _log.Term);
     }
 }
 

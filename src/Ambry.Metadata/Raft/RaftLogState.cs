@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Ambry.Log;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster;
@@ -13,11 +12,7 @@ namespace Ambry.Metadata.Raft;
 /// cannot take back what was acknowledged since; what a follower commits ends where the leader's log was seen to agree.
 /// Thread safe: one change at a time.
 /// </summary>
-/// <remarks>
-/// The library's interface has a setter that only its own classes can have, so this derives from its log to inherit
-/// that one property and answers every other member itself. The base is never constructed: it would keep files and
-/// tasks of its own.
-/// </remarks>
+/// <remarks>No constructor or field initializer runs: see <see cref="DotNextInternals.CreateLog"/>.</remarks>
 internal sealed partial class RaftLogState
     : WriteAheadLog, IPersistentState, IAuditTrail<IRaftLogEntry>, IAuditTrail, IDisposable, IAsyncDisposable
 {
@@ -88,8 +83,7 @@ internal sealed partial class RaftLogState
     /// <param name="knownCommitted">What the state has applied, or has by itself: certainly committed.</param>
     public static RaftLogState Create(IGroupLog log, IRaftLogHost host, long knownCommitted)
     {
-        var state = (RaftLogState)RuntimeHelpers.GetUninitializedObject(typeof(RaftLogState));
-        GC.SuppressFinalize(state);
+        var state = DotNextInternals.CreateLog();
         state._log = log;
         state._host = host;
         state._gate = new SemaphoreSlim(1, 1);
