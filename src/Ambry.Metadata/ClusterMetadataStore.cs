@@ -19,7 +19,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappin
     private readonly MappingAdmin _admin;
     private readonly CancellationTokenSource _stop = new();
     private readonly PeriodicTimer _timer;
-    private readonly IDisposable? _lagGauge;
+    private readonly List<IDisposable> _gauges;
     private Task _loops = Task.CompletedTask;
     private int _isDisposed;
 
@@ -39,9 +39,15 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappin
         _logger = logger;
         _admin = new MappingAdmin(parts.Caller, parts.Poll, parts.Release);
         _timer = new PeriodicTimer(setup.Options.MaintenancePeriod, setup.Time);
+        var metrics = setup.Options.Metrics;
+        _gauges =
+        [
+            metrics.Watch(MetadataGauge.Shards, () => shards.Count),
+            metrics.Watch(MetadataGauge.Leaderless, () => LeaderlessShards.Count),
+        ];
         if (setup.Self is { } self)
         {
-            _lagGauge = setup.Options.Metrics.Watch(MetadataGauge.Lag, () => parts.Caller.Directory.LagOf(self));
+            _gauges.Add(metrics.Watch(MetadataGauge.Lag, () => parts.Caller.Directory.LagOf(self)));
         }
     }
 
@@ -100,7 +106,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappin
             return;
         }
 
-        _lagGauge?.Dispose();
+        _gauges.ForEach(gauge => gauge.Dispose());
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loops.ConfigureAwait(false);
         _timer.Dispose();

@@ -58,6 +58,12 @@ public sealed class MetadataMetrics
         meter.CreateObservableGauge(
             "ambry.metadata.replication.lag", () => Of(MetadataGauge.Lag).DefaultIfEmpty().Max(), "{entry}",
             "Decided entries that this member has not applied, in the shard where they are the most");
+        meter.CreateObservableGauge(
+            "ambry.metadata.shards", () => Largest(MetadataGauge.Shards), "{shard}",
+            "Shards of the replicated metadata store");
+        meter.CreateObservableGauge(
+            "ambry.metadata.shards.leaderless", () => Largest(MetadataGauge.Leaderless), "{shard}",
+            "Shards for which this process knows no leader");
     }
 
     /// <summary>For the durations below.</summary>
@@ -95,6 +101,10 @@ public sealed class MetadataMetrics
     private IEnumerable<long> Of(MetadataGauge gauge) =>
         _watched.Where(pair => pair.Value == gauge).Select(pair => pair.Key.Value());
 
+    /// <summary>A process may know a value both as a Raft node and as a client, or not at all.</summary>
+    private IEnumerable<Measurement<long>> Largest(MetadataGauge gauge) =>
+        Of(gauge).OrderDescending().Take(1).Select(value => new Measurement<long>(value));
+
     private Measurement<long>[] Memory() =>
     [
         new(Of(MetadataGauge.OverlayBytes).Sum(), new KeyValuePair<string, object?>("use", "overlay")),
@@ -121,4 +131,6 @@ internal enum MetadataGauge
 
     /// <summary>Entries behind, of a member as a whole.</summary>
     Lag,
+    Shards,
+    Leaderless,
 }

@@ -25,6 +25,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly PeriodicTimer _timer;
     private readonly List<RaftShard> _shards = [];
+    private readonly List<IDisposable> _gauges = [];
     private readonly BalancePace _balancing = new();
     private IMappingCalls? _calls;
     private MemberSnapshots? _snapshots;
@@ -138,6 +139,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
             return;
         }
 
+        _gauges.ForEach(gauge => gauge.Dispose());
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
         if (_snapshots is { } snapshots)
@@ -246,6 +248,9 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
             _shards.Add(new RaftShard(parts, limits, _setup.Ids));
         }
 
+        var metrics = _setup.Options.Metrics;
+        _gauges.Add(metrics.Watch(MetadataGauge.Shards, () => _shards.Count));
+        _gauges.Add(metrics.Watch(MetadataGauge.Leaderless, () => _shards.Count(shard => shard.Leader is null)));
         _calls = _setup.Calls?.Invoke(this) ?? MappingService.Of(this, _setup, _snapshots);
     }
 

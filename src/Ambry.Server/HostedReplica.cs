@@ -224,6 +224,7 @@ internal sealed class HostedReplica(
             Gaps = gaps,
             IsDrained = _isDrained,
             IsSealed = store?.IsSealed ?? false,
+            IsReadOnly = _partitionState == PartitionState.ReadOnly,
             IsStopped = _isStopped,
             Incarnation = store?.IncarnationId,
             LastLsn = store?.LastLsn ?? 0,

@@ -30,6 +30,9 @@ public sealed record ReplicaStatus(
     /// <summary>Too full for new blobs.</summary>
     public bool IsSealed { get; init; }
 
+    /// <summary>The operator has sealed its partition in the layout.</summary>
+    public bool IsReadOnly { get; init; }
+
     /// <summary>Stopped by the operator on this node.</summary>
     public bool IsStopped { get; init; }
 

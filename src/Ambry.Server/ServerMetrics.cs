@@ -5,7 +5,7 @@ namespace Ambry.Server;
 
 /// <summary>
 /// What a node counts of its peers' requests, its replicas and disks, on one meter. Tags come from closed sets:
-/// operations, names of errors and states, and the node's disks. The names of the instruments are listed in
+/// operations, names of errors and states, and the node's disks and partitions. The instruments are listed in
 /// docs/metrics.md. Thread safe.
 /// </summary>
 public sealed class ServerMetrics
@@ -48,6 +48,20 @@ public sealed class ServerMetrics
             "ambry.server.disk.free", () => OfDisks(d => d.FreeBytes), "By", "Bytes free on a disk, as probed last");
         meter.CreateObservableUpDownCounter(
             "ambry.server.disk.size", () => OfDisks(d => d.TotalBytes), "By", "Bytes of a disk's file system");
+        meter.CreateObservableGauge(
+            "ambry.server.disk.state", DiskStates, null, "1 for the state that a disk is in, 0 for the others");
+        meter.CreateObservableGauge(
+            "ambry.server.partition.used", () => OfReplicas(r => r.UsedBytes), "By",
+            "Bytes in use in this node's replica of a partition");
+        meter.CreateObservableGauge(
+            "ambry.server.partition.capacity", () => OfReplicas(r => r.CapacityBytes), "By",
+            "Bytes that the replica may grow to");
+        meter.CreateObservableGauge(
+            "ambry.server.partition.sealed", () => OfReplicas(r => r.IsSealed || r.IsReadOnly ? 1 : 0), null,
+            "1 when the replica is too full for new blobs or an operator sealed the partition");
+        meter.CreateObservableGauge(
+            "ambry.server.partition.gaps", () => OfReplicas(r => r.Gaps.Count), "{blob}",
+            "Blobs that the replica lacks and could not fetch from a peer");
     }
 
     internal bool TimesRequests => _duration.Enabled;
@@ -85,5 +99,16 @@ public sealed class ServerMetrics
         _node is not { } node
             ? []
             : node.Disks.Where(disk => bytes(disk) != long.MaxValue).Select(disk =>
-                new Measurement<long>(bytes(disk), new KeyValuePair<string, object?>("disk", disk.MountPath)));
+                new Measurement<long>(bytes(disk), new("disk", disk.MountPath), new("mount", disk.MountPath)));
+
+    private IEnumerable<Measurement<long>> DiskStates() =>
+        from disk in _node?.Disks ?? []
+        from state in Enum.GetValues<DiskState>()
+        select new Measurement<long>(
+            disk.State == state ? 1 : 0, new("mount", disk.MountPath), new("state", state.ToString()));
+
+    private IEnumerable<Measurement<long>> OfReplicas(Func<ReplicaStatus, long> value) =>
+        from replica in _node?.Replicas ?? []
+        select new Measurement<long>(
+            value(replica), new("partition", replica.Partition.Value), new("mount", replica.MountPath));
 }

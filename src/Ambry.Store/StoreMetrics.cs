@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 
 namespace Ambry.Store;
@@ -15,6 +16,7 @@ public sealed class StoreMetrics
     public static readonly StoreMetrics None = new(new Meter(MeterName + ".None"));
 
     private readonly ConcurrentDictionary<BlobStore, string> _stores = new();
+    private readonly ConcurrentDictionary<string, string> _mounts = new();
     private readonly Histogram<double> _readDuration;
     private readonly Histogram<double> _appendDuration;
     private readonly Histogram<double> _compactionDuration;
@@ -71,6 +73,18 @@ public sealed class StoreMetrics
     /// <summary>Whether somebody listens to the times of reads: taking them costs some, too.</summary>
     internal bool TimesReads => _readDuration.Enabled;
 
+    /// <summary>
+    /// Tags a disk's measurements with its path in the cluster map. Its corruption counters start at zero, because
+    /// Prometheus sees no increase in a series that first appears with the value 1.
+    /// </summary>
+    public void AddDisk(string disk, string mountPath)
+    {
+        _mounts[disk] = mountPath;
+        _corruptBlobs.Add(0, Disk(disk));
+        _scrubErrors.Add(0, Disk(disk));
+        _quarantines.Add(0, Disk(disk));
+    }
+
     public void Copied(string disk, long bytes) => _bytesCopied.Add(bytes, Disk(disk));
 
     public void Reclaimed(string disk, long bytes) => _bytesReclaimed.Add(bytes, Disk(disk));
@@ -90,12 +104,12 @@ public sealed class StoreMetrics
 
     internal void Appended(string disk, string operation, TimeSpan duration, long bytes)
     {
-        _appendDuration.Record(duration.TotalSeconds, Disk(disk), Operation(operation));
+        _appendDuration.Record(duration.TotalSeconds, Disk(disk, Operation(operation)));
         _bytesAppended.Add(bytes, Disk(disk));
     }
 
     internal void Failed(string disk, string operation, StoreError error) =>
-        _errors.Add(1, Disk(disk), Operation(operation), new("error", error.ToString()));
+        _errors.Add(1, Disk(disk, Operation(operation), new("error", error.ToString())));
 
     internal void Quarantined(string disk) => _quarantines.Add(1, Disk(disk));
 
@@ -108,7 +122,21 @@ public sealed class StoreMetrics
 
     internal void Unregister(BlobStore store) => _stores.TryRemove(store, out _);
 
-    private static KeyValuePair<string, object?> Disk(string disk) => new("disk", disk);
+    private TagList Disk(string disk, params ReadOnlySpan<KeyValuePair<string, object?>> others)
+    {
+        var tags = new TagList { { "disk", disk } };
+        foreach (KeyValuePair<string, object?> tag in others)
+        {
+            tags.Add(tag);
+        }
+
+        if (_mounts.TryGetValue(disk, out string? mount))
+        {
+            tags.Add("mount", mount);
+        }
+
+        return tags;
+    }
 
     private static KeyValuePair<string, object?> Operation(string operation) => new("operation", operation);
 

@@ -4,6 +4,7 @@ using Ambry.ClusterMap;
 using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Host.Handles;
+using Ambry.Host.Metrics;
 using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Network;
@@ -30,9 +31,10 @@ internal static class MetricsPage
         page.Append("# Metrics\n\n");
         page.Append("Generated from the instruments and compared with them in a test; to write it anew, run the\n");
         page.Append("architecture tests with `AMBRY_UPDATE_DOCS=1`. Tags come from closed sets: operations, status\n");
-        page.Append("codes, errors, and the disks of a node.\n\n");
+        page.Append("codes, errors, and the disks and partitions of a node.\n\n");
         page.Append("`GET /metrics` on the admin listener has all of these, and the `dotnet.*` instruments of the\n");
-        page.Append("runtime: memory, its collector, threads and exceptions.\n");
+        page.Append("runtime: memory, its collector, threads and exceptions. [monitoring.md](monitoring.md) has\n");
+        page.Append("alerts and a dashboard.\n");
         await using var instruments = await MeasuredInstruments.CollectAsync();
         foreach (var meter in instruments.All.GroupBy(measured => measured.Instrument.Meter.Name).OrderBy(m => m.Key))
         {
@@ -85,6 +87,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         Measure(new NetworkMetrics(collected._meters));
         Measure(new HandleMetrics(collected._meters.Create(new MeterOptions(HandleMetrics.MeterName))));
         Measure(new ListenerMetrics(collected._meters));
+        ReadinessMetrics.Watch(collected._meters.Create(new MeterOptions(ReadinessMetrics.MeterName)), () => null);
         var replication = new ReplicationMetrics(collected._meters);
         Measure(replication);
         collected.Observe(replication);
@@ -127,6 +130,8 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.FoldPutOff();
         metrics.LeafRead();
         metrics.LeaderChanged();
+        metrics.Watch(MetadataGauge.Shards, () => 1);
+        metrics.Watch(MetadataGauge.Leaderless, () => 0);
     }
 
     private static void Measure(RouterMetrics metrics)
@@ -190,6 +195,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
     private static void Measure(StoreMetrics metrics)
     {
         const string disk = "/d0";
+        metrics.AddDisk(disk, "d0");
         metrics.Read(disk, TimeSpan.Zero, 1);
         metrics.Appended(disk, "put", TimeSpan.Zero, 1);
         metrics.Failed(disk, "get", StoreError.NotFound);
@@ -251,6 +257,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
             Metrics = metrics,
         };
         using var disk = new FileDisk(_folder.FullName);
+        metrics.AddDisk(disk.Name, "d0");
         await using var store = await BlobStore.OpenAsync(
             options, disk, "0", TimeProvider.System, NullLogger.Instance, CancellationToken.None);
         _listener.RecordObservableInstruments();

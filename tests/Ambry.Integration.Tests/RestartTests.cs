@@ -128,6 +128,7 @@ public sealed class RestartTests
         (await http.GetStringAsync("/health/live")).ShouldBe("live\n");
         (await http.GetStringAsync("/health/ready")).ShouldBe("ready\n");
         (await http.GetStringAsync("/metrics")).ShouldContain("\nambry_store_used_bytes{disk=");
+        Scrape.Parse(await http.GetStringAsync("/metrics"))["ambry_ready"].ShouldBe(1);
         (await http.PostAsync("/health/ready", null)).StatusCode.ShouldBe(HttpStatusCode.MethodNotAllowed);
         (await http.GetAsync("/")).StatusCode.ShouldBe(HttpStatusCode.NotFound);
     }

@@ -5,6 +5,11 @@ namespace Ambry.Host.Admin;
 /// <summary>GET /metrics answers what this process measures, for Prometheus.</summary>
 internal static class MetricsRoute
 {
-    public static AdminRoute Create(MetricsText metrics) => new(
-        "GET", "/metrics", call => call.TextAsync("text/plain; version=0.0.4; charset=utf-8", metrics.Render()));
+    /// <param name="unreadyCause">Returns null while the process is ready.</param>
+    public static AdminRoute Create(MetricsText metrics, Func<string?> unreadyCause)
+    {
+        metrics.WatchReadiness(unreadyCause);
+        return new AdminRoute(
+            "GET", "/metrics", call => call.TextAsync("text/plain; version=0.0.4; charset=utf-8", metrics.Render()));
+    }
 }

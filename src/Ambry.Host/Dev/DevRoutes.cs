@@ -13,7 +13,7 @@ internal static class DevRoutes
         ReadinessState readiness, Func<EmbeddedStore?> store, MetricsText metrics) =>
         [
             .. HealthRoutes.Create(readiness, () => store()?.Fault, () => store()?.WriteFault),
-            MetricsRoute.Create(metrics),
+            MetricsRoute.Create(metrics, () => readiness.Reason ?? ReadinessMetrics.CauseOf(store())),
             CompactRoute.Create(token => TryCompactAsync(store(), readiness, token)),
             BackupRoute.Create(() => store()?.Mapping),
             .. MappingRoutes.Create(() => store()?.Mapping, () => store()?.Jobs),

@@ -11,19 +11,22 @@ internal sealed class MetricsText : IDisposable
 {
     private const string OwnPrefix = "Ambry.";
 
+    /// <summary>Marks the meters that stand in where a component has none; their gauges always read zero.</summary>
+    private const string PlaceholderSuffix = ".None";
+
     /// <summary>Memory, its collector, threads, exceptions.</summary>
     private const string RuntimeMeter = "System.Runtime";
 
     private readonly Lock _gate = new();
     private readonly MeterListener _listener = new();
-    private readonly List<InstrumentSeries> _instruments = [];
+    private readonly Meter _process = new(ReadinessMetrics.MeterName);
+    private readonly SortedDictionary<string, InstrumentSeries> _instruments = new(StringComparer.Ordinal);
 
     public MetricsText()
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Meter.Name == RuntimeMeter
-                || instrument.Meter.Name.StartsWith(OwnPrefix, StringComparison.Ordinal))
+            if (IsExported(instrument.Meter.Name))
             {
                 listener.EnableMeasurementEvents(instrument, AddInstrument(instrument));
             }
@@ -37,47 +40,50 @@ internal sealed class MetricsText : IDisposable
         _listener.Start();
     }
 
+    /// <param name="cause">Returns null while the process is ready.</param>
+    public void WatchReadiness(Func<string?> cause) => ReadinessMetrics.Watch(_process, cause);
+
     public string Render()
     {
         lock (_gate)
         {
-            foreach (InstrumentSeries instrument in _instruments)
+            foreach (InstrumentSeries instrument in _instruments.Values)
             {
                 instrument.BeginObservation();
             }
 
             _listener.RecordObservableInstruments();
             var text = new StringBuilder();
-
-            // Two parts of a process may measure under one name; Prometheus wants them together.
-            foreach (var group in _instruments.GroupBy(i => i.Name, StringComparer.Ordinal)
-                .OrderBy(g => g.Key, StringComparer.Ordinal))
+            foreach ((string name, InstrumentSeries instrument) in _instruments)
             {
-                InstrumentSeries first = group.First();
-                text.Append("# HELP ").Append(group.Key).Append(' ').Append(first.Description).Append('\n');
-                text.Append("# TYPE ").Append(group.Key).Append(' ').Append(first.Kind).Append('\n');
-                foreach (InstrumentSeries instrument in group)
-                {
-                    instrument.Write(text);
-                }
+                text.Append("# HELP ").Append(name).Append(' ').Append(instrument.Description).Append('\n');
+                text.Append("# TYPE ").Append(name).Append(' ').Append(instrument.Kind).Append('\n');
+                instrument.Write(text);
             }
 
             return text.ToString();
         }
     }
 
-    public void Dispose() => _listener.Dispose();
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _process.Dispose();
+    }
 
     internal static string Number(double value) => value.ToString("R", CultureInfo.InvariantCulture);
 
+    private static bool IsExported(string meter) => meter == RuntimeMeter
+        || (meter.StartsWith(OwnPrefix, StringComparison.Ordinal)
+            && !meter.EndsWith(PlaceholderSuffix, StringComparison.Ordinal));
+
+    /// <summary>Instruments of one name share their series, because Prometheus accepts each series once.</summary>
     private InstrumentSeries AddInstrument(Instrument instrument)
     {
         var series = new InstrumentSeries(instrument);
         lock (_gate)
         {
-            _instruments.Add(series);
+            return _instruments.TryAdd(series.Name, series) ? series : _instruments[series.Name];
         }
-
-        return series;
     }
 }

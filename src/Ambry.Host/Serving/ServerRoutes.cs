@@ -23,6 +23,6 @@ internal static class ServerRoutes
             CompactRoute.Create(async token =>
                 readiness.Reason is null && node() is { } open ? await open.TryCompactAsync(token) : null),
             .. StorageRoutes.Create(() => node()?.Storage),
-            MetricsRoute.Create(metrics),
+            MetricsRoute.Create(metrics, () => readiness.Reason ?? ReadinessMetrics.CauseOf(node())),
         ];
 }

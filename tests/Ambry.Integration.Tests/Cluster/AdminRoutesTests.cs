@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Cluster;
 
@@ -20,6 +21,38 @@ public sealed class AdminRoutesTests(ClusterFixture cluster)
                 $"{node.Name} is not ready");
             (await SendAsync(node, "GET", "/metrics")).Text.ShouldContain("ambry_network_connections{");
         }
+    }
+
+    [Fact]
+    public async Task Every_process_reports_readiness_and_leaders_with_each_series_once()
+    {
+        foreach (ClusterNode node in await cluster.NodesAsync())
+        {
+            await ClusterFixture.UntilAsync(
+                async () => Scrape.Parse((await SendAsync(node, "GET", "/metrics")).Text) is var series
+                    && series["ambry_ready"] == 1
+                    && series.GetValueOrDefault("ambry_metadata_shards") > 0
+                    && series["ambry_metadata_shards_leaderless"] == 0,
+                TimeSpan.FromSeconds(20),
+                $"{node.Name} does not report that it is ready");
+        }
+    }
+
+    [Fact]
+    public async Task Series_of_disks_stores_and_partitions_name_a_disk_as_the_cluster_map_does()
+    {
+        ClusterNode node = await cluster.NodeAsync("data1");
+
+        var series = Scrape.Parse((await SendAsync(node, "GET", "/metrics")).Text);
+
+        series["ambry_server_disk_state{mount=\"disk0\",state=\"Healthy\"}"].ShouldBe(1);
+        series["ambry_server_disk_state{mount=\"disk0\",state=\"Failed\"}"].ShouldBe(0);
+        series["ambry_server_partition_capacity_bytes{partition=\"0\",mount=\"disk0\"}"]
+            .ShouldBe((await cluster.StatusAsync(node)).Replicas[0].CapacityBytes);
+        series.Single(pair => pair.Key.StartsWith("ambry_store_scrub_errors", StringComparison.Ordinal))
+            .Value.ShouldBe(0);
+        series.Keys.Where(name => name.Contains("{disk=", StringComparison.Ordinal))
+            .ShouldAllBe(name => name.Contains("mount=\"disk0\"", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,11 +1,30 @@
 using System.Diagnostics.Metrics;
 using Ambry.Host.Metrics;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Host;
 
 public sealed class MetricsTextTests
 {
     private static readonly KeyValuePair<string, object?> OfDisk = new("disk", "a\"b");
+
+    [Fact]
+    public void Instruments_of_one_name_make_one_series_and_placeholders_make_none()
+    {
+        using var text = new MetricsText();
+        using var first = new Meter("Ambry.First");
+        using var second = new Meter("Ambry.Second");
+        using var placeholder = new Meter("Ambry.First.None");
+        first.CreateCounter<long>("ambry.test.shared").Add(2);
+        second.CreateCounter<long>("ambry.test.shared").Add(3);
+        first.CreateObservableGauge("ambry.test.lag", () => 7);
+        placeholder.CreateObservableGauge("ambry.test.lag", () => 0);
+
+        var series = Scrape.Parse(text.Render());
+
+        series["ambry_test_shared_total"].ShouldBe(5);
+        series["ambry_test_lag"].ShouldBe(7);
+    }
 
     [Fact]
     public void Counters_gauges_and_histograms_are_written_as_prometheus_reads_them()

@@ -1,0 +1,46 @@
+using System.Diagnostics.Metrics;
+using Ambry.Host.Embedded;
+using Ambry.Host.Serving;
+
+namespace Ambry.Host.Metrics;
+
+/// <summary>The answer of /health/ready as gauges, with its reason reduced to one of a few causes.</summary>
+internal static class ReadinessMetrics
+{
+    public const string MeterName = "Ambry.Process";
+
+    private static readonly string[] Causes =
+        ["starting", "draining", "metadata", "clusterMap", "storage", "gateway", "writes"];
+
+    /// <param name="cause">Returns null while the process is ready.</param>
+    public static void Watch(Meter meter, Func<string?> cause)
+    {
+        meter.CreateObservableGauge(
+            "ambry.ready", () => cause() is null ? 1L : 0L, null, "1 while /health/ready answers 200, else 0");
+        meter.CreateObservableGauge(
+            "ambry.unready", () => ByCause(cause()), null, "1 for the cause that keeps the process from being ready");
+    }
+
+    public static string? CauseOf(ServerNode? node) => node switch
+    {
+        null => "starting",
+        { Mapping.Fault: not null } => "metadata",
+        { Maps.Fault: not null } => "clusterMap",
+        { Gateway.IsOpen: false } => "gateway",
+        { Fault: not null } => "storage",
+        { WriteFault: not null } => "writes",
+        _ => null,
+    };
+
+    public static string? CauseOf(EmbeddedStore? store) => store switch
+    {
+        null => "starting",
+        { Mapping.IsReady: false } => "metadata",
+        { Fault: not null } => "storage",
+        { WriteFault: not null } => "writes",
+        _ => null,
+    };
+
+    private static IEnumerable<Measurement<long>> ByCause(string? present) => Causes.Select(
+        cause => new Measurement<long>(cause == present ? 1 : 0, new KeyValuePair<string, object?>("cause", cause)));
+}
