@@ -1,0 +1,273 @@
+# Run with `promtool test rules alerts.test.yml`. Each test has series that must alert and similar ones that must not.
+rule_files:
+  - alerts.yml
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{job="ambry",instance="a"}
+        values: 0+0x90
+      - series: up{job="ambry",instance="b"}
+        values: 1 0 0 1+0x90
+      - series: up{job="other"}
+        values: 0+0x90
+    alert_rule_test:
+      - { alertname: AmbryProcessDown, eval_time: 4m, exp_alerts: [] }
+      - alertname: AmbryProcessDown
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, instance: a }
+            exp_annotations:
+              summary: "a does not answer scrapes."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_unready{job="ambry",instance="a",cause="starting"}
+        values: 1+0x4 0+0x80
+      - series: ambry_unready{job="ambry",instance="a",cause="storage"}
+        values: 0+0x4 1+0x80
+      - series: ambry_unready{job="ambry",instance="b",cause="writes"}
+        values: 1+0x90
+    alert_rule_test:
+      - { alertname: AmbryNotReady, eval_time: 9m, exp_alerts: [] }
+      - alertname: AmbryNotReady
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a }
+            exp_annotations:
+              summary: "a is not ready."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_unready{job="ambry",instance="a",cause="writes"}
+        values: 1+0x90
+      - series: ambry_unready{job="ambry",instance="b",cause="writes"}
+        values: 0+0x90
+    alert_rule_test:
+      - { alertname: AmbryUploadsRefused, eval_time: 1m, exp_alerts: [] }
+      - alertname: AmbryUploadsRefused
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, instance: a, cause: writes }
+            exp_annotations:
+              summary: "a refuses uploads."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_metadata_shards_leaderless{job="ambry",instance="a"}
+        values: 1+0x90
+      - series: ambry_metadata_shards_leaderless{job="ambry",instance="b"}
+        values: 2+0x90
+      - series: ambry_metadata_shards_leaderless{job="ambry-2",instance="c"}
+        values: 4+0x90
+      - series: ambry_metadata_shards_leaderless{job="ambry-2",instance="d"}
+        values: 0+0x90
+    alert_rule_test:
+      - { alertname: AmbryShardWithoutLeader, eval_time: 0m, exp_alerts: [] }
+      - alertname: AmbryShardWithoutLeader
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry }
+            exp_annotations:
+              summary: "Metadata shards of ambry have no leader."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_metadata_replication_lag{job="ambry",instance="a"}
+        values: 20000+0x90
+      - series: ambry_metadata_replication_lag{job="ambry",instance="b"}
+        values: 50+0x90
+    alert_rule_test:
+      - { alertname: AmbryMetadataReplicaBehind, eval_time: 14m, exp_alerts: [] }
+      - alertname: AmbryMetadataReplicaBehind
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a }
+            exp_annotations:
+              summary: "The metadata replica a is more than 10,000 log entries behind."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_metadata_fold_put_off_total{job="ambry",instance="a"}
+        values: 0+1x90
+      - series: ambry_metadata_fold_put_off_total{job="ambry",instance="b"}
+        values: 0 1+0x90
+    alert_rule_test:
+      - { alertname: AmbryMetadataFlushFailing, eval_time: 14m, exp_alerts: [] }
+      - alertname: AmbryMetadataFlushFailing
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, instance: a }
+            exp_annotations:
+              summary: "a cannot flush metadata to its disk."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_server_disk_state{job="ambry",instance="a",mount="d0",state="Failed"}
+        values: 1+0x90
+      - series: ambry_server_disk_state{job="ambry",instance="b",mount="d0",state="Healthy"}
+        values: 1+0x90
+      - series: ambry_server_disk_state{job="ambry",instance="b",mount="d0",state="Failed"}
+        values: 0+0x90
+    alert_rule_test:
+      - { alertname: AmbryDiskUnhealthy, eval_time: 1m, exp_alerts: [] }
+      - alertname: AmbryDiskUnhealthy
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, instance: a, mount: d0, state: Failed }
+            exp_annotations:
+              summary: "Disk d0 of a is Failed."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_server_disk_free_bytes{job="ambry",instance="a",mount="d0"}
+        values: 9+0x90
+      - series: ambry_server_disk_size_bytes{job="ambry",instance="a",mount="d0"}
+        values: 100+0x90
+      - series: ambry_server_disk_free_bytes{job="ambry",instance="b",mount="d0"}
+        values: 11+0x90
+      - series: ambry_server_disk_size_bytes{job="ambry",instance="b",mount="d0"}
+        values: 100+0x90
+    alert_rule_test:
+      - { alertname: AmbryDiskAlmostFull, eval_time: 14m, exp_alerts: [] }
+      - alertname: AmbryDiskAlmostFull
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a, mount: d0 }
+            exp_annotations:
+              summary: "Disk d0 of a has less than 10% free."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_server_partition_capacity_bytes{job="ambry",instance="a",partition="0"}
+        values: 100+0x90
+      - series: ambry_server_partition_used_bytes{job="ambry",instance="a",partition="0"}
+        values: 80+0x90
+      - series: ambry_server_partition_sealed{job="ambry",instance="a",partition="0"}
+        values: 0+0x90
+      - series: ambry_server_partition_capacity_bytes{job="ambry",instance="a",partition="1"}
+        values: 100+0x90
+      - series: ambry_server_partition_used_bytes{job="ambry",instance="a",partition="1"}
+        values: 10+0x90
+      - series: ambry_server_partition_sealed{job="ambry",instance="a",partition="1"}
+        values: 1+0x90
+      - series: ambry_server_partition_capacity_bytes{job="ambry-2",instance="c",partition="0"}
+        values: 100+0x90
+      - series: ambry_server_partition_used_bytes{job="ambry-2",instance="c",partition="0"}
+        values: 80+0x90
+      - series: ambry_server_partition_sealed{job="ambry-2",instance="c",partition="0"}
+        values: 0+0x90
+    alert_rule_test:
+      - { alertname: AmbryPartitionsAlmostFull, eval_time: 29m, exp_alerts: [] }
+      - alertname: AmbryPartitionsAlmostFull
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry }
+            exp_annotations:
+              summary: "Less than 15% of the partition capacity of ambry is free and unsealed."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_replication_lag_time_seconds{job="ambry",instance="a"}
+        values: 901+60x90
+      - series: ambry_replication_lag_time_seconds{job="ambry",instance="b"}
+        values: 5+0x90
+    alert_rule_test:
+      - { alertname: AmbryReplicationBehind, eval_time: 14m, exp_alerts: [] }
+      - alertname: AmbryReplicationBehind
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a }
+            exp_annotations:
+              summary: "A replica on a has been behind a peer for more than 15 minutes."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_server_partition_gaps{job="ambry",instance="a",partition="3"}
+        values: 2+0x90
+      - series: ambry_server_partition_gaps{job="ambry",instance="b",partition="3"}
+        values: 1+0x9 0+0x80
+    alert_rule_test:
+      - { alertname: AmbryBlobsMissing, eval_time: 29m, exp_alerts: [] }
+      - alertname: AmbryBlobsMissing
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, instance: a }
+            exp_annotations:
+              summary: "a lacks blobs that no peer can supply."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_store_scrub_errors_total{job="ambry",instance="a",mount="d0"}
+        values: 0 1+0x90
+      - series: ambry_store_corrupt_blobs_total{job="ambry",instance="a",mount="d0"}
+        values: 0 2+0x90
+      - series: ambry_store_quarantines_total{job="ambry",instance="b",mount="d0"}
+        values: 3+0x90
+    alert_rule_test:
+      - { alertname: AmbryDataCorrupt, eval_time: 0m, exp_alerts: [] }
+      - alertname: AmbryDataCorrupt
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a, mount: d0 }
+            exp_annotations:
+              summary: "Corrupt data was found on disk d0 of a."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_gateway_request_duration_seconds_count{job="ambry",instance="a",status="200"}
+        values: 0+90x90
+      - series: ambry_gateway_request_duration_seconds_count{job="ambry",instance="a",status="503"}
+        values: 0+10x90
+      - series: ambry_gateway_request_duration_seconds_count{job="ambry",instance="b",status="404"}
+        values: 0+50x90
+      - series: ambry_gateway_request_duration_seconds_count{job="ambry",instance="b",status="501"}
+        values: 0+50x90
+      - series: ambry_gateway_request_duration_seconds_count{job="ambry",instance="b",status="500"}
+        values: 0+1x90
+    alert_rule_test:
+      - { alertname: AmbryServerErrors, eval_time: 9m, exp_alerts: [] }
+      - alertname: AmbryServerErrors
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, instance: a }
+            exp_annotations:
+              summary: "a fails more than 5% of S3 requests."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_gateway_request_duration_seconds_bucket{job="ambry",instance="a",operation="HeadObject",le="1"}
+        values: 0+5x90
+      - series: ambry_gateway_request_duration_seconds_bucket{job="ambry",instance="a",operation="HeadObject",le="5"}
+        values: 0+10x90
+      - series: ambry_gateway_request_duration_seconds_bucket{job="ambry",instance="a",operation="HeadObject",le="+Inf"}
+        values: 0+10x90
+      - series: ambry_gateway_request_duration_seconds_bucket{job="ambry",instance="b",operation="PutObject",le="1"}
+        values: 0+5x90
+      - series: ambry_gateway_request_duration_seconds_bucket{job="ambry",instance="b",operation="PutObject",le="5"}
+        values: 0+10x90
+      - series: ambry_gateway_request_duration_seconds_bucket{job="ambry",instance="b",operation="PutObject",le="+Inf"}
+        values: 0+10x90
+    alert_rule_test:
+      - { alertname: AmbrySlowRequests, eval_time: 14m, exp_alerts: [] }
+      - alertname: AmbrySlowRequests
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a }
+            exp_annotations:
+              summary: "a takes more than a second for one in ten HEAD and DELETE requests."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_network_certificate_end_seconds{job="ambry",instance="a"}
+        values: 1123200+0x90
+      - series: ambry_listeners_certificate_end_seconds{job="ambry",instance="a",listener="s3"}
+        values: 1296000+0x90
+    alert_rule_test:
+      - { alertname: AmbryCertificateExpiring, eval_time: 9m, exp_alerts: [] }
+      - alertname: AmbryCertificateExpiring
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a }
+            exp_annotations:
+              summary: "A certificate of a expires within 14 days."

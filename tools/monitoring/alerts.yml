@@ -1,0 +1,135 @@
+# Conditions that need an operator; docs/monitoring.md says what to do about each.
+groups:
+  - name: ambry
+    rules:
+      - alert: AmbryProcessDown
+        expr: up{job=~"ambry.*"} == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes."
+
+      - alert: AmbryNotReady
+        expr: max by (job, instance) (ambry_unready{cause!="writes"}) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is not ready."
+
+      - alert: AmbryUploadsRefused
+        expr: ambry_unready{cause="writes"} == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses uploads."
+
+      - alert: AmbryShardWithoutLeader
+        expr: min by (job) (ambry_metadata_shards_leaderless) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Metadata shards of {{ $labels.job }} have no leader."
+
+      - alert: AmbryMetadataReplicaBehind
+        expr: ambry_metadata_replication_lag > 10000
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The metadata replica {{ $labels.instance }} is more than 10,000 log entries behind."
+
+      - alert: AmbryMetadataFlushFailing
+        expr: increase(ambry_metadata_fold_put_off_total[10m]) > 0
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot flush metadata to its disk."
+
+      - alert: AmbryDiskUnhealthy
+        expr: ambry_server_disk_state{state!="Healthy"} == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Disk {{ $labels.mount }} of {{ $labels.instance }} is {{ $labels.state }}."
+
+      - alert: AmbryDiskAlmostFull
+        expr: ambry_server_disk_free_bytes / ambry_server_disk_size_bytes < 0.1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Disk {{ $labels.mount }} of {{ $labels.instance }} has less than 10% free."
+
+      - alert: AmbryPartitionsAlmostFull
+        expr: |
+          sum by (job) (
+            (ambry_server_partition_capacity_bytes - ambry_server_partition_used_bytes)
+            * (1 - ambry_server_partition_sealed)
+          ) / sum by (job) (ambry_server_partition_capacity_bytes) < 0.15
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Less than 15% of the partition capacity of {{ $labels.job }} is free and unsealed."
+
+      - alert: AmbryReplicationBehind
+        expr: ambry_replication_lag_time_seconds > 900
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A replica on {{ $labels.instance }} has been behind a peer for more than 15 minutes."
+
+      - alert: AmbryBlobsMissing
+        expr: sum by (job, instance) (ambry_server_partition_gaps) > 0
+        for: 30m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} lacks blobs that no peer can supply."
+
+      - alert: AmbryDataCorrupt
+        expr: |
+          increase(ambry_store_corrupt_blobs_total[1h]) > 0
+          or increase(ambry_store_scrub_errors_total[1h]) > 0
+          or increase(ambry_store_quarantines_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Corrupt data was found on disk {{ $labels.mount }} of {{ $labels.instance }}."
+
+      - alert: AmbryServerErrors
+        expr: |
+          sum by (job, instance) (rate(ambry_gateway_request_duration_seconds_count{status=~"5..",status!="501"}[5m]))
+          / sum by (job, instance) (rate(ambry_gateway_request_duration_seconds_count[5m])) > 0.05
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} fails more than 5% of S3 requests."
+
+      - alert: AmbrySlowRequests
+        expr: |
+          histogram_quantile(0.9, sum by (job, instance, le) (
+            rate(ambry_gateway_request_duration_seconds_bucket{operation=~"HeadObject|DeleteObject"}[5m])
+          )) > 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} takes more than a second for one in ten HEAD and DELETE requests."
+
+      - alert: AmbryCertificateExpiring
+        expr: |
+          (ambry_listeners_certificate_end_seconds or ambry_network_certificate_end_seconds) - time() < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within 14 days."
