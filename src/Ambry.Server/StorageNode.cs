@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Ambry.ClusterMap;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Replication;
@@ -10,37 +11,40 @@ namespace Ambry.Server;
 /// One storage node assembled: its disks, the stores of its replicas, and the answers to peers' requests. Follows the
 /// layout while it runs. Thread safe; owns disks and stores. A bad replica or disk answers an error, the rest serve.
 /// </summary>
-public sealed partial class StorageNode : IPeerService, IAsyncDisposable
+public sealed class StorageNode : IPeerService, IAsyncDisposable
 {
-    private readonly StoreOpener _opener;
-    private readonly StorageNodeSetup _setup;
-    private readonly AdmissionGate _admission;
-    private readonly AdmissionGate _replicationAdmission;
+    /// <summary>Records of one page at most.</summary>
+    public const int MaxPageRecords = 4096;
+
+    private readonly NodeState _state;
+    private readonly BlobRequests _blobs;
+    private readonly ReplicationRequests _pulls;
+    private readonly ReplicaAdmin _admin;
+    private readonly NodeWorkers _workers;
+    private readonly LayoutFollower _layout;
     private readonly ServerMetrics _metrics;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private volatile HostedSet _hosted;
-    private int _stopped;
 
     private StorageNode(StorageNodeSetup setup, StoreOpener opener, ReplicationEngine? replication, HostedSet hosted)
     {
         StorageNodeOptions options = setup.Options;
-        (_setup, _opener, _hosted, _time, _logger) = (setup, opener, hosted, setup.Time, setup.Logger);
+        TimeProvider time = setup.Time;
+        _state = new NodeState(hosted);
+        _logger = setup.Logger;
         Id = setup.Node;
         Replication = replication;
-        _admission = new AdmissionGate(options.RequestsInFlightMax, options.BytesInFlightMax);
-        _replicationAdmission = new AdmissionGate(
+        Admission = new AdmissionGate(options.RequestsInFlightMax, options.BytesInFlightMax);
+        ReplicationAdmission = new AdmissionGate(
             options.ReplicationRequestsInFlightMax, options.ReplicationBytesInFlightMax);
         _metrics = setup.Meters is { } meters ? new ServerMetrics(meters) : ServerMetrics.None;
-        IndexFlush = new IndexFlushWorker(() => [.. _hosted.Replicas.Values], _logger);
+        IndexFlush = new IndexFlushWorker(() => [.. _state.Hosted.Replicas.Values], _logger);
         Maintenance = new NodeMaintenance(
-            options.Maintenance, _time, _logger, replication is null ? null : id => replication.RequestRepair(id));
-        _fixedWorkers =
-        [
-            new NodeWorker(NodeWorkerKind.IndexFlush, "index flush", IndexFlush.RunOnceAsync),
-            .. (replication?.Workers ?? []).Select(
-                worker => new NodeWorker(NodeWorkerKind.Replication, worker.Name, worker.RunOnceAsync)),
-        ];
+            options.Maintenance, time, _logger, replication is null ? null : id => replication.RequestRepair(id));
+        _blobs = new BlobRequests(_state, Admission, replication, _metrics, time, _logger);
+        _pulls = new ReplicationRequests(_state, ReplicationAdmission, replication, _metrics, time, _logger);
+        _admin = new ReplicaAdmin(_state, opener, replication, _logger);
+        _workers = new NodeWorkers(_state, setup, opener, replication, IndexFlush, Maintenance);
+        _layout = new LayoutFollower(_state, opener, replication, _workers, _logger);
     }
 
     public DataNodeId Id { get; }
@@ -55,11 +59,51 @@ public sealed partial class StorageNode : IPeerService, IAsyncDisposable
     /// <summary>Null when the node replicates with nobody.</summary>
     public ReplicationEngine? Replication { get; }
 
-    internal AdmissionGate Admission => _admission;
+    /// <summary>
+    /// All background work of this node, for somebody else to drive: one loop for each. The same list until the layout
+    /// changes it; whoever drives looks now and then, starts loops for what is new and ends those that are gone.
+    /// </summary>
+    public IReadOnlyList<NodeWorker> Workers => _workers.All;
 
-    internal AdmissionGate ReplicationAdmission => _replicationAdmission;
+    /// <summary>
+    /// One for each disk, so that one that hangs holds up no other. They are among <see cref="Workers"/>.
+    /// </summary>
+    public IReadOnlyList<DiskWorker> DiskWorkers => _workers.Disks;
 
-    private bool IsStopped => Volatile.Read(ref _stopped) != 0;
+    /// <summary>Moves replicas from state to state, a worker for each disk, among <see cref="Workers"/> too.</summary>
+    public IReadOnlyList<ReplicaLifeCycleWorker> LifeCycle => _workers.LifeCycle;
+
+    /// <summary>The layout that this node follows.</summary>
+    public ClusterView View => _state.Hosted.View;
+
+    /// <summary>State of every disk.</summary>
+    public IReadOnlyList<DiskStatus> Disks => [.. _state.Hosted.Disks.Select(d => d.ToStatus())];
+
+    /// <summary>State of every replica.</summary>
+    public IReadOnlyList<ReplicaStatus> Replicas =>
+        [.. _state.Hosted.Replicas.Values.Select(r => r.ToStatus(Replication?.GapsOf(r.Partition) ?? []))];
+
+    /// <summary>Whether the node is fit to be sent requests.</summary>
+    public NodeHealth Health
+    {
+        get
+        {
+            List<string> faults = [.. _state.IsStopped ? ["it is stopping"] : Array.Empty<string>()];
+            if (DiskStatus.FaultOf(Disks) is { } fault)
+            {
+                faults.Add(fault);
+            }
+
+            faults.AddRange(Replicas
+                .Where(r => !r.IsServing && !r.IsStopped && r.Reason is not null)
+                .Select(r => $"partition {r.Partition} does not serve: {r.Reason}"));
+            return new NodeHealth(faults.Count == 0, faults);
+        }
+    }
+
+    internal AdmissionGate Admission { get; }
+
+    internal AdmissionGate ReplicationAdmission { get; }
 
     /// <summary>Opens everything that the view puts on this node.</summary>
     /// <param name="openDisk">From a mount path to its disk; the node disposes the disk if it can be disposed.</param>
@@ -78,7 +122,7 @@ public sealed partial class StorageNode : IPeerService, IAsyncDisposable
 
         await opener.OpenAllAsync(change.Next.Disks, token);
         var node = new StorageNode(setup, opener, replication, change.Next);
-        node.OnHosted();
+        node._workers.Refresh();
         await (replication?.RememberAsync(token) ?? Task.CompletedTask);
         node._metrics.Register(node);
         Log.Opened(
@@ -86,31 +130,81 @@ public sealed partial class StorageNode : IPeerService, IAsyncDisposable
         return node;
     }
 
+    public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) =>
+        _blobs.PutAsync(request, token);
+
+    public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
+        _blobs.DeleteAsync(request, token);
+
+    public ValueTask<PeerError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
+        _blobs.UpdateTtlAsync(request, token);
+
+    public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
+        _blobs.UndeleteAsync(request, token);
+
+    public ValueTask<GetBlobResponse> GetAsync(GetBlobRequest request, CancellationToken token) =>
+        _blobs.GetAsync(request, token);
+
+    public ValueTask<PeerContent?> TryOpenContentAsync(GetBlobRequest request, CancellationToken token) =>
+        _blobs.TryOpenContentAsync(request, token);
+
+    public ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
+        ReplicaMetadataRequest request, CancellationToken token) =>
+        _pulls.GetReplicaMetadataAsync(request, token);
+
+    public ValueTask<FetchBlobsResponse> FetchBlobsAsync(FetchBlobsRequest request, CancellationToken token) =>
+        _pulls.FetchBlobsAsync(request, token);
+
+    public ValueTask<ClusterMapResponse> GetClusterMapAsync(long knownVersion, CancellationToken token) =>
+        _pulls.GetClusterMapAsync(knownVersion, token);
+
+    /// <inheritdoc cref="ReplicaAdmin.StopReplicaAsync"/>
+    public ValueTask<PeerError> StopReplicaAsync(PartitionId partition, CancellationToken token) =>
+        _admin.StopReplicaAsync(partition, token);
+
+    /// <inheritdoc cref="ReplicaAdmin.StartReplicaAsync"/>
+    public ValueTask<PeerError> StartReplicaAsync(PartitionId partition, CancellationToken token) =>
+        _admin.StartReplicaAsync(partition, token);
+
+    /// <inheritdoc cref="ReplicaAdmin.GiveUpAsync"/>
+    public ValueTask<PeerError> GiveUpAsync(BlobId id, CancellationToken token) =>
+        _admin.GiveUpAsync(id, token);
+
+    /// <inheritdoc cref="ReplicaAdmin.EnableRequests"/>
+    public PeerError EnableRequests(PartitionId partition, PeerOperation operation) =>
+        _admin.EnableRequests(partition, operation);
+
+    /// <inheritdoc cref="ReplicaAdmin.DisableRequests"/>
+    public PeerError DisableRequests(PartitionId partition, PeerOperation operation) =>
+        _admin.DisableRequests(partition, operation);
+
+    /// <inheritdoc cref="ReplicaAdmin.ListBlobsAsync"/>
+    public ValueTask<BlobPage> ListBlobsAsync(
+        PartitionId partition, long after, int max, bool verifyContent, CancellationToken token) =>
+        _admin.ListBlobsAsync(partition, after, max, verifyContent, token);
+
+    /// <inheritdoc cref="LayoutFollower.ApplyAsync"/>
+    public ValueTask ApplyAsync(ClusterView view, CancellationToken token) =>
+        _layout.ApplyAsync(view, token);
+
+    /// <summary>
+    /// Compacts one partition now, or all; null while a round goes on that began before.
+    /// </summary>
+    public ValueTask<CompactionRound?> TryCompactAsync(PartitionId? partition, CancellationToken token) =>
+        partition is { } one ? Maintenance.TryCompactAsync(one, token) : Maintenance.TryCompactAsync(token);
+
     /// <summary>
     /// Lets nothing more in, writes down how far was pulled from peers, closes every store, then the disks. Whoever
     /// drives <see cref="Workers"/> ends that before.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _stopped, 1) != 0)
+        if (!_state.TryStop())
         {
             return;
         }
 
-        await EnterAsync(_applying);
-        try
-        {
-            await CheckpointAsync();
-            foreach (HostedDisk disk in _hosted.Disks)
-            {
-                await disk.CloseAsync(_logger);
-            }
-        }
-        finally
-        {
-            _applying.Release();
-        }
-
+        await _layout.CloseAllAsync();
         _metrics.Unregister();
         Log.Closed(_logger, Id);
     }
@@ -128,17 +222,4 @@ public sealed partial class StorageNode : IPeerService, IAsyncDisposable
             Metrics = setup.Meters is { } meters ? new ReplicationMetrics(meters) : ReplicationMetrics.None,
             Observer = setup.Observer,
         });
-
-    private async ValueTask CheckpointAsync()
-    {
-        try
-        {
-            await (Replication?.CheckpointAsync(CancellationToken.None) ?? ValueTask.CompletedTask);
-        }
-        catch (Exception e)
-        {
-            // The stores must be closed all the same. What is not remembered is pulled once more.
-            Log.NotCheckpointed(_logger, e);
-        }
-    }
 }

@@ -1,46 +1,20 @@
 using Ambry.Protocol;
+using Ambry.Replication;
 using Ambry.Store;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
 
-/// <content>What operators ask for.</content>
-public sealed partial class StorageNode
+/// <summary>Carries out operators' requests about single replicas. Thread safe.</summary>
+internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, ReplicationEngine? replication, ILogger logger)
 {
-    /// <summary>Records of one page at most.</summary>
-    public const int MaxPageRecords = 4096;
-
-    /// <summary>State of every disk.</summary>
-    public IReadOnlyList<DiskStatus> Disks => [.. _hosted.Disks.Select(d => d.ToStatus())];
-
-    /// <summary>State of every replica.</summary>
-    public IReadOnlyList<ReplicaStatus> Replicas =>
-        [.. _hosted.Replicas.Values.Select(r => r.ToStatus(Replication?.GapsOf(r.Partition) ?? []))];
-
-    /// <summary>Whether the node is fit to be sent requests.</summary>
-    public NodeHealth Health
-    {
-        get
-        {
-            List<string> faults = [.. IsStopped ? ["it is stopping"] : Array.Empty<string>()];
-            if (DiskStatus.FaultOf(Disks) is { } fault)
-            {
-                faults.Add(fault);
-            }
-
-            faults.AddRange(Replicas
-                .Where(r => !r.IsServing && !r.IsStopped && r.Reason is not null)
-                .Select(r => $"partition {r.Partition} does not serve: {r.Reason}"));
-            return new NodeHealth(faults.Count == 0, faults);
-        }
-    }
-
     /// <summary>
     /// Closes a replica until <see cref="StartReplicaAsync"/> or the next start of the process; it serves nothing
     /// meanwhile. PartitionUnknown when it is not here.
     /// </summary>
     public async ValueTask<PeerError> StopReplicaAsync(PartitionId partition, CancellationToken token)
     {
-        if (!_hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
+        if (!node.Hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
         {
             return PeerError.PartitionUnknown;
         }
@@ -49,14 +23,14 @@ public sealed partial class StorageNode
         await replica.Host.EnterAsync();
         try
         {
-            await replica.Host.CloseStoreAsync(replica, _logger);
+            await replica.Host.CloseStoreAsync(replica, logger);
         }
         finally
         {
             replica.Host.Exit();
         }
 
-        Log.ReplicaStopped(_logger, partition);
+        Log.ReplicaStopped(logger, partition);
         return PeerError.None;
     }
 
@@ -66,7 +40,7 @@ public sealed partial class StorageNode
     /// </summary>
     public async ValueTask<PeerError> StartReplicaAsync(PartitionId partition, CancellationToken token)
     {
-        if (!_hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
+        if (!node.Hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
         {
             return PeerError.PartitionUnknown;
         }
@@ -85,8 +59,8 @@ public sealed partial class StorageNode
                 return PeerError.DiskUnavailable;
             }
 
-            await replica.Host.CloseStoreAsync(replica, _logger);
-            if (await _opener.OpenStoreAsync(replica.Host, replica, token) != StoreOpening.Opened)
+            await replica.Host.CloseStoreAsync(replica, logger);
+            if (await opener.OpenStoreAsync(replica.Host, replica, token) != StoreOpening.Opened)
             {
                 return PeerError.ReplicaUnavailable;
             }
@@ -96,7 +70,7 @@ public sealed partial class StorageNode
             replica.Host.Exit();
         }
 
-        Log.ReplicaStarted(_logger, partition);
+        Log.ReplicaStarted(logger, partition);
         return PeerError.None;
     }
 
@@ -105,7 +79,7 @@ public sealed partial class StorageNode
     /// </summary>
     public async ValueTask<PeerError> GiveUpAsync(BlobId id, CancellationToken token)
     {
-        if (Replication is not { } replication || replication.GapsOf(id.Partition).All(gap => gap.Id != id))
+        if (replication is null || replication.GapsOf(id.Partition).All(gap => gap.Id != id))
         {
             return PeerError.NotFound;
         }
@@ -135,26 +109,20 @@ public sealed partial class StorageNode
         SetEnabled(partition, operation, isEnabled: false);
 
     /// <summary>
-    /// Compacts one partition now, or all; null while a round goes on that began before.
-    /// </summary>
-    public ValueTask<CompactionRound?> TryCompactAsync(PartitionId? partition, CancellationToken token) =>
-        partition is { } one ? Maintenance.TryCompactAsync(one, token) : Maintenance.TryCompactAsync(token);
-
-    /// <summary>
     /// Records of a replica after an LSN, for whoever compares replicas. Those that a power cut could take back are not
     /// among them.
     /// </summary>
-    /// <param name="max">1 to <see cref="MaxPageRecords"/>.</param>
+    /// <param name="max">1 to <see cref="StorageNode.MaxPageRecords"/>.</param>
     /// <param name="verifyContent">Whether the content of every put is read and checked.</param>
     public async ValueTask<BlobPage> ListBlobsAsync(
         PartitionId partition, long after, int max, bool verifyContent, CancellationToken token)
     {
-        if (after < 0 || max is < 1 or > MaxPageRecords)
+        if (after < 0 || max is < 1 or > StorageNode.MaxPageRecords)
         {
             return Refused(PeerError.BadRequest);
         }
 
-        if (!_hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
+        if (!node.Hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
         {
             return Refused(PeerError.PartitionUnknown);
         }
@@ -191,7 +159,7 @@ public sealed partial class StorageNode
 
     private PeerError SetEnabled(PartitionId partition, PeerOperation operation, bool isEnabled)
     {
-        if (!_hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
+        if (!node.Hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
         {
             return PeerError.PartitionUnknown;
         }

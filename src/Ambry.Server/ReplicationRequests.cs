@@ -1,13 +1,21 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
+using Ambry.Replication;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
 
-/// <content>
-/// Requests of peers that pull, and the layout. Their admission is their own: however far behind peers are, clients
-/// find their places.
-/// </content>
-public sealed partial class StorageNode
+/// <summary>
+/// Answers peers that pull records or the layout. They have their own admission gate, so that peers which catch up
+/// cannot crowd out clients. Thread safe.
+/// </summary>
+internal sealed class ReplicationRequests(
+    NodeState node,
+    AdmissionGate admission,
+    ReplicationEngine? replication,
+    ServerMetrics metrics,
+    TimeProvider time,
+    ILogger logger)
 {
     // What an entry takes in an answer, generously.
     private const int EntryBytes = 96;
@@ -24,7 +32,7 @@ public sealed partial class StorageNode
             return new ReplicaMetadataResponse(refused, []);
         }
 
-        long began = _time.GetTimestamp();
+        long began = time.GetTimestamp();
         PeerError error = PeerError.Internal;
         try
         {
@@ -34,13 +42,13 @@ public sealed partial class StorageNode
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            Log.ReplicationFailed(_logger, request.Requester, e);
+            Log.ReplicationFailed(logger, request.Requester, e);
             return new ReplicaMetadataResponse(PeerError.Internal, []);
         }
         finally
         {
             OnReplicated(PeerOperation.ReplicaMetadata, error, began);
-            _replicationAdmission.Exit(TenantOf(request.Requester), bytes);
+            admission.Exit(TenantOf(request.Requester), bytes);
         }
     }
 
@@ -57,21 +65,21 @@ public sealed partial class StorageNode
             return new FetchBlobsResponse(error, [], null);
         }
 
-        long began = _time.GetTimestamp();
+        long began = time.GetTimestamp();
         error = PeerError.Internal;
         var admitted = new Admitted(
-            _replicationAdmission, TenantOf(request.Requester), PeerLimits.MaxFetchBytes);
+            admission, TenantOf(request.Requester), PeerLimits.MaxFetchBytes);
         bool isHandedOver = false;
         try
         {
-            FetchBlobsResponse answer = await Replication!.AnswerAsync(request, token);
+            FetchBlobsResponse answer = await replication!.AnswerAsync(request, token);
             error = answer.Error;
             isHandedOver = true;
             return new FetchBlobsResponse(answer.Error, answer.Blobs, admitted.Holding(answer));
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            Log.ReplicationFailed(_logger, request.Requester, e);
+            Log.ReplicationFailed(logger, request.Requester, e);
             return new FetchBlobsResponse(PeerError.Internal, [], null);
         }
         finally
@@ -87,7 +95,7 @@ public sealed partial class StorageNode
     /// <summary>The layout that this node has applied.</summary>
     public ValueTask<ClusterMapResponse> GetClusterMapAsync(long knownVersion, CancellationToken token)
     {
-        ClusterLayout layout = _hosted.View.Layout;
+        ClusterLayout layout = node.Hosted.View.Layout;
         if (layout.Version <= knownVersion)
         {
             return ValueTask.FromResult(new ClusterMapResponse(PeerError.None, layout.Version, default));
@@ -106,13 +114,13 @@ public sealed partial class StorageNode
             [.. request.Positions.Select(p => CheckReplication(p.Partition, PeerOperation.ReplicaMetadata))];
         if (refused.All(error => error == PeerError.None))
         {
-            return await Replication!.AnswerAsync(request, token);
+            return await replication!.AnswerAsync(request, token);
         }
 
         ReplicaPosition[] allowed = [.. request.Positions.Where((_, i) => refused[i] == PeerError.None)];
         ReplicaMetadataResponse answer = allowed.Length == 0
             ? new ReplicaMetadataResponse(PeerError.None, [])
-            : await Replication!.AnswerAsync(request with { Positions = allowed }, token);
+            : await replication!.AnswerAsync(request with { Positions = allowed }, token);
         if (answer.Error != PeerError.None)
         {
             return answer;
@@ -132,30 +140,30 @@ public sealed partial class StorageNode
 
     private PeerError CheckReplication(PartitionId partition, PeerOperation operation)
     {
-        if (!_hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
+        if (!node.Hosted.Replicas.TryGetValue(partition, out HostedReplica? replica))
         {
             return PeerError.PartitionUnknown;
         }
 
-        return !replica.IsRunning || IsStopped ? PeerError.ReplicaUnavailable
+        return !replica.IsRunning || node.IsStopped ? PeerError.ReplicaUnavailable
             : replica.IsDisabled(operation) ? PeerError.TemporarilyDisabled
-            : Replication is null ? PeerError.ReplicaUnavailable
+            : replication is null ? PeerError.ReplicaUnavailable
             : PeerError.None;
     }
 
     private PeerError AdmitReplication(DataNodeId requester, PeerOperation operation, long bytes)
     {
-        if (IsStopped)
+        if (node.IsStopped)
         {
             return PeerError.ReplicaUnavailable;
         }
 
-        if (_replicationAdmission.TryEnter(TenantOf(requester), bytes, hasContent: true))
+        if (admission.TryEnter(TenantOf(requester), bytes, hasContent: true))
         {
             return PeerError.None;
         }
 
-        _metrics.Refused(operation);
+        metrics.Refused(operation);
         return PeerError.Busy;
     }
 
@@ -163,9 +171,9 @@ public sealed partial class StorageNode
 
     private void OnReplicated(PeerOperation operation, PeerError error, long began)
     {
-        if (_metrics.TimesRequests)
+        if (metrics.TimesRequests)
         {
-            _metrics.Served(operation, error, _time.GetElapsedTime(began));
+            metrics.Served(operation, error, time.GetElapsedTime(began));
         }
     }
 

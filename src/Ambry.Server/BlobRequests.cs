@@ -1,11 +1,19 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
+using Ambry.Replication;
 using Ambry.Store;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
 
-/// <content>Requests for blobs.</content>
-public sealed partial class StorageNode
+/// <summary>Admits and answers requests for blobs. Thread safe.</summary>
+internal sealed class BlobRequests(
+    NodeState node,
+    AdmissionGate admission,
+    ReplicationEngine? replication,
+    ServerMetrics metrics,
+    TimeProvider time,
+    ILogger logger)
 {
     public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) => ChangeAsync(
         request.Id,
@@ -32,7 +40,7 @@ public sealed partial class StorageNode
         }
 
         bool isHandedOver = false;
-        long began = _time.GetTimestamp();
+        long began = time.GetTimestamp();
         Standing standing = StandingOf(replica, request.Id);
         try
         {
@@ -59,12 +67,12 @@ public sealed partial class StorageNode
             OnServed(replica, PeerOperation.Get, error, began, bytes);
             if (!isHandedOver)
             {
-                _admission.Exit(AdmissionGate.TenantOf(request.Id), bytes);
+                admission.Exit(AdmissionGate.TenantOf(request.Id), bytes);
             }
         }
     }
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="IPeerService.TryOpenContentAsync"/>
     /// <remarks>Errors are <see cref="GetAsync"/>'s to tell: it is asked next.</remarks>
     public async ValueTask<PeerContent?> TryOpenContentAsync(GetBlobRequest request, CancellationToken token)
     {
@@ -77,7 +85,7 @@ public sealed partial class StorageNode
 
         ContentLease? lease = null;
         Admitted admitted = AdmittedAs(request.Id, bytes);
-        long began = _time.GetTimestamp();
+        long began = time.GetTimestamp();
         try
         {
             lease = await replica.Store!.OpenContentAsync(request, token);
@@ -120,7 +128,7 @@ public sealed partial class StorageNode
     private static int BytesOf(GetBlobRequest request) =>
         Math.Clamp(request.Length ?? BlobLimits.MaxContentBytes, 0, BlobLimits.MaxContentBytes);
 
-    private Admitted AdmittedAs(BlobId id, long bytes) => new(_admission, AdmissionGate.TenantOf(id), bytes);
+    private Admitted AdmittedAs(BlobId id, long bytes) => new(admission, AdmissionGate.TenantOf(id), bytes);
 
     private async ValueTask<PeerError> ChangeAsync(
         BlobId id, ReplicaOperation operation, long bytes, Func<BlobStore, ValueTask<StoreError>> change)
@@ -131,7 +139,7 @@ public sealed partial class StorageNode
             return error;
         }
 
-        long began = _time.GetTimestamp();
+        long began = time.GetTimestamp();
         Standing standing = StandingOf(replica, id);
         try
         {
@@ -145,14 +153,14 @@ public sealed partial class StorageNode
         finally
         {
             OnServed(replica, (PeerOperation)operation, error, began, bytes);
-            _admission.Exit(AdmissionGate.TenantOf(id), bytes);
+            admission.Exit(AdmissionGate.TenantOf(id), bytes);
         }
 
         return error;
     }
 
     private Standing StandingOf(HostedReplica replica, BlobId id) =>
-        new(replica.State, Replication?.MayLack(id) == true);
+        new(replica.State, replication?.MayLack(id) == true);
 
     /// <summary>
     /// What the node answers where the store answered <paramref name="error"/>: that a blob does not exist only when
@@ -161,7 +169,7 @@ public sealed partial class StorageNode
     private PeerError Testify(HostedReplica replica, BlobId id, StoreError error, Standing before)
     {
         PeerError said = replica.Testify(error, before.State);
-        return said == PeerError.NotFound && (before.MayLack || Replication?.MayLack(id) == true)
+        return said == PeerError.NotFound && (before.MayLack || replication?.MayLack(id) == true)
             ? PeerError.NotLevel
             : said;
     }
@@ -172,16 +180,16 @@ public sealed partial class StorageNode
     private PeerError Admit(BlobId id, ReplicaOperation operation, long bytes, out HostedReplica? replica)
     {
         replica = null;
-        if (!_hosted.Replicas.TryGetValue(id.Partition, out HostedReplica? hosted))
+        if (!node.Hosted.Replicas.TryGetValue(id.Partition, out HostedReplica? hosted))
         {
             return PeerError.PartitionUnknown;
         }
 
-        PeerError error = IsStopped ? PeerError.ReplicaUnavailable : hosted.Check(operation);
+        PeerError error = node.IsStopped ? PeerError.ReplicaUnavailable : hosted.Check(operation);
         bool hasContent = operation is ReplicaOperation.Put or ReplicaOperation.Get;
-        if (error == PeerError.None && !_admission.TryEnter(AdmissionGate.TenantOf(id), bytes, hasContent))
+        if (error == PeerError.None && !admission.TryEnter(AdmissionGate.TenantOf(id), bytes, hasContent))
         {
-            _metrics.Refused((PeerOperation)operation);
+            metrics.Refused((PeerOperation)operation);
             error = PeerError.Busy;
         }
 
@@ -191,11 +199,11 @@ public sealed partial class StorageNode
 
     private void OnServed(HostedReplica replica, PeerOperation operation, PeerError error, long began, long bytes)
     {
-        TimeSpan elapsed = _time.GetElapsedTime(began);
+        TimeSpan elapsed = time.GetElapsedTime(began);
         replica.Host.Latency.Record(elapsed, bytes);
-        if (_metrics.TimesRequests)
+        if (metrics.TimesRequests)
         {
-            _metrics.Served(operation, error, elapsed);
+            metrics.Served(operation, error, elapsed);
         }
     }
 
@@ -203,11 +211,11 @@ public sealed partial class StorageNode
     {
         if (error == StoreError.Corrupt && replica.HasPeers)
         {
-            Replication?.RequestRepair(id);
+            replication?.RequestRepair(id);
         }
         else if (error == StoreError.Unreadable && replica.HasPeers)
         {
-            Replication?.RequestRepairOfUnread(id);
+            replication?.RequestRepairOfUnread(id);
         }
     }
 
@@ -216,11 +224,11 @@ public sealed partial class StorageNode
         if (e is InvariantViolationException)
         {
             replica.TakeOutOfService();
-            Log.ReplicaOutOfService(_logger, replica.Partition, e);
+            Log.ReplicaOutOfService(logger, replica.Partition, e);
         }
         else
         {
-            Log.RequestFailed(_logger, replica.Partition, e);
+            Log.RequestFailed(logger, replica.Partition, e);
         }
 
         return PeerError.Internal;

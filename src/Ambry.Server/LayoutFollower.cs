@@ -1,34 +1,19 @@
 using Ambry.ClusterMap;
+using Ambry.Replication;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
 
-/// <content>Following the layout while requests go on.</content>
-public sealed partial class StorageNode
+/// <summary>
+/// Opens and closes replicas and disks as the layout changes, while requests go on. Thread safe: one change at a time.
+/// </summary>
+internal sealed class LayoutFollower(
+    NodeState node, StoreOpener opener, ReplicationEngine? replication, NodeWorkers workers, ILogger logger)
 {
     private readonly SemaphoreSlim _applying = new(1);
-    private readonly IReadOnlyList<NodeWorker> _fixedWorkers;
-    private volatile IReadOnlyList<HostedDiskWorkers> _diskWorkers = [];
-    private volatile IReadOnlyList<NodeWorker> _workers = [];
 
     // Guarded by _applying.
     private Exception? _halfApplied;
-
-    /// <summary>
-    /// All background work of this node, for somebody else to drive: one loop for each. The same list until the layout
-    /// changes it; whoever drives looks now and then, starts loops for what is new and ends those that are gone.
-    /// </summary>
-    public IReadOnlyList<NodeWorker> Workers => _workers;
-
-    /// <summary>
-    /// One for each disk, so that one that hangs holds up no other. They are among <see cref="Workers"/>.
-    /// </summary>
-    public IReadOnlyList<DiskWorker> DiskWorkers => [.. _diskWorkers.Select(w => w.Disk)];
-
-    /// <summary>Moves replicas from state to state, a worker for each disk, among <see cref="Workers"/> too.</summary>
-    public IReadOnlyList<ReplicaLifeCycleWorker> LifeCycle => [.. _diskWorkers.Select(w => w.LifeCycle)];
-
-    /// <summary>The layout that this node follows.</summary>
-    public ClusterView View => _hosted.View;
 
     /// <summary>
     /// Takes a newer layout over; one that is not newer changes nothing. Replicas that are new are opened, those that
@@ -49,22 +34,22 @@ public sealed partial class StorageNode
                 throw new InvalidOperationException("A layout was followed half-way; restart this node.", cause);
             }
 
-            HostedSet before = _hosted;
-            if (IsStopped || view.Layout.Version <= before.View.Layout.Version)
+            HostedSet before = node.Hosted;
+            if (node.IsStopped || view.Layout.Version <= before.View.Layout.Version)
             {
                 return;
             }
 
-            HostedReplica[] moved = [.. before.Replicas.Values.Where(r => _opener.IsMovedHere(r.Partition))];
-            _opener.View = view;
-            HostedChange change = before.To(view, _opener);
-            HostedReplica[] leaving = [.. view.ReplicasOf(Id).Where(place =>
+            HostedReplica[] moved = [.. before.Replicas.Values.Where(r => opener.IsMovedHere(r.Partition))];
+            opener.View = view;
+            HostedChange change = before.To(view, opener);
+            HostedReplica[] leaving = [.. view.ReplicasOf(opener.Node).Where(place =>
                 before.Replicas.TryGetValue(place.Partition, out HostedReplica? stays)
                 && change.Next.Replicas[place.Partition] == stays
-                && _opener.Place(stays, place)).Select(place => before.Replicas[place.Partition])];
+                && opener.Place(stays, place)).Select(place => before.Replicas[place.Partition])];
             foreach (HostedReplica added in change.Added)
             {
-                added.BeginsAnew = _opener.IsMovedHere(added.Partition);
+                added.BeginsAnew = opener.IsMovedHere(added.Partition);
             }
 
             await FollowAsync(change, before, leaving, token);
@@ -73,8 +58,8 @@ public sealed partial class StorageNode
                 await SettleAsync(settled, token);
             }
 
-            await (Replication?.RememberAsync(token) ?? Task.CompletedTask);
-            Log.Applied(_logger, Id, view.Layout.Version, change.Added.Count, change.Removed.Count);
+            await (replication?.RememberAsync(token) ?? Task.CompletedTask);
+            Log.Applied(logger, opener.Node, view.Layout.Version, change.Added.Count, change.Removed.Count);
         }
         finally
         {
@@ -82,10 +67,41 @@ public sealed partial class StorageNode
         }
     }
 
+    /// <summary>Waits for a running change, saves the replication tokens and closes every disk.</summary>
+    public async ValueTask CloseAllAsync()
+    {
+        await EnterAsync(_applying);
+        try
+        {
+            await CheckpointAsync();
+            foreach (HostedDisk disk in node.Hosted.Disks)
+            {
+                await disk.CloseAsync(logger);
+            }
+        }
+        finally
+        {
+            _applying.Release();
+        }
+    }
+
+    private async ValueTask CheckpointAsync()
+    {
+        try
+        {
+            await (replication?.CheckpointAsync(CancellationToken.None) ?? ValueTask.CompletedTask);
+        }
+        catch (Exception e)
+        {
+            // The stores must be closed all the same. What is not remembered is pulled once more.
+            Log.NotCheckpointed(logger, e);
+        }
+    }
+
     private async ValueTask FollowAsync(
         HostedChange change, HostedSet before, HostedReplica[] leaving, CancellationToken token)
     {
-        _hosted = change.Next;
+        node.Hosted = change.Next;
         try
         {
             foreach (HostedReplica replica in leaving)
@@ -109,7 +125,7 @@ public sealed partial class StorageNode
         await replica.Host.EnterAsync();
         try
         {
-            await _opener.SettleAsync(replica, token);
+            await opener.SettleAsync(replica, token);
         }
         finally
         {
@@ -139,7 +155,7 @@ public sealed partial class StorageNode
 
         foreach (HostedDisk disk in change.RemovedDisks)
         {
-            await disk.CloseAsync(_logger);
+            await disk.CloseAsync(logger);
         }
     }
 
@@ -156,21 +172,21 @@ public sealed partial class StorageNode
             // What is decided is durable first: after a crash it goes on.
             var marks = new ReplicaMarks(replica.Disk!, replica.Folder);
             await marks.SetAsync(ReplicaMarks.Dropped, CancellationToken.None);
-            await replica.Host.CloseStoreAsync(replica, _logger);
+            await replica.Host.CloseStoreAsync(replica, logger);
             await marks.DeleteFolderAsync(CancellationToken.None);
-            Log.ReplicaDropped(_logger, replica.Partition, replica.Host.MountPath);
+            Log.ReplicaDropped(logger, replica.Partition, replica.Host.MountPath);
         }
         catch (IOException e)
         {
-            await replica.Host.CloseStoreAsync(replica, _logger);
-            Log.ReplicaNotDropped(_logger, replica.Partition, replica.Host.MountPath, e);
+            await replica.Host.CloseStoreAsync(replica, logger);
+            Log.ReplicaNotDropped(logger, replica.Partition, replica.Host.MountPath, e);
         }
     }
 
     private async ValueTask LeaveAsync(HostedReplica replica)
     {
-        await replica.Host.CloseStoreAsync(replica, _logger);
-        Log.ReplicaLeft(_logger, replica.Partition, replica.Host.MountPath);
+        await replica.Host.CloseStoreAsync(replica, logger);
+        Log.ReplicaLeft(logger, replica.Partition, replica.Host.MountPath);
         await MarkAsync(replica);
     }
 
@@ -193,7 +209,7 @@ public sealed partial class StorageNode
     /// </summary>
     private async ValueTask MarkAsync(HostedReplica replica)
     {
-        if (replica.Store is null || !replica.HasPeers || Replication is null || replica.Disk is not { } disk)
+        if (replica.Store is null || !replica.HasPeers || replication is null || replica.Disk is not { } disk)
         {
             return;
         }
@@ -210,7 +226,7 @@ public sealed partial class StorageNode
         }
         catch (IOException e)
         {
-            Log.ReplicaNotMarked(_logger, replica.Partition, e);
+            Log.ReplicaNotMarked(logger, replica.Partition, e);
         }
     }
 
@@ -223,7 +239,7 @@ public sealed partial class StorageNode
         }
         finally
         {
-            OnHosted();
+            workers.Refresh();
         }
     }
 
@@ -240,14 +256,14 @@ public sealed partial class StorageNode
 
             if (isNew)
             {
-                await _opener.OpenDiskAsync(disk, token);
+                await opener.OpenDiskAsync(disk, token);
                 return;
             }
 
             foreach (HostedReplica replica in added.Where(_ => disk.Disk is not null))
             {
                 token.ThrowIfCancellationRequested();
-                await _opener.OpenStoreAsync(disk, replica, token);
+                await opener.OpenStoreAsync(disk, replica, token);
             }
         }
         finally
@@ -255,46 +271,4 @@ public sealed partial class StorageNode
             disk.Exit();
         }
     }
-
-    /// <summary>Makes replication, the states of replicas and the workers those of what is hosted now.</summary>
-    private void OnHosted()
-    {
-        HostedSet hosted = _hosted;
-        Replication?.SetReplicas(hosted.View, [.. hosted.Replicas.Values]);
-        Maintenance.SetDisks(hosted.Disks);
-        IReadOnlyList<HostedDiskWorkers> known = _diskWorkers;
-        _diskWorkers = [.. hosted.Disks.Select(disk => known.FirstOrDefault(w => w.Host == disk) ?? WorkersOf(disk))];
-        _workers = [.. _fixedWorkers, .. _diskWorkers.SelectMany(w => w.All)];
-        foreach (HostedDiskWorkers workers in _diskWorkers)
-        {
-            workers.LifeCycle.Rank();
-        }
-    }
-
-    private HostedDiskWorkers WorkersOf(HostedDisk disk)
-    {
-        var watch = new DiskWorker(disk, () => _hosted.Disks, _opener, _setup);
-        var lifeCycle = new ReplicaLifeCycleWorker(disk, Replication, _opener, _time, _logger);
-        DiskMaintenance maintenance = Maintenance.Of(disk);
-        List<NodeWorker> all =
-        [
-            new(NodeWorkerKind.Disk, $"disk {disk.MountPath}", watch.RunOnceAsync),
-            new(NodeWorkerKind.LifeCycle, $"replicas {disk.MountPath}", lifeCycle.RunOnceAsync),
-            new(NodeWorkerKind.Compaction, $"compaction {disk.MountPath}", maintenance.Compaction.RunOnceAsync),
-        ];
-        if (maintenance.Scrub is { } scrub)
-        {
-            all.Add(new NodeWorker(NodeWorkerKind.Scrub, $"scrub {disk.MountPath}", scrub.RunOnceAsync));
-        }
-
-        if (maintenance.HardDelete is { } erase)
-        {
-            all.Add(new NodeWorker(NodeWorkerKind.HardDelete, $"hard delete {disk.MountPath}", erase.RunOnceAsync));
-        }
-
-        return new HostedDiskWorkers(disk, watch, lifeCycle, all);
-    }
-
-    private sealed record HostedDiskWorkers(
-        HostedDisk Host, DiskWorker Disk, ReplicaLifeCycleWorker LifeCycle, IReadOnlyList<NodeWorker> All);
 }

@@ -1,0 +1,73 @@
+using Ambry.Replication;
+
+namespace Ambry.Server;
+
+/// <summary>
+/// Keeps the background workers of a node in step with its disks. Thread safe to read; one caller at a time refreshes.
+/// </summary>
+internal sealed class NodeWorkers(
+    NodeState node,
+    StorageNodeSetup setup,
+    StoreOpener opener,
+    ReplicationEngine? replication,
+    IndexFlushWorker indexFlush,
+    NodeMaintenance maintenance)
+{
+    private readonly IReadOnlyList<NodeWorker> _fixedWorkers =
+    [
+        new NodeWorker(NodeWorkerKind.IndexFlush, "index flush", indexFlush.RunOnceAsync),
+        .. (replication?.Workers ?? []).Select(
+            worker => new NodeWorker(NodeWorkerKind.Replication, worker.Name, worker.RunOnceAsync)),
+    ];
+
+    private volatile IReadOnlyList<HostedDiskWorkers> _diskWorkers = [];
+    private volatile IReadOnlyList<NodeWorker> _workers = [];
+
+    public IReadOnlyList<NodeWorker> All => _workers;
+
+    public IReadOnlyList<DiskWorker> Disks => [.. _diskWorkers.Select(w => w.Disk)];
+
+    public IReadOnlyList<ReplicaLifeCycleWorker> LifeCycle => [.. _diskWorkers.Select(w => w.LifeCycle)];
+
+    /// <summary>Makes replication, the states of replicas and the workers those of what is hosted now.</summary>
+    public void Refresh()
+    {
+        HostedSet hosted = node.Hosted;
+        replication?.SetReplicas(hosted.View, [.. hosted.Replicas.Values]);
+        maintenance.SetDisks(hosted.Disks);
+        IReadOnlyList<HostedDiskWorkers> known = _diskWorkers;
+        _diskWorkers = [.. hosted.Disks.Select(disk => known.FirstOrDefault(w => w.Host == disk) ?? WorkersOf(disk))];
+        _workers = [.. _fixedWorkers, .. _diskWorkers.SelectMany(w => w.All)];
+        foreach (HostedDiskWorkers workers in _diskWorkers)
+        {
+            workers.LifeCycle.Rank();
+        }
+    }
+
+    private HostedDiskWorkers WorkersOf(HostedDisk disk)
+    {
+        var watch = new DiskWorker(disk, () => node.Hosted.Disks, opener, setup);
+        var lifeCycle = new ReplicaLifeCycleWorker(disk, replication, opener, setup.Time, setup.Logger);
+        DiskMaintenance ofDisk = maintenance.Of(disk);
+        List<NodeWorker> all =
+        [
+            new(NodeWorkerKind.Disk, $"disk {disk.MountPath}", watch.RunOnceAsync),
+            new(NodeWorkerKind.LifeCycle, $"replicas {disk.MountPath}", lifeCycle.RunOnceAsync),
+            new(NodeWorkerKind.Compaction, $"compaction {disk.MountPath}", ofDisk.Compaction.RunOnceAsync),
+        ];
+        if (ofDisk.Scrub is { } scrub)
+        {
+            all.Add(new NodeWorker(NodeWorkerKind.Scrub, $"scrub {disk.MountPath}", scrub.RunOnceAsync));
+        }
+
+        if (ofDisk.HardDelete is { } erase)
+        {
+            all.Add(new NodeWorker(NodeWorkerKind.HardDelete, $"hard delete {disk.MountPath}", erase.RunOnceAsync));
+        }
+
+        return new HostedDiskWorkers(disk, watch, lifeCycle, all);
+    }
+
+    private sealed record HostedDiskWorkers(
+        HostedDisk Host, DiskWorker Disk, ReplicaLifeCycleWorker LifeCycle, IReadOnlyList<NodeWorker> All);
+}
