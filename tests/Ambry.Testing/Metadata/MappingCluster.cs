@@ -166,7 +166,10 @@ internal sealed class MappingCluster(int shards = 1) : IAsyncDisposable
         {
             if (TimeProvider.System.GetElapsedTime(began) > Patience)
             {
-                throw new TimeoutException($"Waited {Patience} for {what}: {Describe()}");
+                // A starved process looks like a stuck election: pre-votes time out, and the term stays the same.
+                throw new TimeoutException(
+                    $"Waited {Patience} for {what} ({looks} polls, {ThreadPool.PendingWorkItemCount} work items "
+                    + $"queued): {Describe()}");
             }
 
             if (meanwhile is not null)
