@@ -145,6 +145,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.DeleteGivenUp();
         metrics.Watch(
             new ByteBudget(1, 1, TimeSpan.Zero, TimeProvider.System),
+            new UploadShares(new RouterOptions(), TimeProvider.System),
             new BackgroundDeleter(new RouterOptions(), TimeProvider.System, NullLogger.Instance, metrics));
     }
 
