@@ -173,7 +173,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     private async Task SignalAsync(string signal, CancellationToken token)
     {
         string id = _process!.Id.ToString(CultureInfo.InvariantCulture);
-        using Process kill = Process.Start("kill", [$"-{signal}", id]);
+        using Process kill = Process.Start("sh", ["-c", $"kill -{signal} {id}"]);
         await kill.WaitForExitAsync(token);
         if (kill.ExitCode != 0)
         {
