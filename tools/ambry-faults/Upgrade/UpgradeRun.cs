@@ -6,7 +6,8 @@ using Ambry.Faults.Targets;
 namespace Ambry.Faults.Upgrade;
 
 /// <summary>
-/// Upgrades a cluster under load, by the steps of docs/operations.md, until the cluster secret is required. Used once.
+/// Upgrades a cluster under load, by the steps of docs/operations/peer-authentication.md, until the cluster secret
+/// is required. Used once.
 /// </summary>
 internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, TextWriter output, TimeProvider time)
 {
