@@ -93,11 +93,17 @@ internal static class S3CompatibilityPage
 
     private static void Differences(StringBuilder page)
     {
-        page.Append("## Deviations and choices\n\n");
+        page.Append("## Deviations\n\n");
         page.Append("| Subject | AWS | Here | Why |\n|---|---|---|---|\n");
         foreach (var deviation in Deviations.All)
         {
             Row(page, deviation.Subject, deviation.Aws, deviation.Here, deviation.Why);
+        }
+
+        page.Append("\n## Extensions and details\n\n");
+        foreach (var note in Deviations.Notes)
+        {
+            page.Append("- ").Append(note).Append('\n');
         }
     }
 
