@@ -2,7 +2,8 @@ namespace Ambry.Architecture.Tests;
 
 /// <summary>
 /// Exceptions from the tidy rules, each with its present size: "path rule size" a line. They may only shrink: a
-/// larger size fails, and so does a smaller one until the file says so. Immutable.
+/// larger size fails, and so does a smaller one until the file says so. For "type-length" the path is the full name
+/// of a type. Immutable.
 /// </summary>
 internal sealed class Ratchet
 {
@@ -43,7 +44,7 @@ internal sealed class Ratchet
             {
                 complaints.Add($"{fault.Path}: {fault.Rule} ({fault.Where}), {size} allowed");
             }
-            else if (fault.Size < size)
+            else if (fault.Size + fault.Slack < size)
             {
                 complaints.Add($"{fault.Path}: {fault.Rule} has shrunk to {fault.Size}; let the ratchet say so");
             }

@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Ambry.Architecture.Tests;
 
 /// <summary>A broken rule in a file, with the size that the ratchet compares.</summary>
-internal sealed record TidyFault(string Path, string Rule, int Size, string Where);
+/// <param name="Slack">How far the size may be below its ratchet entry before the entry must be lowered.</param>
+internal sealed record TidyFault(string Path, string Rule, int Size, string Where, int Slack = 0);
 
 /// <summary>The rules about text that a compiler does not check. Stateless.</summary>
 internal static partial class TidyRules
@@ -11,6 +12,10 @@ internal static partial class TidyRules
     public const int LineLengthMax = 120;
     public const int FileLengthMax = 500;
     public const int MethodLengthMax = 60;
+    public const int TypeLengthMax = 600;
+
+    /// <summary>Nearly every edit changes the length of a type, so its ratchet entry need not be exact.</summary>
+    private const int TypeLengthSlack = 200;
 
     /// <summary>What may stand beside a file's one public type.</summary>
     private const int SmallTypeLengthMax = 40;
@@ -35,6 +40,22 @@ internal static partial class TidyRules
         ];
         return faults.OfType<TidyFault>();
     }
+
+    /// <summary>Finds the types that are too long over all their partial files, and names each in full.</summary>
+    public static IEnumerable<TidyFault> CheckTypes(IEnumerable<string> texts) =>
+        from source in texts.Select(SourceText.Parse)
+        let space = Namespace().Match(source.Code).Groups[1].Value
+        from type in SourceOutline.Of(source).TopLevelTypes
+        group type.Lines by $"{space}.{TypeName().Match(type.Header).Groups[1].Value}" into parts
+        let lines = parts.Sum()
+        where lines > TypeLengthMax
+        select new TidyFault(parts.Key, "type-length", lines, $"{lines} lines", TypeLengthSlack);
+
+    [GeneratedRegex(@"\bnamespace\s+([\w.]+)")]
+    private static partial Regex Namespace();
+
+    [GeneratedRegex(@"\b(?:(?:class|struct|interface|enum|record)\s+)+(\w+)")]
+    private static partial Regex TypeName();
 
     [GeneratedRegex(@"\bcatch\b\s*(\([^)]*\)\s*)?(when\s*\((?>[^()]|\((?<d>)|\)(?<-d>))*(?(d)(?!))\)\s*)?\{\s*\}")]
     private static partial Regex EmptyCatch();

@@ -79,4 +79,19 @@ public sealed class TidyRulesTests
             new TidyFault("src/B.cs", "file-length", 700, ""),
         ]).ShouldBe("src/A.cs file-length 550\n");
     }
+
+    [Fact]
+    public void A_type_is_measured_over_all_its_partial_files()
+    {
+        static string Part(string space, string name, int lines) =>
+            $"namespace {space};\ninternal partial record struct {name}\n{{{new string('\n', lines - 2)}}}\n";
+
+        TidyRules.CheckTypes([Part("N", "A", 300), Part("N", "A", 300), Part("N", "B", 9), Part("M", "A", 9)])
+            .ShouldBeEmpty();
+        var fault = TidyRules.CheckTypes([Part("N", "A", 300), Part("N", "A", 301)]).ShouldHaveSingleItem();
+
+        Ratchet.Parse("N.A type-length 600").Compare([fault]).ShouldHaveSingleItem().ShouldContain("601 lines");
+        Ratchet.Parse("N.A type-length 801").Compare([fault]).ShouldBeEmpty();
+        Ratchet.Parse("N.A type-length 802").Compare([fault]).ShouldHaveSingleItem().ShouldContain("shrunk");
+    }
 }

@@ -14,6 +14,7 @@ public sealed class TidyTests
     {
         var faults = Repository.CodeFiles()
             .SelectMany(file => TidyRules.Check(Repository.Relative(file), File.ReadAllText(file)))
+            .Concat(TidyRules.CheckTypes(Repository.CodeFiles().Select(File.ReadAllText)))
             .ToList();
         var ratchet = Ratchet.Parse(File.ReadAllText(RatchetFile));
         if (Environment.GetEnvironmentVariable("AMBRY_UPDATE_RATCHET") == "1")
