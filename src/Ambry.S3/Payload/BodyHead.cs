@@ -144,8 +144,14 @@ internal sealed record BodyHead
     {
         ChecksumAlgorithm? found = null;
         var names = headers["x-amz-trailer"] ?? "";
-        foreach (var name in names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        foreach (var range in names.AsSpan().Split(','))
         {
+            var name = names[range].Trim();
+            if (name.Length == 0)
+            {
+                continue;
+            }
+
             if (!ChecksumAlgorithms.TryParseHeader(name, out var algorithm))
             {
                 throw BodyErrors.UnsupportedTrailer();

@@ -39,7 +39,7 @@ internal sealed class ChunkTrailers(ChecksumAlgorithm? declared, ChunkSignatures
         var name = text[..colon];
 
         // minio-go ends the checksum with a line feed of its own.
-        var value = text[(colon + 1)..].Trim(' ', '\t', '\n');
+        var value = text.AsSpan(colon + 1).Trim(" \t\n").ToString();
         if (signatures is not null && name.Equals(SignatureName, StringComparison.OrdinalIgnoreCase))
         {
             _signature = value;
