@@ -6,7 +6,7 @@ namespace Ambry.Metadata.Engine;
 /// A shard as one fold left it. Reading goes leaf by leaf, each a job of its own on the engine's thread, so it never
 /// holds up the shard for longer than a fetch does. One reader at a time; releasing is idempotent.
 /// </summary>
-internal sealed class EngineSnapshot(SnapshotSource source, LeafDirectory directory, long index) : IShardSnapshot
+internal sealed class EngineSnapshot(EngineSnapshots source, LeafDirectory directory, long index) : IShardSnapshot
 {
     private int _isReleased;
 

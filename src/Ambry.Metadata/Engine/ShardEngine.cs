@@ -29,7 +29,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     private readonly MemtableSet _memtables;
     private readonly LeafTree _leaves;
     private readonly ShardFlusher _flusher;
-    private readonly SnapshotSource _snapshots;
+    private readonly EngineSnapshots _snapshots;
     private readonly IDisposable[] _gauges;
 
     private ShardEngine(
@@ -50,7 +50,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         _leaves = new LeafTree(files.Name, opened.Pages, opened.Store, options, logger);
         var queue = new SnapshotQueue(_memtables, _leaves.Pins);
         _flusher = new ShardFlusher(files, log, _memtables, _leaves, queue, thread, IsDamaged, options, time, logger);
-        _snapshots = new SnapshotSource(files.Name, _memtables, _leaves, _flusher, queue, thread);
+        _snapshots = new EngineSnapshots(files.Name, _memtables, _leaves, _flusher, queue, thread);
         _gauges =
         [
             options.Metrics.Watch(MetadataGauge.OverlayBytes, () => _memtables.View.OverlayBytes),

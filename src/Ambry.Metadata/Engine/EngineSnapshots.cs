@@ -7,7 +7,7 @@ namespace Ambry.Metadata.Engine;
 /// Takes, reads and releases the snapshots of a shard. A snapshot is the leaf directory between two flushes, with its
 /// leaves pinned. Thread safe: the private methods run on the engine thread.
 /// </summary>
-internal sealed class SnapshotSource(
+internal sealed class EngineSnapshots(
     string name, MemtableSet memtables, LeafTree leaves, ShardFlusher flusher, SnapshotQueue queue, EngineThread thread)
 {
     public async ValueTask<IShardSnapshot> TakeAsync(CancellationToken token)
