@@ -1,5 +1,6 @@
 #pragma warning disable RS0030 // A backup is often only readable: the disk seam opens for writing.
 using System.CommandLine;
+using Ambry.Disks;
 using Ambry.Host.Credentials;
 using Ambry.Host.Mapping;
 using Ambry.Log;

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Collections.Frozen;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Ambry.Log;
+using Ambry.Disks;
 
 namespace Ambry.Host;
 

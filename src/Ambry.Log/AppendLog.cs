@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

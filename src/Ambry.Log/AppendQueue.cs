@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Ambry.Disks;
 
 namespace Ambry.Log;
 

@@ -1,3 +1,5 @@
+using Ambry.Disks;
+
 namespace Ambry.Log;
 
 /// <summary>

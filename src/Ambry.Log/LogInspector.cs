@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Ambry.Disks;
 
 namespace Ambry.Log;
 

@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Log;

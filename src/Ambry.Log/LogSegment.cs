@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.Disks;
 
 namespace Ambry.Log;
 

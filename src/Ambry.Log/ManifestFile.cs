@@ -1,3 +1,5 @@
+using Ambry.Disks;
+
 namespace Ambry.Log;
 
 /// <summary>The manifest's place on the disk. One writer at a time.</summary>

@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Protocol;
 
 namespace Ambry.Log;

@@ -1,3 +1,5 @@
+using Ambry.Disks;
+
 namespace Ambry.Log;
 
 /// <summary>Creates segments so that a crash leaves either no segment or a whole header.</summary>

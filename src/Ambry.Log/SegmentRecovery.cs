@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.Disks;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Log;

@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Shards;
 using Ambry.Protocol;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Ambry.Log;
+using Ambry.Disks;
 
 namespace Ambry.Server;
 

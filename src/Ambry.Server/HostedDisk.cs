@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Store;
 using Ambry.Store.Compaction;
 using Microsoft.Extensions.Logging;

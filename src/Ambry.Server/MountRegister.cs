@@ -1,5 +1,5 @@
 using System.Text;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 
 namespace Ambry.Server;

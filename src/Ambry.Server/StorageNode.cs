@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using Ambry.ClusterMap;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Replication;
 using Microsoft.Extensions.Logging;

@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Log;
 
 namespace Ambry.Store;

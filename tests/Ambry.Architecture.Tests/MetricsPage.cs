@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Host.Handles;
 using Ambry.Host.Metrics;
-using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Network;
 using Ambry.Objects;

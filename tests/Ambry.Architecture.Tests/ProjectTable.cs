@@ -28,19 +28,20 @@ internal static class ProjectTable
 
         // Who may do what: asked by everything that lets somebody in, so it knows none of it.
         new("Access", [], []),
-        new("Log", ["Protocol"], ["System.IO.Hashing"]),
-        new("Store", ["Protocol", "Log"], []),
+        new("Disks", ["Protocol"], []),
+        new("Log", ["Protocol", "Disks"], ["System.IO.Hashing"]),
+        new("Store", ["Protocol", "Disks", "Log"], []),
         new("ClusterMap", ["Protocol"], []),
         new("Network", ["Protocol"], ["Polly.Core"]),
 
-        // Log, for the disk that the token file lies on.
-        new("Replication", ["Protocol", "Log", "ClusterMap", "Store"], []),
+        // Disks, for the disk that the token file lies on.
+        new("Replication", ["Protocol", "Disks", "Log", "ClusterMap", "Store"], []),
         new("Router", ["Protocol", "ClusterMap"], []),
 
         // DotNext is handed its connections as ASP.NET's abstractions of them.
         new(
             "Metadata",
-            ["Protocol", "Log"],
+            ["Protocol", "Disks", "Log"],
             [
                 "LiteDB", "DotNext*", "Microsoft.AspNetCore.Connections.Abstractions",
                 "Microsoft.Extensions.Features",
@@ -52,14 +53,14 @@ internal static class ProjectTable
         // Access, for whom a signature proves.
         new("S3", ["Access"], ["System.IO.Hashing"]),
 
-        // Log, because a server hands the disks to its stores.
-        new("Server", ["Protocol", "Log", "Store", "ClusterMap", "Replication"], []),
+        // Disks, because a server hands the disks to its stores.
+        new("Server", ["Protocol", "Disks", "Log", "Store", "ClusterMap", "Replication"], []),
         new("Gateway", ["S3", "Objects", "Protocol", "Access"], []) { UsesAspNet = true },
         new(
             "Host",
             [
-                "Protocol", "Access", "Log", "Store", "ClusterMap", "Network", "Replication", "Router", "Metadata",
-                "Objects", "S3", "Server", "Gateway",
+                "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
+                "Metadata", "Objects", "S3", "Server", "Gateway",
             ],
             ["System.CommandLine"])
         {
@@ -71,7 +72,8 @@ internal static class ProjectTable
     /// The operator's tool: reading a stopped node's files needs the formats. Nothing that runs a node: what changes
     /// one goes through its admin listener. And the cluster map, which the operator writes.
     /// </summary>
-    public static readonly string[] ControlReferences = ["Protocol", "Log", "Store", "ClusterMap", "Replication"];
+    public static readonly string[] ControlReferences =
+        ["Protocol", "Disks", "Log", "Store", "ClusterMap", "Replication"];
 
     /// <summary>Whether a package is in a list whose names may end in a star.</summary>
     public static bool Allows(IEnumerable<string> allowed, string package) => allowed.Any(name =>

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Store.Compaction;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Store;
 using Xunit.Abstractions;
 

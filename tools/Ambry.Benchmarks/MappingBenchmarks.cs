@@ -1,5 +1,5 @@
 using Ambry.Bench.Mapping;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Engine;
 using BenchmarkDotNet.Attributes;

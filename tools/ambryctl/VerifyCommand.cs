@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Ambry.Control.Cluster;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Replication;
 using Ambry.Store.Inspection;
 

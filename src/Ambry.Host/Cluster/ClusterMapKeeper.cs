@@ -1,6 +1,6 @@
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Host.Configuration;
-using Ambry.Log;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 

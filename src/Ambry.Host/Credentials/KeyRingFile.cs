@@ -1,7 +1,7 @@
 using System.Text;
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Host.Configuration;
-using Ambry.Log;
 
 namespace Ambry.Host.Credentials;
 

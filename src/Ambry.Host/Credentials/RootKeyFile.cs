@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Credentials;

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Ambry.Disks;
 using Ambry.Host.Configuration;
 using Ambry.Host.Parts;
 using Ambry.Host.Settings;

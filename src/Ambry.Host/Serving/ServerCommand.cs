@@ -1,6 +1,6 @@
 using System.CommandLine;
+using Ambry.Disks;
 using Ambry.Host.Configuration;
-using Ambry.Log;
 
 namespace Ambry.Host.Serving;
 

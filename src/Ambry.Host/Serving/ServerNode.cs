@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Gateway;
 using Ambry.Host.Cluster;
 using Ambry.Host.Configuration;

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
+using Ambry.Disks;
 using Ambry.Host.Admin;
 using Ambry.Host.Configuration;
 using Ambry.Host.Metrics;
-using Ambry.Log;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

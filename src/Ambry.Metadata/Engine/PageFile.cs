@@ -1,4 +1,5 @@
 using System.Buffers;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Metadata.State;
 using DotNext.IO;

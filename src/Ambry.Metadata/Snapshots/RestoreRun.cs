@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Engine;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Metadata.Engine;
 using Ambry.Metadata.Raft;

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Metadata.Engine;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Store.Index;
 

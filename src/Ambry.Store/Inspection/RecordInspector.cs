@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Index;

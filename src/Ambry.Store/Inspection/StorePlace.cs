@@ -1,5 +1,5 @@
 using System.Globalization;
-using Ambry.Log;
+using Ambry.Disks;
 
 namespace Ambry.Store.Inspection;
 

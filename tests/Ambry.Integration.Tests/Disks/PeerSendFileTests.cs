@@ -1,5 +1,5 @@
 using System.Net;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Network;
 using Ambry.Protocol;
 using Ambry.Store;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Store;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
+using Ambry.Disks;
 using Ambry.Faults.Disks;
-using Ambry.Log;
 
 namespace Ambry.Integration.Tests.Faults;
 

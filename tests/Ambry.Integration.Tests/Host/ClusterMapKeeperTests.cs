@@ -1,7 +1,7 @@
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Cluster;
-using Ambry.Log;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

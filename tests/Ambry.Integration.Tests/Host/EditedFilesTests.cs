@@ -1,12 +1,12 @@
 using System.Text;
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Admin;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
 using Ambry.Host.Embedded;
 using Ambry.Host.Serving;
-using Ambry.Log;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

@@ -1,6 +1,6 @@
+using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Credentials;
-using Ambry.Log;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

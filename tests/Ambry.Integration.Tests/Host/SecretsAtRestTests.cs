@@ -1,11 +1,11 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Credentials;
 using Ambry.Host.Embedded;
 using Ambry.Integration.Tests.Support;
-using Ambry.Log;
 using Ambry.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 

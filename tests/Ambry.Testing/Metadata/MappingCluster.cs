@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Engine;

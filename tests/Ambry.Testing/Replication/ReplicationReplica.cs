@@ -1,5 +1,5 @@
 using Ambry.ClusterMap;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Replication;
 using Ambry.Store;
 

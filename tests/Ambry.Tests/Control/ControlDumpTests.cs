@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Replication;
 using Ambry.Tests.Samples;

@@ -1,5 +1,5 @@
 using System.Runtime.Versioning;
-using Ambry.Log;
+using Ambry.Disks;
 using Shouldly;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;

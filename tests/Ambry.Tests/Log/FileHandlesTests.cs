@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Shouldly;
 using Xunit;
 

@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Testing;
 using Ambry.Testing.Simulation;

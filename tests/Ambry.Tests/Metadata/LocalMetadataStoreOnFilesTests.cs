@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Runtime.CompilerServices;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Testing;
 
 namespace Ambry.Tests.Samples;

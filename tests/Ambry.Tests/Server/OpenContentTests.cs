@@ -1,5 +1,5 @@
 using Ambry.ClusterMap;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Server;
 using Ambry.Testing.Peers;

@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Router;

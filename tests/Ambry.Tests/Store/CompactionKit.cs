@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Store.Compaction;

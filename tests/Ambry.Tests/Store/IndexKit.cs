@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Index;

@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Store.Inspection;
 using Ambry.Testing;
 using Shouldly;

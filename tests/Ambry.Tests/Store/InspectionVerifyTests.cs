@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Store;
 using Ambry.Store.Inspection;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store;

@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Microsoft.Win32.SafeHandles;
 
 namespace Ambry.Control;

@@ -1,6 +1,6 @@
 using System.Net;
 using Ambry.ClusterMap;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Network;
 using Ambry.Protocol;
 using Ambry.Router;

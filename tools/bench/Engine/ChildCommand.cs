@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Store;
 

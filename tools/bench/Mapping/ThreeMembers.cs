@@ -1,5 +1,5 @@
 using Ambry.Bench.Cluster;
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Network;
 using Ambry.Protocol;

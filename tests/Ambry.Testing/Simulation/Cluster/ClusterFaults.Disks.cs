@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Protocol;
 
 namespace Ambry.Testing.Simulation.Cluster;

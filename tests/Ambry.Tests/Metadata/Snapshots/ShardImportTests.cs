@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Engine;
 using Ambry.Metadata.Snapshots;

@@ -1,4 +1,4 @@
-using Ambry.Log;
+using Ambry.Disks;
 using Ambry.Testing;
 
 namespace Ambry.Tests.Store.Crash;

@@ -1,6 +1,6 @@
 using System.Threading.Tasks.Sources;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// One call that a disk's thread makes, and its answer: made once, awaited once. It is answered by the thread or, when

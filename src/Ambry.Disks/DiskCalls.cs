@@ -1,7 +1,7 @@
 #pragma warning disable RS0030 // The real disk: these run on its threads and touch its files.
 using Microsoft.Win32.SafeHandles;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// A read into the thread's memory, piece by piece, and from there into the caller's: a read that the device answers

@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>How a <see cref="FileDisk"/> makes its calls.</summary>
 public sealed record FileDiskOptions

@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>What is wrong with a disk, as far as its errors tell: it decides what an operator has to do.</summary>
 public enum DiskFault

@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// The disk seam: one folder tree on one disk. Everything durable goes through it, so that tests can lose unsynced

@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// A few threads for system calls that block, so that the thread pool never waits for a disk. The queue is bounded: the

@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>A call to a disk failed in a way that tells what is wrong with it.</summary>
 public class DiskException : IOException

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// Reads what is in the page cache, and only that: never waits for the device. Where the kernel or the file system

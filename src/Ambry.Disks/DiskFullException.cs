@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>The device has no room: free some, or stop writing. What was written before stays readable.</summary>
 public sealed class DiskFullException(string message, Exception? inner)

@@ -1,9 +1,9 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>Small whole files: manifests, tokens, credentials. One writer a path at a time.</summary>
 public static class DiskExtensions
 {
-    internal const string TemporarySuffix = ".tmp";
+    public const string TemporarySuffix = ".tmp";
 
     /// <summary>The whole of a small file, or null when it is missing.</summary>
     /// <exception cref="InvalidDataException">It is larger than <paramref name="maxBytes"/>.</exception>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>Turns what the system reports into the exceptions that <see cref="IDisk"/> promises. Pure.</summary>
 internal static class DiskErrors

@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>Open files by the name they were opened under. Not thread safe.</summary>
 internal sealed class FileNames

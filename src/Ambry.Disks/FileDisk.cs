@@ -1,7 +1,7 @@
 #pragma warning disable RS0030 // The real disk: here and in FileDiskFile alone the file system may be touched.
 using Microsoft.Win32.SafeHandles;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// A folder of a real file system. Reads of what is in the page cache run on the caller's thread; everything that may

@@ -1,7 +1,7 @@
 #pragma warning disable RS0030 // The real disk: this opens the files of a FileDisk.
 using Microsoft.Win32.SafeHandles;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// The descriptor of one file. It is open while somebody uses it, and then until others need the place; the next use

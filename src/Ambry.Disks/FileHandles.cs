@@ -1,4 +1,4 @@
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// Bounds how many files are open at once: beyond that those that were not used lately are closed, and opened again

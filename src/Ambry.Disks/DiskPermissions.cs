@@ -1,5 +1,5 @@
 #pragma warning disable RS0030 // The real disk: this makes the files and folders of a FileDisk.
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// Who may open what a disk makes: the owner; a group that was let into the disk's folder on purpose; never others.

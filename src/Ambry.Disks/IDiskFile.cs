@@ -1,6 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// One open file. Reads and writes are positional and may run at once; the caller keeps writes to one range apart.

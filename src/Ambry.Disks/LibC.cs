@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Ambry.Log;
+namespace Ambry.Disks;
 
 /// <summary>
 /// The Linux system calls that .NET does not offer. Each returns the error number, 0 for success; an interrupted call
