@@ -5,6 +5,7 @@ using Ambry.Host.Credentials;
 using Ambry.Host.Mapping;
 using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Host;

@@ -4,7 +4,7 @@ namespace Ambry.Metadata;
 public interface IMappingBackup
 {
     /// <summary>
-    /// Writes all shards to a stream, each as it was at one moment; <see cref="MappingRestore"/> reads it. Held while
+    /// Writes all shards to a stream, each as it was at one moment; a restore reads it. Held while
     /// it
     /// is read, a shard costs disk space for what changes meanwhile.
     /// </summary>

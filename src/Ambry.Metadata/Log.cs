@@ -34,4 +34,12 @@ internal static partial class Log
 
     [LoggerMessage(5530, LogLevel.Information, "Interrupted deletion of bucket number {Bucket} ended with {Outcome}.")]
     public static partial void DeletionResumed(ILogger logger, uint bucket, MetadataError outcome);
+
+    [LoggerMessage(
+        5119,
+        LogLevel.Error,
+        "Mapping shard {Shard}: the copy on this disk cannot be used, and no other member has one. Its files and the "
+        + "log are kept as they are. Look at the disk, copy the data folder, and start again; if that does not help, "
+        + "restore a backup of the mapping.")]
+    public static partial void OnlyCopyFailed(ILogger logger, int shard);
 }

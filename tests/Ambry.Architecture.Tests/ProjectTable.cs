@@ -38,14 +38,15 @@ internal static class ProjectTable
         new("Replication", ["Protocol", "Disks", "Log", "ClusterMap", "Store"], []),
         new("Router", ["Protocol", "ClusterMap"], []),
 
+        // Log and Disks, for the faults that a shard turns into errors.
+        new("Metadata", ["Protocol", "Disks", "Log"], []),
+        new("Metadata.Storage", ["Protocol", "Disks", "Log", "Metadata"], ["LiteDB"]),
+
         // DotNext is handed its connections as ASP.NET's abstractions of them.
         new(
-            "Metadata",
-            ["Protocol", "Disks", "Log"],
-            [
-                "LiteDB", "DotNext*", "Microsoft.AspNetCore.Connections.Abstractions",
-                "Microsoft.Extensions.Features",
-            ]),
+            "Metadata.Raft",
+            ["Protocol", "Disks", "Log", "Metadata", "Metadata.Storage"],
+            ["DotNext*", "Microsoft.AspNetCore.Connections.Abstractions", "Microsoft.Extensions.Features"]),
 
         // Access, because an object is only reached with a grant.
         new("Objects", ["Protocol", "Access", "Router", "Metadata"], ["Polly.Core"]),
@@ -60,7 +61,7 @@ internal static class ProjectTable
             "Host",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
-                "Metadata", "Objects", "S3", "Server", "Gateway",
+                "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway",
             ],
             ["System.CommandLine"])
         {

@@ -1,7 +1,8 @@
 using Ambry.Bench.Mapping;
 using Ambry.Disks;
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
 using BenchmarkDotNet.Attributes;
 using Microsoft.Extensions.Logging.Abstractions;
 

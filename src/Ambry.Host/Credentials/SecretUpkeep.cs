@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Credentials;

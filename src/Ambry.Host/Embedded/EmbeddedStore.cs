@@ -9,6 +9,7 @@ using Ambry.Host.Parts;
 using Ambry.Host.Settings;
 using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Ambry.Replication;
 using Ambry.Router;

@@ -5,6 +5,8 @@ using Ambry.Host.Parts;
 using Ambry.Host.Settings;
 using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Metadata.Raft;
+using Ambry.Metadata.Storage;
 using Ambry.Network;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;

@@ -10,6 +10,7 @@ using Ambry.Host.Mapping;
 using Ambry.Host.Parts;
 using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Ambry.Network;
 using Ambry.Protocol;
 using Ambry.Router;

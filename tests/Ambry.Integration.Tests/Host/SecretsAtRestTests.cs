@@ -7,6 +7,7 @@ using Ambry.Host.Credentials;
 using Ambry.Host.Embedded;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

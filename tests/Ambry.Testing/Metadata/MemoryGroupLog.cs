@@ -1,4 +1,4 @@
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
 
 namespace Ambry.Testing.Metadata;
 

@@ -1,6 +1,7 @@
 using Ambry.ClusterMap;
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.Router;

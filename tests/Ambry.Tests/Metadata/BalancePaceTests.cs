@@ -1,4 +1,4 @@
-using Ambry.Metadata;
+using Ambry.Metadata.Raft;
 using Shouldly;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

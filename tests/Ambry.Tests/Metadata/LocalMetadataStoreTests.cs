@@ -1,7 +1,8 @@
 using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Testing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

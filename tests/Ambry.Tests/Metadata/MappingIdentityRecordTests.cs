@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Storage;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Ambry.Testing.Peers;

@@ -1,6 +1,6 @@
 using System.Text;
 using Ambry.Metadata;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Objects;
 using Ambry.Objects.Upkeep;
 using Ambry.Testing;

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.ClusterMap;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Ambry.Objects;
 using Ambry.Objects.Upkeep;
 using Ambry.Router;

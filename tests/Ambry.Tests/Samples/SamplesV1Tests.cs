@@ -1,5 +1,6 @@
 using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Testing;

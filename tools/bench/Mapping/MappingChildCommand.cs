@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Ambry.Bench.Engine;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage.Engine;
 
 namespace Ambry.Bench.Mapping;
 

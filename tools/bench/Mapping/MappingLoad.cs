@@ -1,8 +1,9 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Engine;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
 
 namespace Ambry.Bench.Mapping;
 

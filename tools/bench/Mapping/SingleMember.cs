@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Bench.Mapping;

@@ -1,6 +1,7 @@
 using Ambry.Bench.Cluster;
 using Ambry.Disks;
 using Ambry.Metadata;
+using Ambry.Metadata.Raft;
 using Ambry.Network;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,4 @@
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage.Engine;
 using Shouldly;
 using Xunit;
 

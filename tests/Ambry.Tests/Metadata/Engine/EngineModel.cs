@@ -1,6 +1,6 @@
 using System.Text;
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage.Engine;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;

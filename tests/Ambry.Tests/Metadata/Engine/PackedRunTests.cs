@@ -1,6 +1,6 @@
 using Ambry.Log;
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage.Engine;
 using Shouldly;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Ambry.Disks;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Testing;
 using Shouldly;
 using Xunit;

@@ -1,5 +1,5 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
+using Ambry.Metadata.Storage.Engine;
 using Shouldly;
 using Xunit;
 using Xunit.Abstractions;

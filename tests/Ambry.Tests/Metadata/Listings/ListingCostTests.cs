@@ -1,9 +1,9 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
-using Ambry.Metadata.Engine;
 using Ambry.Metadata.Listings;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Testing.Metadata;
 using Ambry.Tests.Metadata.Engine;
 using Shouldly;

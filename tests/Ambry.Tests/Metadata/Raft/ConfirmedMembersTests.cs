@@ -1,4 +1,4 @@
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Shouldly;

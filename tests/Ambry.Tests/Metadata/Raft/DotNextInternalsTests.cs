@@ -1,4 +1,4 @@
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
 using Ambry.Testing.Metadata;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Ambry.Metadata;
 using Ambry.Metadata.Raft;
-using Ambry.Metadata.Shards;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 

@@ -1,6 +1,6 @@
 using Ambry.Log;
 using Ambry.Metadata;
-using Ambry.Metadata.Shards;
+using Ambry.Metadata.Storage;
 using Ambry.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

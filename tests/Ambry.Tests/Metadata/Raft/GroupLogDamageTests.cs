@@ -1,5 +1,6 @@
 using Ambry.Log;
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Storage;
 using Ambry.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
@@ -122,18 +123,18 @@ public sealed class GroupLogDamageTests
     }
 
     private static (byte Kind, byte[] Header, byte[] Content) Entries(int shard, long start, long term) =>
-        (GroupRecordCodec.EntriesKind,
+        (NodeLogKind.Entries,
             GroupRecordCodec.WriteEntries(shard, start, [GroupLogModel.Entry(start, term, 1, 2, 3)]),
             [1, 2, 3]);
 
     private static (byte Kind, byte[] Header, byte[] Content) Term(int shard, long term) =>
-        (GroupRecordCodec.TermKind, GroupRecordCodec.WriteTerm(shard, term, []), []);
+        (NodeLogKind.Term, GroupRecordCodec.WriteTerm(shard, term, []), []);
 
     private static (byte Kind, byte[] Header, byte[] Content) Base(int shard, long index, long term, bool isEmpty) =>
-        (GroupRecordCodec.BaseKind, GroupRecordCodec.WriteBase(shard, index, term, isEmpty), []);
+        (NodeLogKind.Base, GroupRecordCodec.WriteBase(shard, index, term, isEmpty), []);
 
     private static (byte Kind, byte[] Header, byte[] Content) Adoption(params long[] indexes) =>
-        (GroupRecordCodec.AdoptionKind, GroupRecordCodec.WriteAdoption(1, indexes), []);
+        (NodeLogKind.Adoption, GroupRecordCodec.WriteAdoption(1, indexes), []);
 
     private static (byte Kind, byte[] Header, byte[] Content) Change(
         (byte Kind, byte[] Header, byte[] Content) record, int offset, byte value)

@@ -1,5 +1,5 @@
 using Ambry.Log;
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
 using Shouldly;
 
 namespace Ambry.Tests.Metadata.Raft;

@@ -1,5 +1,5 @@
 using Ambry.Log;
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
 using Ambry.Testing;
 using Shouldly;
 using Xunit;

@@ -1,5 +1,6 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Remote;
+using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Shouldly;

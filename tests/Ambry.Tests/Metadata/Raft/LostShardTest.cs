@@ -1,7 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Engine;
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Raft;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;

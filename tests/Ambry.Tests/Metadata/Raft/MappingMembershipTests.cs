@@ -1,5 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;

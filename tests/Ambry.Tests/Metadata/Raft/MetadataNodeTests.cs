@@ -1,6 +1,6 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Shouldly;

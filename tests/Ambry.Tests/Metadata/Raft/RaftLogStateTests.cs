@@ -1,5 +1,6 @@
 using Ambry.Log;
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Ambry.Testing.Simulation;

@@ -1,4 +1,4 @@
-using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;

@@ -1,4 +1,6 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Raft;
+using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;

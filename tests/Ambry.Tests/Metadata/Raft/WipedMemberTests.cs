@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Shouldly;

@@ -1,5 +1,5 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Remote;
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Tests.Network;
 using Shouldly;
 using Xunit;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Raft;
 using Ambry.Objects;
 using Ambry.Testing.Peers;
 using Ambry.Testing.Router;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Remote;
+using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Testing.Metadata;
 using Ambry.Testing.Peers;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Remote;
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Remote;
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;

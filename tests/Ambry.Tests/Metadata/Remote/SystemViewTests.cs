@@ -1,6 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Remote;
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Protocol;
 using Ambry.Testing.Peers;
 using Ambry.Tests.Network;

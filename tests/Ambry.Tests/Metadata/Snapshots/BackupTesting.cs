@@ -1,8 +1,9 @@
 using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
-using Ambry.Metadata.Engine;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;

@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;

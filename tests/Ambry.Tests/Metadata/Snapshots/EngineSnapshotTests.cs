@@ -1,7 +1,7 @@
 using Ambry.Disks;
 using Ambry.Log;
-using Ambry.Metadata.Engine;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage.Engine;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Tests.Metadata.Engine;
 using Shouldly;
 using Xunit;

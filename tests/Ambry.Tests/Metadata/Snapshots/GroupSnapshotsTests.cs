@@ -1,6 +1,6 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Raft;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Ambry.Testing.Simulation;

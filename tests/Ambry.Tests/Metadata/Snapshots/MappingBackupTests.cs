@@ -1,5 +1,6 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Testing;
 using Shouldly;
 using Xunit;

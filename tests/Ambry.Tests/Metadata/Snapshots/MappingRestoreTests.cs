@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Ambry.Metadata;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Testing;
 using Shouldly;
 using Xunit;

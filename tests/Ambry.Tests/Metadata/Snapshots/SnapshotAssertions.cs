@@ -1,5 +1,5 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage.Snapshots;
 using Shouldly;
 
 namespace Ambry.Tests.Metadata.Snapshots;

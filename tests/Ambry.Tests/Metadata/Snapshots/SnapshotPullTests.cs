@@ -1,5 +1,4 @@
-using Ambry.Metadata.Raft;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,6 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Engine;
-using Ambry.Metadata.Raft;
-using Ambry.Metadata.Snapshots;
+using Ambry.Metadata.Storage.Engine;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Testing;
 using Ambry.Tests.Metadata.Engine;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,0 +1,130 @@
+using Ambry.Metadata.Raft.Remote;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.Storage.Snapshots;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft;
+
+/// <summary>
+/// The mapping of a cluster, from any of its processes: shards are asked at the members that lead them, buckets and
+/// settings are kept as a copy that follows the system shard within a second, and serves nobody when it could not for
+/// some. A bucket that the copy does not know is asked for before its absence is told. Thread safe.
+/// </summary>
+public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappingAdmin, IMappingBackup
+{
+    private readonly ClusterMetadataParts _parts;
+    private readonly ClusterMetadataSetup _setup;
+    private readonly ILogger _logger;
+    private readonly MappingAdmin _admin;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly PeriodicTimer _timer;
+    private readonly List<IDisposable> _gauges;
+    private Task _loops = Task.CompletedTask;
+    private int _isDisposed;
+
+    private ClusterMetadataStore(
+        ClusterMetadataParts parts, IReadOnlyList<IShard> shards, ClusterMetadataSetup setup, ILogger logger)
+        : base(
+            shards,
+            parts.View.Buckets,
+            setup.Options.DefaultBucketWidth,
+            setup.Options.Limits,
+            parts.Release,
+            setup.Ids,
+            setup.Time)
+    {
+        _parts = parts;
+        _setup = setup;
+        _logger = logger;
+        _admin = new MappingAdmin(parts.Caller, parts.Poll, parts.Release);
+        _timer = new PeriodicTimer(setup.Options.MaintenancePeriod, setup.Time);
+        var metrics = setup.Options.Metrics;
+        _gauges =
+        [
+            metrics.Watch(MetadataGauge.Shards, () => shards.Count),
+            metrics.Watch(MetadataGauge.Leaderless, () => LeaderlessShards.Count),
+        ];
+        if (setup.Self is { } self)
+        {
+            _gauges.Add(metrics.Watch(MetadataGauge.Lag, () => parts.Caller.Directory.LagOf(self)));
+        }
+    }
+
+    /// <summary>Every shard has had a leader within <see cref="ClusterMetadataSetup.LeaderlessLimit"/>.</summary>
+    public override bool IsReady => LeaderlessShards.Count == 0;
+
+    /// <summary>Shards that keep the process from being ready.</summary>
+    public IReadOnlyList<int> LeaderlessShards => _parts.Caller.Directory.Leaderless(_setup.LeaderlessLimit);
+
+    /// <summary>How old the copy of buckets and settings may be.</summary>
+    public TimeSpan SystemAge => _parts.View.Age;
+
+    /// <summary>
+    /// Learns from members how many shards there are and who leads them, and reads buckets and settings.
+    /// </summary>
+    /// <exception cref="IOException">No members answered, or none led the system shard, within
+    /// <see cref="ClusterMetadataSetup.OpenTimeout"/>.</exception>
+    public static async ValueTask<ClusterMetadataStore> OpenAsync(
+        ClusterMetadataSetup setup, CancellationToken token)
+    {
+        var logger = setup.Logs.CreateLogger<ClusterMetadataStore>();
+        var parts = new ClusterMetadataParts(setup, logger);
+        await ClusterOpening.RunAsync(parts, setup, logger, token).ConfigureAwait(false);
+        int count = parts.Caller.Directory.ShardCount;
+        var shards = Enumerable.Range(0, count).Select(number => new CatalogShard(parts.ShardOf(number), parts.View));
+        var store = new ClusterMetadataStore(parts, [.. shards], setup, logger);
+        Log.ClusterOpened(logger, count, parts.Caller.Directory.Members.Count);
+        store.Start();
+        return store;
+    }
+
+    public ValueTask<MappingOverview> StatusAsync(CancellationToken token) => _admin.StatusAsync(token);
+
+    public ValueTask<MappingChange> AddMemberAsync(
+        DataNodeId member, IProgress<MappingProgress>? progress, CancellationToken token) =>
+        _admin.AddMemberAsync(member, progress, token);
+
+    public ValueTask<MappingChange> RemoveMemberAsync(
+        DataNodeId member, IProgress<MappingProgress>? progress, CancellationToken token) =>
+        _admin.RemoveMemberAsync(member, progress, token);
+
+    public ValueTask<MappingChange> BalanceLeadersAsync(
+        IProgress<MappingProgress>? progress, CancellationToken token) =>
+        _admin.BalanceLeadersAsync(progress, token);
+
+    public ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token)
+    {
+        var header = new BackupHeader(_setup.Time.GetUtcNow(), ShardCount, name, MappingId: null);
+        return MappingBackup.RunAsync(target, header, OpenSnapshotAsync, _logger, token);
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
+        {
+            return;
+        }
+
+        _gauges.ForEach(gauge => gauge.Dispose());
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _loops.ConfigureAwait(false);
+        _timer.Dispose();
+        _stop.Dispose();
+        _admin.Dispose();
+        await base.DisposeAsync().ConfigureAwait(false);
+        Log.ClusterClosed(_logger);
+    }
+
+    /// <summary>Of the leader, which is asked first where it is believed to be.</summary>
+    private ValueTask<IShardSnapshot> OpenSnapshotAsync(int shard, CancellationToken token)
+    {
+        var directory = _parts.Caller.Directory;
+        var leader = directory.LeaderOf(shard);
+        DataNodeId[] members = [.. directory.Members.OrderBy(member => member == leader ? 0 : 1)];
+        return RemoteSnapshot.OpenAsync(_parts.Snapshots, shard, members, token);
+    }
+
+    private void Start() => _loops = Task.WhenAll(
+        _parts.Poll.RunAsync(_stop.Token), _parts.View.RunAsync(_stop.Token), MaintainAsync());
+}

@@ -1,0 +1,69 @@
+using System.Runtime.CompilerServices;
+using DotNext.Net.Cluster.Consensus.Raft;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// The code that relies on undocumented behaviour of DotNext. <see cref="Heartbeat"/> makes one more assumption: the
+/// library writes a replication request in the asynchronous flow that read its entries.
+/// </summary>
+internal static class DotNextInternals
+{
+    /// <summary>
+    /// The package version that these assumptions hold for. A wrong one can lose committed entries, so a test fails for
+    /// any other version. Check each member here against the library's source before raising it.
+    /// </summary>
+    public const string PinnedVersion = "6.12.0";
+
+    /// <summary>
+    /// The library's log interface has a setter that only its own classes can implement, so our log derives from the
+    /// library's and inherits that one property. The base constructor must not run: it creates files and tasks.
+    /// </summary>
+    public static RaftLogState CreateLog()
+    {
+        var state = (RaftLogState)RuntimeHelpers.GetUninitializedObject(typeof(RaftLogState));
+        GC.SuppressFinalize(state);
+        return state;
+    }
+
+    /// <summary>The library replicates inside a log read, whose result is the follower's answer.</summary>
+    public static bool IsAccepted<TResult>(TResult answer) => answer is Result<ReplicationStatus>
+    {
+        Value.Result: HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm
+    };
+
+    /// <summary>
+    /// The library counts answers as if each follower had received the leader's whole log. A follower that was sent
+    /// less must count for leadership but not for a commit, or two of five members could commit an entry.
+    /// </summary>
+    public static TResult ExcludeFromCommit<TResult>(TResult answer) =>
+        answer is Result<ReplicationStatus> { Value.Result: HeartbeatResult.ReplicatedWithLeaderTerm } status
+            ? AsReplicated<TResult>(status)
+            : answer;
+
+    /// <summary>
+    /// A follower that rejects a snapshot without knowing a newer term has that state already. Reporting success makes
+    /// the library send entries next.
+    /// </summary>
+    public static TResult CorrectSnapshotAnswer<TResult>(TResult answer, long term) =>
+        answer is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected } status && status.Term <= term
+            ? AsReplicated<TResult>(status)
+            : ExcludeFromCommit(answer);
+
+    /// <summary>The library shows that it has stopped by itself only by throwing from this property.</summary>
+    public static bool HasStopped(RaftCluster cluster)
+    {
+        try
+        {
+            _ = cluster.ConsensusToken;
+            return false;
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return true;
+        }
+    }
+
+    private static TResult AsReplicated<TResult>(Result<ReplicationStatus> status) =>
+        (TResult)(object)(status with { Value = status.Value with { Result = HeartbeatResult.Replicated } });
+}

@@ -1,0 +1,87 @@
+using Ambry.Metadata.Raft.Remote;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// The start of a member that has nothing. Either all its first members are as new as it is, and they begin; or its
+/// disk was emptied, and it may have acknowledged what it does not have: then it stays on probation until it has caught
+/// up. An entry is in a log only after a majority has begun, so members that ask while others begin may stay on
+/// probation too. Used once.
+/// </summary>
+internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILogger logger)
+{
+    private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AskPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Completes when it is known which of both; waits for members that do not answer.</summary>
+    public async ValueTask RunAsync(CancellationToken token)
+    {
+        DataNodeId[] others =
+        [
+            .. parts.Members.Where(members => members.IsOnProbation)
+                .SelectMany(members => members.Members.Nodes)
+                .Distinct()
+                .Where(node => node != setup.Self),
+        ];
+        if (others.Length == 0 || HasEntries())
+        {
+            return;
+        }
+
+        bool hasLogged = false;
+        while (true)
+        {
+            bool?[] areNew = await Task.WhenAll(others.Select(node => IsNewAsync(node, token))).ConfigureAwait(false);
+            if (areNew.Contains(false))
+            {
+                Log.OnProbation(logger, setup.Self.ToString());
+                return;
+            }
+
+            if (Array.TrueForAll(areNew, isNew => isNew == true))
+            {
+                break;
+            }
+
+            if (!hasLogged)
+            {
+                Log.WaitingForFirstMembers(logger, setup.Self.ToString());
+                hasLogged = true;
+            }
+
+            await Task.Delay(AskPause, setup.Time, token).ConfigureAwait(false);
+        }
+
+        foreach (var members in parts.Members)
+        {
+            await members.EndProbationAsync().ConfigureAwait(false);
+        }
+    }
+
+    private bool HasEntries() =>
+        Enumerable.Range(0, parts.Members.Count).Any(shard => parts.Logs.For(shard).LastIndex > 0);
+
+    /// <summary>Null when it does not answer.</summary>
+    private async Task<bool?> IsNewAsync(DataNodeId node, CancellationToken token)
+    {
+        using var limit = new CancellationTokenSource(AskLimit, setup.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
+        try
+        {
+            var answer = await setup.Client.CallMappingAsync(
+                node, MappingRequestCodec.Encode(new StatusRequest()), either.Token).ConfigureAwait(false);
+            return answer.Error == PeerError.None
+                && MappingReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
+                && StatusCodec.TryRead(reply.Payload) is { } status
+                && status.Shards.Count == parts.Members.Count
+                    ? status.Shards.All(shard => shard.LastIndex == 0)
+                    : null;
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+}

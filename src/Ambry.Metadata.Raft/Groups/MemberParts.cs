@@ -1,0 +1,198 @@
+using Ambry.Disks;
+using Ambry.Log;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
+using Ambry.Metadata.Storage.Snapshots;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// What a member keeps on its disk, opened in order and closed in reverse; half opened, it closes what there is. A
+/// folder that was a single member's is taken over: its shards are brought up to date by what wrote them, and the
+/// groups
+/// begin there.
+/// </summary>
+internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAsyncDisposable
+{
+    private readonly IDisk _disk = setup.Disk;
+    private readonly string _folder = setup.Folder;
+    private IDisposable? _lock;
+    private AppendLog? _log;
+    private GroupLogs? _logs;
+    private IDisposable? _logGauge;
+
+    public List<IShardState> States { get; } = [];
+
+    public List<MemberStorage> Members { get; } = [];
+
+    public BucketCatalog Catalog { get; } = new();
+
+    public GroupLogs Logs => _logs ?? throw new InvalidOperationException("Not opened.");
+
+    /// <summary>It has been in a group before, and may have promised something to somebody.</summary>
+    public bool HasPast { get; private set; }
+
+    public async ValueTask OpenAsync(CancellationToken token)
+    {
+        bool isAdopting = false;
+        await OpenLogAsync(token).ConfigureAwait(false);
+        if (Logs.NeedsAdoption)
+        {
+            RequireAlone();
+            isAdopting = true;
+            await CloseLogAsync().ConfigureAwait(false);
+            await FoldSingleMemberAsync(token).ConfigureAwait(false);
+            await OpenLogAsync(token).ConfigureAwait(false);
+        }
+
+        await OpenMembersAsync(token).ConfigureAwait(false);
+        for (int i = 0; i < Logs.ShardCount; i++)
+        {
+            States.Add(await OpenStateAsync(i, token).ConfigureAwait(false));
+        }
+
+        if (isAdopting)
+        {
+            await AdoptAsync(token).ConfigureAwait(false);
+        }
+
+        await LoadCatalogAsync(token).ConfigureAwait(false);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        // Those that were handed to a shard are closed by it; closing again changes nothing.
+        foreach (var state in States)
+        {
+            await state.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await CloseLogAsync().ConfigureAwait(false);
+    }
+
+    private async ValueTask OpenLogAsync(CancellationToken token)
+    {
+        _disk.CreateDirectory(_folder);
+        if (Path.GetDirectoryName(_folder) is { } parent)
+        {
+            await _disk.SyncDirectoryAsync(parent, token).ConfigureAwait(false);
+        }
+
+        _lock = _disk.TryLock($"{_folder}/lock")
+            ?? throw new IOException($"The mapping in {_folder} is in use by another process.");
+        int shardCount = await MetadataManifest.ReadOrCreateAsync(_disk, _folder, setup.Options.ShardCount, token)
+            .ConfigureAwait(false);
+        _log = await AppendLog.OpenAsync(
+            _disk, $"{_folder}/log", GroupLogs.LogOptions(setup.Options), setup.Time, logger, token)
+            .ConfigureAwait(false);
+        _logGauge = setup.Options.Metrics.Watch(MetadataGauge.LogBytes, () => _log?.UsedBytes ?? 0);
+        _logs = await GroupLogs.OpenAsync(_log, shardCount, setup.LogOptions, logger, token).ConfigureAwait(false);
+    }
+
+    private async ValueTask CloseLogAsync()
+    {
+        _logGauge?.Dispose();
+        if (_log is { } log)
+        {
+            _log = null;
+            await log.DisposeAsync().ConfigureAwait(false);
+        }
+
+        _lock?.Dispose();
+        _lock = null;
+    }
+
+    /// <summary>Its entries would not outlive a start together with members that have none.</summary>
+    private void RequireAlone()
+    {
+        if (setup.FirstMembers.Count != 1 || setup.FirstMembers[0] != setup.Self)
+        {
+            throw new IOException(
+                $"The mapping in {_folder} is a single process's: it becomes the first member alone, with itself as "
+                    + "the "
+                + "only one of the first members; the others are added to it then.");
+        }
+    }
+
+    /// <summary>Brings the shards of a single member to where its log ends; its own upkeep may still write to
+    /// it.</summary>
+    private async ValueTask FoldSingleMemberAsync(CancellationToken token)
+    {
+        var store = await LocalMetadataStore.OpenAsync(
+            _disk, _folder, setup.Options, setup.Time, logger, OpenSingleAsync, token).ConfigureAwait(false);
+        await store.DisposeAsync().ConfigureAwait(false);
+
+        ValueTask<IShardState> OpenSingleAsync(string folder, ReplayLog log) => OpenStateAsync(folder, log, token);
+    }
+
+    /// <summary>Every group begins behind what its shard holds by itself, which must be all that there is.</summary>
+    private async ValueTask AdoptAsync(CancellationToken token)
+    {
+        long[] ends = [.. States.Select(state => state.FoldedIndex)];
+        for (int i = 0; i < ends.Length; i++)
+        {
+            if (ends[i] < Logs.LastBatches[i])
+            {
+                throw new IOException(
+                    $"Shard {i} in {_folder} could not be folded up to index {Logs.LastBatches[i]}: it cannot become "
+                    + "one of several until there is room for that.");
+            }
+        }
+
+        await Logs.AdoptAsync(ends, token).ConfigureAwait(false);
+    }
+
+    private ValueTask<IShardState> OpenStateAsync(int shard, CancellationToken token)
+    {
+        long oldest = Logs.NeedsAdoption ? Logs.FirstLsn : Logs.For(shard).BaseIndex + 1;
+        var log = new ReplayLog(oldest, Logs.SyncAsync)
+        {
+            HasOtherCopies = !Logs.NeedsAdoption && HasOthers(shard),
+        };
+        return OpenStateAsync($"{_folder}/shard-{shard:D4}", log, token);
+    }
+
+    private bool HasOthers(int shard) => Members[shard].Members.Nodes.Any(node => node != setup.Self);
+
+    /// <summary>A system shard that is lost or damaged brings its buckets when it has been fetched.</summary>
+    private async ValueTask LoadCatalogAsync(CancellationToken token)
+    {
+        try
+        {
+            if (!States[0].HasFailed)
+            {
+                await CatalogLoader.LoadAsync(States[0], Catalog, token).ConfigureAwait(false);
+            }
+        }
+        catch (CorruptRecordException) when (States[0].IsDamaged && HasOthers(0))
+        {
+            return;
+        }
+    }
+
+    private async ValueTask<IShardState> OpenStateAsync(string folder, ReplayLog log, CancellationToken token) =>
+        setup.OpenState is { } open
+            ? await open(folder, log).ConfigureAwait(false)
+            : await SwappableShardState.OpenAsync(
+                _disk, folder, ShardEngineOptions.For(Logs.ShardCount, setup.Options), log, setup.Time, logger,
+                token)
+                .ConfigureAwait(false);
+
+    private async ValueTask OpenMembersAsync(CancellationToken token)
+    {
+        string folder = $"{_folder}/raft";
+        HasPast = _disk.ListFiles(folder).Count > 0;
+        _disk.CreateDirectory(folder);
+        await _disk.SyncDirectoryAsync(_folder, token).ConfigureAwait(false);
+        var first = new MemberSet(setup.FirstMembers);
+        bool isAlone = first.Nodes.Count == 1 && first.Nodes[0] == setup.Self;
+        for (int i = 0; i < Logs.ShardCount; i++)
+        {
+            Members.Add(
+                await MemberStorage.OpenAsync(_disk, folder, i, first, !isAlone, token).ConfigureAwait(false));
+        }
+    }
+}

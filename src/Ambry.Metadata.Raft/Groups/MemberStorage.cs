@@ -1,0 +1,260 @@
+using System.Buffers.Binary;
+using System.Net;
+using Ambry.Disks;
+using Ambry.Log;
+using Ambry.Metadata.State;
+using DotNext.IO;
+using DotNext.Net.Cluster.Consensus.Raft.Membership;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// Keeps the committed membership of a group: one small file, replaced as a whole and synced before a change counts.
+/// An older version than there is changes nothing. A member on probation takes what it is sent, but shows the library
+/// no
+/// membership, so that it neither votes nor stands: it may have forgotten what it acknowledged. A newer membership in
+/// the log counts before it is committed, too. A member that is about to be added is shown those it may vote for, and
+/// not itself: it does not stand. Thread safe; layout: docs/formats.md, "Mapping: Raft".
+/// </summary>
+internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
+{
+    private const uint Magic = 0x52424D41;
+    private const int HeaderBytes = 16;
+    private const int HashBytes = 8;
+    private const int FlagsAt = 4;
+    private const byte ProbationFlag = 1;
+    private const byte WelcomeFlag = 2;
+    private const int FileBytesMax = 1 << 20;
+
+    private readonly IDisk _disk;
+    private readonly string _folder;
+    private readonly string _path;
+    private readonly SemaphoreSlim _gate = new(1, 1);
+    private volatile Kept _kept;
+    private volatile Seen? _seen;
+
+    private MemberStorage(IDisk disk, string folder, string path, Kept kept)
+    {
+        _disk = disk;
+        _folder = folder;
+        _path = path;
+        _kept = kept;
+    }
+
+    public event Func<IClusterConfiguration<EndPoint>, CancellationToken, ValueTask>? ConfigurationChanged;
+
+    public MemberSet Members => _kept.Members;
+
+    /// <summary>The log index of the entry it comes from; 0 for what the group began with.</summary>
+    public long Version => _kept.Version;
+
+    /// <summary>Its log may be behind what this member acknowledged before its disk was emptied.</summary>
+    public bool IsOnProbation => _kept.IsOnProbation;
+
+    /// <summary>It votes, or leads: it has to mind what it promised before it was started.</summary>
+    public bool IsOneOfSeveral => _kept.Members.Nodes.Count > 1 || _kept.Electors is not null;
+
+    /// <summary>What the library is shown.</summary>
+    public MemberSet Effective
+    {
+        get
+        {
+            var kept = _kept;
+            return kept.IsOnProbation ? MemberSet.Empty : _seen?.Members ?? kept.Electors ?? kept.Members;
+        }
+    }
+
+    /// <summary>Reads the file, or begins with the first members when there is none.</summary>
+    /// <param name="isOnProbation">How it begins when there is none.</param>
+    /// <exception cref="CorruptRecordException">The file is damaged.</exception>
+    public static async ValueTask<MemberStorage> OpenAsync(
+        IDisk disk, string folder, int shard, MemberSet first, bool isOnProbation, CancellationToken token)
+    {
+        string path = $"{folder}/members-{shard:D4}";
+        if (!disk.FileExists(path))
+        {
+            var kept = new Kept(0, first, isOnProbation, null);
+            var storage = new MemberStorage(disk, folder, path, kept);
+            await storage.WriteAsync(kept, token).ConfigureAwait(false);
+            return storage;
+        }
+
+        using var file = disk.Open(path, create: false);
+        byte[] bytes = new byte[FileBytesMax];
+        int read = await file.ReadAsync(0, bytes, token).ConfigureAwait(false);
+        return new MemberStorage(disk, folder, path, Decode(bytes.AsSpan(0, read), path));
+    }
+
+    async ValueTask<bool> IClusterConfigurationStorage.SaveConfigurationAsync<TConfiguration>(
+        TConfiguration configuration, long configurationVersion, CancellationToken token)
+    {
+        byte[] bytes = await configuration.ToByteArrayAsync(null, token).ConfigureAwait(false);
+        return await SaveAsync(MemberSet.Decode(bytes), configurationVersion).ConfigureAwait(false);
+    }
+
+    ValueTask<(IDataTransferObject Configuration, long Version)> IClusterConfigurationStorage.LoadConfigurationAsync(
+        CancellationToken token)
+    {
+        var kept = _kept;
+        return ValueTask.FromResult<(IDataTransferObject, long)>((kept.Members, kept.Version));
+    }
+
+    ValueTask<IClusterConfiguration<EndPoint>> IClusterConfigurationStorage<EndPoint>.LoadConfigurationAsync(
+        CancellationToken token) => ValueTask.FromResult<IClusterConfiguration<EndPoint>>(Effective);
+
+    /// <summary>Keeps a newer membership and tells of it; false when it is not newer.</summary>
+    public async ValueTask<bool> SaveAsync(MemberSet members, long version)
+    {
+        await _gate.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            if (version <= _kept.Version)
+            {
+                return false;
+            }
+
+            var next = _kept with { Version = version, Members = members, Electors = null };
+            await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
+            _kept = next;
+            if (_seen is { } seen && seen.Version <= version)
+            {
+                _seen = null;
+            }
+
+            await TellAsync().ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    /// <summary>A membership that is in the log and not committed yet counts already; null when it is gone
+    /// again.</summary>
+    public async ValueTask SeeAsync(MemberSet? members, long version)
+    {
+        await _gate.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            if (members is not null && version > _kept.Version)
+            {
+                _seen = new Seen(version, members);
+                await TellAsync().ConfigureAwait(false);
+            }
+            else if (members is null && _seen is not null)
+            {
+                _seen = null;
+                await TellAsync().ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    /// <summary>It has all that its leader had committed, or certainly acknowledged nothing before.</summary>
+    public async ValueTask<bool> EndProbationAsync()
+    {
+        await _gate.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            if (!_kept.IsOnProbation)
+            {
+                return false;
+            }
+
+            var next = _kept with { IsOnProbation = false };
+            await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
+            _kept = next;
+            await TellAsync().ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    /// <summary>Before it is added, and certain to have caught up: it votes for the members there are. False when a
+    /// newer membership is known here.</summary>
+    /// <param name="asOf">No membership up to this index is newer than the given one.</param>
+    public async ValueTask<bool> WelcomeAsync(MemberSet electors, long asOf)
+    {
+        await _gate.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            if (_kept.Version > asOf || _seen?.Version > asOf)
+            {
+                return false;
+            }
+
+            var next = _kept with { IsOnProbation = false, Electors = electors };
+            await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
+            _kept = next;
+            await TellAsync().ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    void IDisposable.Dispose()
+    {
+        // Belongs to the group, which may start the library's part again.
+    }
+
+    private static Kept Decode(ReadOnlySpan<byte> bytes, string path)
+    {
+        bool isWhole = bytes.Length >= HeaderBytes + HashBytes
+            && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Magic
+            && BinaryPrimitives.ReadUInt64LittleEndian(bytes[^HashBytes..]) == StableHash.Of(bytes[..^HashBytes]);
+        if (!isWhole)
+        {
+            throw new CorruptRecordException($"{path} does not hold the members of a Raft group.");
+        }
+
+        var (members, electors) = MemberSet.DecodePair(
+            bytes[HeaderBytes..^HashBytes], (bytes[FlagsAt] & WelcomeFlag) != 0);
+        return new Kept(
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]),
+            members,
+            (bytes[FlagsAt] & ProbationFlag) != 0,
+            electors);
+    }
+
+    private ValueTask TellAsync() =>
+        !_kept.IsOnProbation && ConfigurationChanged is { } changed
+            ? changed(Effective, CancellationToken.None)
+            : ValueTask.CompletedTask;
+
+    private async ValueTask WriteAsync(Kept kept, CancellationToken token)
+    {
+        byte[] members = [.. kept.Members.Encoded.Span, .. kept.Electors is { } set ? set.Encoded.Span : default];
+        byte[] bytes = new byte[HeaderBytes + members.Length + HashBytes];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Magic);
+        bytes[FlagsAt] = (byte)(
+            (kept.IsOnProbation ? ProbationFlag : 0) | (kept.Electors is null ? 0 : WelcomeFlag));
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(8), kept.Version);
+        members.CopyTo(bytes, HeaderBytes);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(^HashBytes..), StableHash.Of(bytes.AsSpan(..^HashBytes)));
+        string draft = _path + ".tmp";
+        using (var file = _disk.Open(draft, create: true))
+        {
+            file.Truncate(0);
+            await file.WriteAsync(0, [bytes], token).ConfigureAwait(false);
+            await file.SyncAsync(token).ConfigureAwait(false);
+        }
+
+        _disk.Rename(draft, _path);
+        await _disk.SyncDirectoryAsync(_folder, token).ConfigureAwait(false);
+    }
+
+    /// <param name="Electors">Of a member that is about to be added: those it votes for meanwhile.</param>
+    private sealed record Kept(long Version, MemberSet Members, bool IsOnProbation, MemberSet? Electors);
+
+    private sealed record Seen(long Version, MemberSet Members);
+}

@@ -1,0 +1,40 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// The consensus library's log, as detail: it reports each request that a peer did not answer as an error, and what
+/// matters of that is reported by the group.
+/// </summary>
+internal sealed class QuietLoggers(ILoggerFactory inner) : ILoggerFactory
+{
+    public ILogger CreateLogger(string categoryName) => new Quiet(inner.CreateLogger(categoryName));
+
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+        // The loggers are somebody else's.
+    }
+
+    private sealed class Quiet(ILogger inner) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => inner.BeginScope(state);
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None && inner.IsEnabled(LogLevel.Debug);
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter)
+        {
+            if (IsEnabled(logLevel))
+            {
+                inner.Log(LogLevel.Debug, eventId, state, exception, formatter);
+            }
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.State;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// Applies committed entries to a shard's state, in order, in one loop, and hands outcomes to whoever proposed them
+/// here. Thread safe; the machine belongs to whoever holds <see cref="PauseAsync"/>.
+/// </summary>
+internal sealed class RaftApplier(
+    RaftLogState log, IShardState state, BucketCatalog buckets, Action<Exception> onFailed) : IAsyncDisposable
+{
+    private const int ReadBytesMax = 1 << 20;
+
+    private readonly ConcurrentDictionary<BatchId, TaskCompletionSource<CommandOutcome[]?>> _expected = new();
+    private readonly ShardMachine _machine = new(state, buckets);
+    private readonly SemaphoreSlim _gate = new(1, 1);
+    private CancellationTokenSource _stop = new();
+    private Task _loop = Task.CompletedTask;
+
+    /// <summary>Once, and again after <see cref="StopAsync"/>.</summary>
+    public void Start()
+    {
+        var token = _stop.Token;
+        _loop = Task.Run(() => RunAsync(token), CancellationToken.None);
+    }
+
+    /// <summary>Ends the loop, if it has not failed: what is applied next is told to it by the next start.</summary>
+    public async ValueTask StopAsync()
+    {
+        using var stopped = _stop;
+        _stop = new CancellationTokenSource();
+        await stopped.CancelAsync().ConfigureAwait(false);
+        await _loop.ConfigureAwait(false);
+    }
+
+    /// <summary>The outcomes of a batch, once it is applied here; null when this member applies no more.</summary>
+    public Task<CommandOutcome[]?> ExpectAsync(BatchId id) =>
+        _expected.GetOrAdd(id, _ => new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    public void Forget(BatchId id) => _expected.TryRemove(id, out _);
+
+    /// <summary>Nothing is applied until the result is disposed.</summary>
+    public async ValueTask<IDisposable> PauseAsync(CancellationToken token)
+    {
+        await _gate.WaitAsync(token).ConfigureAwait(false);
+        return new Pause(_gate);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync().ConfigureAwait(false);
+        _stop.Dispose();
+        ForgetAll();
+    }
+
+    private async Task RunAsync(CancellationToken token)
+    {
+        try
+        {
+            while (true)
+            {
+                await log.Committed.WaitAsync(log.Applied.Value + 1, token).ConfigureAwait(false);
+                await _gate.WaitAsync(token).ConfigureAwait(false);
+                try
+                {
+                    await ApplySomeAsync(token).ConfigureAwait(false);
+                }
+                finally
+                {
+                    _gate.Release();
+                }
+            }
+        }
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            log.Applied.Fail(new OperationCanceledException("The shard is closing."));
+        }
+        catch (Exception failure)
+        {
+            // A failed log, a failed state or a broken invariant: this member's copy stops for good.
+            log.Applied.Fail(failure);
+            ForgetAll();
+            onFailed(failure);
+        }
+    }
+
+    private async ValueTask ApplySomeAsync(CancellationToken token)
+    {
+        long from = log.Applied.Value + 1;
+        long to = log.Committed.Value;
+        if (to < from)
+        {
+            return;
+        }
+
+        foreach (var entry in await log.Log.ReadAsync(from, to, ReadBytesMax, token).ConfigureAwait(false))
+        {
+            await ApplyAsync(entry, token).ConfigureAwait(false);
+            log.Applied.Advance(entry.Index);
+        }
+    }
+
+    private async ValueTask ApplyAsync(GroupLogEntry entry, CancellationToken token)
+    {
+        if (entry.Kind != GroupLogKinds.Batch)
+        {
+            state.Apply(entry.Index, []);
+            return;
+        }
+
+        // Without room too: the entry is committed, and waiting for a disk to have room again would stop the reads.
+        await state.WaitForRoomAsync(token).ConfigureAwait(false);
+        var id = BatchEnvelope.Decode(entry.Payload, out var batch);
+        var outcomes = await _machine.ApplyAsync(entry.Index, batch, token).ConfigureAwait(false);
+        if (_expected.TryRemove(id, out var waiting))
+        {
+            waiting.TrySetResult(outcomes);
+        }
+    }
+
+    private void ForgetAll()
+    {
+        foreach (var id in _expected.Keys)
+        {
+            if (_expected.TryRemove(id, out var waiting))
+            {
+                waiting.TrySetResult(null);
+            }
+        }
+    }
+
+    private sealed class Pause(SemaphoreSlim gate) : IDisposable
+    {
+        public void Dispose() => gate.Release();
+    }
+}

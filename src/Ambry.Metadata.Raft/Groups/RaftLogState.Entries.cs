@@ -1,0 +1,338 @@
+using Ambry.Log;
+using Ambry.Metadata.Storage.Snapshots;
+using DotNext.IO;
+using DotNext.IO.Log;
+using DotNext.Net.Cluster.Consensus.Raft;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <content>Entries: what a leader and a follower append, and what is read to be sent.</content>
+internal sealed partial class RaftLogState
+{
+    /// <summary>A leader's entry.</summary>
+    async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken token)
+    {
+        byte[] payload = await entry.ToByteArrayAsync(null, token).ConfigureAwait(false);
+        var proposal = entry as RaftProposal;
+        if (entry.IsConfiguration)
+        {
+            await _host.WelcomeAddedAsync(payload, token).ConfigureAwait(false);
+        }
+
+        try
+        {
+            return await ChangeAsync(() => LeadAsync(entry, payload, proposal), token).ConfigureAwait(false);
+        }
+        catch (LogFullException) when (proposal is null && !entry.IsConfiguration)
+        {
+            IsStuck = true;
+            throw;
+        }
+    }
+
+    /// <summary>A leader's entries, seen by a follower. The library has checked that the logs agree before
+    /// them.</summary>
+    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
+        ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
+    {
+        var incoming = new List<GroupLogEntry>((int)Math.Min(entries.RemainingCount, 1024));
+        long index = startIndex;
+        while (await entries.MoveNextAsync().ConfigureAwait(false))
+        {
+            var entry = entries.Current;
+            byte[] payload = await entry.ToByteArrayAsync(null, token).ConfigureAwait(false);
+            incoming.Add(new GroupLogEntry(index++, entry.Term, KindOf(entry, payload), payload));
+        }
+
+        await ChangeAsync(() => FollowAsync(startIndex, incoming, skipCommitted), token).ConfigureAwait(false);
+    }
+
+    /// <summary>An entry at a place: only a snapshot comes this way.</summary>
+    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
+        TEntry entry, long startIndex, CancellationToken token)
+    {
+        byte[] payload = await entry.ToByteArrayAsync(null, token).ConfigureAwait(false);
+        if (entry.IsSnapshot)
+        {
+            await ChangeAsync(() => InstallAsync(payload, token), token).ConfigureAwait(false);
+            return;
+        }
+
+        var single = new GroupLogEntry(startIndex, entry.Term, KindOf(entry, payload), payload);
+        await ChangeAsync(() => FollowAsync(startIndex, [single], skipCommitted: false), token).ConfigureAwait(false);
+    }
+
+    ValueTask<TResult> IAuditTrail<IRaftLogEntry>.ReadAsync<TResult>(
+        ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token) =>
+        ReadAsync(reader, startIndex, endIndex, token);
+
+    ValueTask<TResult> IAuditTrail.ReadAsync<TResult>(
+        ILogEntryConsumer<ILogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token) =>
+        ReadAsync(reader, startIndex, endIndex, token);
+
+    private new async ValueTask<TResult> ReadAsync<TResult>(
+        ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token)
+    {
+        if (endIndex < startIndex)
+        {
+            return await SendAsync(reader, [], token).ConfigureAwait(false);
+        }
+
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, LastEntryIndex);
+        if (reader.LogEntryMetadataOnly && startIndex == endIndex && _log.TermAt(startIndex) is { } term)
+        {
+            RaftLogItem[] item = [new RaftLogItem(term, GroupLogKinds.Nothing, isSnapshot: false, default)];
+            return await reader.ReadAsync<RaftLogItem, RaftLogItem[]>(item, null, token).ConfigureAwait(false);
+        }
+
+        if (startIndex > _log.BaseIndex
+            && await FindAsync(startIndex, endIndex, token).ConfigureAwait(false) is { } found)
+        {
+            var answer = await SendAsync(reader, found, token).ConfigureAwait(false);
+            if (found.Length > endIndex - startIndex)
+            {
+                return answer;
+            }
+
+            _host.OnFollowerBehind();
+            return DotNextInternals.ExcludeFromCommit(answer);
+        }
+
+        return await ReadReferenceAsync(reader, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Entries, or none, as a leader's heartbeat: whoever takes them has heard this leader.</summary>
+    private async ValueTask<TResult> SendAsync<TResult>(
+        ILogEntryConsumer<IRaftLogEntry, TResult> reader, RaftLogItem[] items, CancellationToken token)
+    {
+        var heartbeat = Heartbeat.Begin(LedTerm, _host.Now);
+        var answer = await reader.ReadAsync<RaftLogItem, RaftLogItem[]>(items, null, token).ConfigureAwait(false);
+        if (DotNextInternals.IsAccepted(answer))
+        {
+            _host.OnConfirmed(heartbeat);
+        }
+
+        return answer;
+    }
+
+    private static byte KindOf<TEntry>(TEntry entry, byte[] payload)
+        where TEntry : IRaftLogEntry =>
+        entry.IsSnapshot
+            ? throw new InvalidOperationException("A snapshot is no entry of the log.")
+            : entry.IsConfiguration
+                ? GroupLogKinds.Configuration
+                : payload.Length == 0 ? GroupLogKinds.Nothing : GroupLogKinds.Batch;
+
+    private async ValueTask<long> LeadAsync<TEntry>(TEntry entry, byte[] payload, RaftProposal? proposal)
+        where TEntry : IRaftLogEntry
+    {
+        // Leadership may have ended since the library looked. An entry of an old term behind those of a newer leader
+        // would make this log look older than it is.
+        if (entry.Term != _log.Term)
+        {
+            throw new InvalidOperationException($"Term {entry.Term} is over: this is term {_log.Term}.");
+        }
+
+        // The library learns of a newer leader's term before it stops leading.
+        if (entry.Term == _othersTerm)
+        {
+            throw new InvalidOperationException($"Term {entry.Term} is another member's.");
+        }
+
+        long index = _lastIndex + 1;
+        proposal?.MayBeAppended = true;
+        try
+        {
+            GroupLogEntry[] appended = [new(index, entry.Term, KindOf(entry, payload), payload)];
+            await _log.AppendAsync(index, appended, CancellationToken.None).ConfigureAwait(false);
+            NoteConfigurations(index, appended);
+        }
+        catch (LogFullException)
+        {
+            proposal?.MayBeAppended = false;
+            throw;
+        }
+
+        if (_ledTerm != entry.Term)
+        {
+            Volatile.Write(ref _ledFrom, index);
+            Volatile.Write(ref _ledTerm, entry.Term);
+        }
+
+        IsStuck = false;
+        Volatile.Write(ref _agreedIndex, long.MaxValue);
+        Volatile.Write(ref _lastIndex, index);
+        return index;
+    }
+
+    private async ValueTask<long> FollowAsync(long startIndex, List<GroupLogEntry> incoming, bool skipCommitted)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(startIndex, _lastIndex + 1);
+        _isInstallUnheard = false;
+        IsStuck = false;
+        Volatile.Write(ref _heardAt, _host.Time.GetTimestamp());
+        int skip = 0;
+        while (skip < incoming.Count && IsKnown(incoming[skip]))
+        {
+            skip++;
+        }
+
+        if (skip < incoming.Count)
+        {
+            long from = incoming[skip].Index;
+            if (from <= _committed.Value)
+            {
+                throw new InvalidOperationException(
+                    skipCommitted
+                        ? $"Entry {from} is committed and another one was sent in its place."
+                        : $"Entry {from} is committed.");
+            }
+
+            while (skip < incoming.Count)
+            {
+                var part = incoming.GetRange(skip, CountOfPart(incoming, skip));
+                await _log.AppendAsync(part[0].Index, part, CancellationToken.None).ConfigureAwait(false);
+                NoteConfigurations(part[0].Index, part);
+                Volatile.Write(ref _lastIndex, part[^1].Index);
+                await SeeConfigurationAsync(part[0].Index).ConfigureAwait(false);
+                skip += part.Count;
+            }
+        }
+
+        // Less than a request holds, so the leader had no more.
+        _isWhole = incoming.Count < ReplicateEntriesMax
+            && incoming.Sum(entry => (long)entry.Payload.Length) <= ReplicateBytesMax / 4;
+        Volatile.Write(ref _agreedIndex, startIndex + incoming.Count - 1);
+        return _agreedIndex;
+    }
+
+    /// <summary>A leader may send more than this member's log takes at once.</summary>
+    private static int CountOfPart(List<GroupLogEntry> incoming, int from)
+    {
+        int bytes = incoming[from].Payload.Length;
+        int count = 1;
+        while (from + count < incoming.Count && bytes + incoming[from + count].Payload.Length <= AppendBytesMax)
+        {
+            bytes += incoming[from + count++].Payload.Length;
+        }
+
+        return count;
+    }
+
+    private bool IsKnown(GroupLogEntry entry) =>
+        entry.Index <= _log.BaseIndex || (entry.Index <= _lastIndex && _log.TermAt(entry.Index) == entry.Term);
+
+    private async ValueTask<long> InstallAsync(ReadOnlyMemory<byte> reference, CancellationToken token)
+    {
+        if (_isInstallUnheard)
+        {
+            // The leader gave up before the last one was done. It goes on from there, or refers to another state.
+            _isInstallUnheard = false;
+            return _lastIndex;
+        }
+
+        var installed = await _host.TryInstallAsync(reference, token).ConfigureAwait(false)
+            ?? throw new SnapshotNotStagedException();
+        await BeginBehindAsync(installed).ConfigureAwait(false);
+        _committed.Advance(installed.Index);
+        _applied.Advance(installed.Index);
+        _isInstallUnheard = true;
+        return installed.Index;
+    }
+
+    private async ValueTask BeginBehindAsync(InstalledSnapshot installed)
+    {
+        await _log.ResetAsync(installed.Index, installed.Term, CancellationToken.None).ConfigureAwait(false);
+        NoteConfigurations(0, []);
+        await SeeConfigurationAsync(0).ConfigureAwait(false);
+        _isWhole = false;
+        Volatile.Write(ref _lastIndex, installed.Index);
+        Volatile.Write(ref _agreedIndex, installed.Index);
+    }
+
+    /// <summary>Keeps in mind the changes of membership that are not committed yet; what was there from an index on is
+    /// gone.</summary>
+    private void NoteConfigurations(long from, IReadOnlyList<GroupLogEntry> appended)
+    {
+        _scanTo = Math.Min(_scanTo, from - 1);
+        _configurations.RemoveAll(entry => entry.Index >= from);
+        _configurations.AddRange(appended.Where(entry => entry.Kind == GroupLogKinds.Configuration));
+    }
+
+    /// <summary>Without this a member that did not hear of the commit would give the group's newest member no vote, and
+    /// the group might find no leader.</summary>
+    private async ValueTask SeeConfigurationAsync(long from)
+    {
+        if (_configurations.Count > 0 && _configurations[^1] is var newest && newest.Index >= from)
+        {
+            _seenIndex = newest.Index;
+            await _host.SeeConfigurationAsync(newest.Index, newest.Payload).ConfigureAwait(false);
+        }
+        else if (_seenIndex >= from)
+        {
+            _seenIndex = 0;
+            await _host.SeeConfigurationAsync(from, null).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The newest membership among entries that are committed now; what the log held when it was opened has to
+    /// be looked through.</summary>
+    private async ValueTask TakeConfigurationAsync(long from, long to)
+    {
+        GroupLogEntry? newest = null;
+        for (long index = from; index <= Math.Min(to, _scanTo);)
+        {
+            var entries = await _log.ReadAsync(
+                index, Math.Min(to, _scanTo), ReplicateBytesMax, CancellationToken.None).ConfigureAwait(false);
+            foreach (var entry in entries.Where(entry => entry.Kind == GroupLogKinds.Configuration))
+            {
+                newest = entry;
+            }
+
+            index += entries.Count;
+        }
+
+        foreach (var entry in _configurations.Where(entry => entry.Index <= to))
+        {
+            newest = entry;
+        }
+
+        if (newest is { } found)
+        {
+            await _host.TakeConfigurationAsync(found.Index, found.Payload).ConfigureAwait(false);
+        }
+
+        _configurations.RemoveAll(entry => entry.Index <= to);
+    }
+
+    /// <summary>As many as one request may carry; null when the log was cut meanwhile.</summary>
+    private async ValueTask<RaftLogItem[]?> FindAsync(long startIndex, long endIndex, CancellationToken token)
+    {
+        try
+        {
+            long to = Math.Min(endIndex, startIndex + ReplicateEntriesMax - 1);
+            var entries = await _log.ReadAsync(startIndex, to, ReplicateBytesMax, token).ConfigureAwait(false);
+            return entries.Count == 0
+                ? null
+                : [.. entries.Select(e => new RaftLogItem(e.Term, e.Kind, isSnapshot: false, e.Payload))];
+        }
+        catch (ArgumentOutOfRangeException) when (startIndex <= _log.BaseIndex)
+        {
+            return null;
+        }
+    }
+
+    private async ValueTask<TResult> ReadReferenceAsync<TResult>(
+        ILogEntryConsumer<IRaftLogEntry, TResult> reader, CancellationToken token)
+    {
+        var reference = _host.MakeReference();
+        byte[] payload = SnapshotReferenceCodec.Encode(reference);
+        RaftLogItem[] items = [new RaftLogItem(reference.Term, GroupLogKinds.Nothing, isSnapshot: true, payload)];
+        var answer = await reader.ReadAsync<RaftLogItem, RaftLogItem[]>(items, reference.Index, token)
+            .ConfigureAwait(false);
+        return DotNextInternals.CorrectSnapshotAnswer(answer, _log.Term);
+    }
+}
+
+/// <summary>The state that a leader refers to is still being fetched; the leader asks again.</summary>
+internal sealed class SnapshotNotStagedException() : Exception("The shard's state is still being fetched.");

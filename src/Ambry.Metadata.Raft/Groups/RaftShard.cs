@@ -1,0 +1,358 @@
+using Ambry.Log;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Shards;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// One shard as a member of its Raft group: proposes commands when it leads, answers reads when it certainly leads, and
+/// otherwise says NoLeader, with the leader's name if it knows it. Commands wait in a bounded queue; two entries are on
+/// their way at most, while the next collects. Thread safe.
+/// </summary>
+internal sealed class RaftShard : IShard
+{
+    private const int InFlightMax = 2;
+
+    private readonly RaftGroup _group;
+    private readonly RaftGroupParts _parts;
+    private readonly CommandQueue _queue;
+    private readonly SemaphoreSlim _slots = new(InFlightMax, InFlightMax);
+    private readonly Guid _origin;
+    private readonly ILogger _logger;
+    private readonly IDisposable _gauge;
+    private readonly CommandLevelGuard? _levels;
+    private Task _loop = Task.CompletedTask;
+    private long _number;
+    private int _isLogFull;
+    private int _hasLeftToOthers;
+    private volatile bool _isOpen;
+
+    public RaftShard(RaftGroupParts parts, ShardLimits limits, IIdSource ids)
+    {
+        _parts = parts;
+        _group = new RaftGroup(parts);
+        _queue = new CommandQueue(limits);
+        _levels = parts.Shard == 0 ? new CommandLevelGuard(this, parts) : null;
+        _origin = ids.NextId();
+        _logger = parts.Logs.CreateLogger<RaftShard>();
+        _gauge = parts.Metrics.Watch(MetadataGauge.Leading, () => IsLeader ? 1 : 0);
+    }
+
+    public int Number => _parts.Shard;
+
+    public DataNodeId Self => _parts.Self;
+
+    /// <summary>Started, not stopped, and its log and state have not failed: it answers when it leads.</summary>
+    public bool IsOpen => _isOpen && !_group.HasFailed && !State.HasFailed;
+
+    /// <summary>One object for good; what is in it is swapped when a snapshot is installed.</summary>
+    public IShardState State => _parts.State;
+
+    public RaftGroup Group => _group;
+
+    public bool IsLeader => IsOpen && _group.IsLeader;
+
+    /// <summary>Who leads, as far as is known: a hint to whoever was answered NoLeader.</summary>
+    public DataNodeId? Leader => _isOpen ? _group.Leader : null;
+
+    /// <summary>Of the group, as last committed here.</summary>
+    public IReadOnlyList<DataNodeId> Members => _group.Members;
+
+    /// <summary>It neither votes nor leads yet.</summary>
+    public bool IsOnProbation => _parts.Members.IsOnProbation;
+
+    /// <summary>Takes part in the group.</summary>
+    public async ValueTask StartAsync(CancellationToken token)
+    {
+        await _group.StartAsync(token).ConfigureAwait(false);
+        _isOpen = true;
+        _loop = Task.Run(RunAsync, CancellationToken.None);
+    }
+
+    public MappingShardStatus Status() => new(
+        Number,
+        _isOpen ? _group.Role : MappingRole.None,
+        _group.State.Term,
+        Leader,
+        _group.State.LastEntryIndex,
+        _group.State.LastCommittedEntryIndex,
+        State.AppliedIndex,
+        State.FoldedIndex,
+        _parts.Log.BaseIndex,
+        Members);
+
+    /// <summary>The term of an entry that the log still knows; null otherwise.</summary>
+    public long? TermAt(long index) => _parts.Log.TermAt(index);
+
+    /// <summary>On the leader: adds a member. None when it is one afterwards; Unavailable when it did not catch up
+    /// yet: ask again.</summary>
+    public ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token) =>
+        _levels?.AddMemberAsync(node, token) ?? _group.AddMemberAsync(node, token);
+
+    /// <summary>On the leader: removes a member. None when it is none afterwards.</summary>
+    public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token) =>
+        _group.RemoveMemberAsync(node, token);
+
+    /// <summary>
+    /// Gives leadership away if it is here. What is on its way is answered first, and what comes meanwhile waits and is
+    /// told to look for the next leader: no outcome is left open.
+    /// </summary>
+    /// <returns>False as well when the proposals under way do not end in time.</returns>
+    public async ValueTask<bool> ResignAsync(CancellationToken token)
+    {
+        int held = 0;
+        try
+        {
+            while (held < InFlightMax)
+            {
+                if (!await _slots.WaitAsync(_parts.Timing.RequestTimeout, token).ConfigureAwait(false))
+                {
+                    return false;
+                }
+
+                held++;
+            }
+
+            return await _group.ResignAsync(token).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (held > 0)
+            {
+                _slots.Release(held);
+            }
+        }
+    }
+
+    /// <summary>Gives leadership to another member, if one takes it.</summary>
+    /// <returns>False when it stays here, or was not here.</returns>
+    public async ValueTask<bool> HandOverAsync(CancellationToken token)
+    {
+        if (!await ResignAsync(token).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        await _group.StandBackAsync(token).ConfigureAwait(false);
+        return !IsLeader;
+    }
+
+    /// <summary>Gives leadership away for good, before this member stops.</summary>
+    public async ValueTask DrainAsync(CancellationToken token)
+    {
+        await ResignAsync(token).ConfigureAwait(false);
+        await _group.DrainAsync(token).ConfigureAwait(false);
+    }
+
+    public ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token) =>
+        _levels is not null && CommandLevelGuard.RaisesLevel(command.Span)
+            ? _levels.RaiseAsync(command, token)
+            : EnqueueAsync(command, token);
+
+    /// <summary>Submits a command without the check of <see cref="CommandLevelGuard"/>.</summary>
+    public async ValueTask<CommandOutcome> EnqueueAsync(ReadOnlyMemory<byte> command, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        return IsLeader
+            ? await _queue.SubmitAsync(command, MetadataError.NoLeader, token).ConfigureAwait(false)
+            : new CommandOutcome(MetadataError.NoLeader);
+    }
+
+    public async ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
+        IsLeader
+            ? await _queue.SubmitPatientlyAsync(command, MetadataError.NoLeader).ConfigureAwait(false)
+            : new CommandOutcome(MetadataError.NoLeader);
+
+    public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token) =>
+        IsOpen && await _group.CanReadAsync(token).ConfigureAwait(false)
+            ? await ShardQueries.AnswerAsync(State, query, token).ConfigureAwait(false)
+            : ShardPage.Refused(MetadataError.NoLeader);
+
+    /// <summary>Leaves the group's talk, answers what waits, and closes the state.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _isOpen = false;
+        _gauge.Dispose();
+        _queue.Abandon(MetadataError.NoLeader);
+        await _group.DisposeAsync().ConfigureAwait(false);
+        await _loop.ConfigureAwait(false);
+        for (int i = 0; i < InFlightMax; i++)
+        {
+            await _slots.WaitAsync().ConfigureAwait(false);
+        }
+
+        await State.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task RunAsync()
+    {
+        while (await _queue.WaitAsync().ConfigureAwait(false))
+        {
+            await _slots.WaitAsync().ConfigureAwait(false);
+            var batch = new List<PendingCommand>();
+            _queue.TakeBatch(batch);
+            _ = CommitAsync(batch);
+        }
+    }
+
+    private async Task CommitAsync(List<PendingCommand> batch)
+    {
+        try
+        {
+            if (batch.Count > 0)
+            {
+                await ProposeAsync(batch).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure)
+        {
+            Log.ProposalFailed(_logger, failure, Number);
+            PendingCommand.AnswerAll(batch, MetadataError.Unavailable);
+        }
+        finally
+        {
+            _slots.Release();
+        }
+    }
+
+    private async ValueTask ProposeAsync(List<PendingCommand> batch)
+    {
+        if (!IsLeader)
+        {
+            PendingCommand.AnswerAll(batch, MetadataError.NoLeader);
+            return;
+        }
+
+        var refusal = await WaitForRoomAsync().ConfigureAwait(false);
+        if (refusal != MetadataError.None)
+        {
+            if (refusal == MetadataError.Full)
+            {
+                _ = LeaveToOthersAsync();
+            }
+
+            PendingCommand.AnswerAll(batch, refusal);
+            return;
+        }
+
+        var id = new BatchId(_origin, Interlocked.Increment(ref _number));
+        var waiting = _group.Applier.ExpectAsync(id);
+        try
+        {
+            ReadOnlyMemory<byte>[] commands = [.. batch.Where(p => !p.Command.IsEmpty).Select(p => p.Command)];
+            byte[] entry = BatchEnvelope.Encode(id, BatchCodec.Encode(commands));
+            await AnswerAsync(batch, new RaftProposal(_group.State.Term, entry), waiting).ConfigureAwait(false);
+        }
+        finally
+        {
+            _group.Applier.Forget(id);
+        }
+    }
+
+    private async ValueTask<MetadataError> WaitForRoomAsync()
+    {
+        using var limit = new CancellationTokenSource(_parts.Timing.ProposalTimeout, _parts.Time);
+        try
+        {
+            return await State.WaitForRoomAsync(limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            return MetadataError.Busy;
+        }
+    }
+
+    /// <summary>
+    /// Also after leadership was lost the entry may be committed by the next leader, and then its outcomes come by way
+    /// of the log: that is waited for as long as a proposal may take.
+    /// </summary>
+    private async ValueTask AnswerAsync(
+        List<PendingCommand> batch, RaftProposal proposal, Task<CommandOutcome[]?> waiting)
+    {
+        long began = _parts.Time.GetTimestamp();
+        var timeout = _parts.Timing.ProposalTimeout;
+        try
+        {
+            using var limit = new CancellationTokenSource(timeout, _parts.Time);
+            await _group.ReplicateAsync(proposal, limit.Token).AsTask()
+                .WaitAsync(timeout, _parts.Time).ConfigureAwait(false);
+            Volatile.Write(ref _hasLeftToOthers, 0);
+            NoteLogFull(null);
+        }
+        catch (Exception failure) when (failure is not TimeoutException && !proposal.MayBeAppended)
+        {
+            NoteLogFull(failure as LogFullException);
+            PendingCommand.AnswerAll(
+                batch, failure is LogFullException ? MetadataError.Full : MetadataError.NoLeader);
+            return;
+        }
+        catch (Exception failure)
+        {
+            Log.ProposalFailed(_logger, failure, Number);
+        }
+
+        var rest = timeout - _parts.Time.GetElapsedTime(began);
+        Answer(batch, await OutcomesAsync(waiting, rest).ConfigureAwait(false));
+    }
+
+    private async ValueTask<CommandOutcome[]?> OutcomesAsync(Task<CommandOutcome[]?> waiting, TimeSpan rest)
+    {
+        try
+        {
+            return await waiting.WaitAsync(rest > TimeSpan.Zero ? rest : TimeSpan.Zero, _parts.Time)
+                .ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private static void Answer(List<PendingCommand> batch, CommandOutcome[]? outcomes)
+    {
+        if (outcomes is null)
+        {
+            PendingCommand.AnswerAll(batch, MetadataError.Unavailable);
+            return;
+        }
+
+        int next = 0;
+        foreach (var pending in batch)
+        {
+            pending.Completion.TrySetResult(pending.Command.IsEmpty ? CommandOutcome.Done : outcomes[next++]);
+        }
+    }
+
+    /// <summary>
+    /// Another member's disk may have room. Asked for once: when none has, somebody has to lead, for reading.
+    /// </summary>
+    private async Task LeaveToOthersAsync()
+    {
+        if (Interlocked.Exchange(ref _hasLeftToOthers, 1) == 0)
+        {
+            await Task.Yield();
+            await HandOverAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    private void NoteLogFull(LogFullException? full)
+    {
+        int now = full is null ? 0 : 1;
+        if (Interlocked.Exchange(ref _isLogFull, now) == now)
+        {
+            return;
+        }
+
+        if (full is not null)
+        {
+            Metadata.Log.LogFull(_logger, full, Number);
+            _ = LeaveToOthersAsync();
+        }
+        else
+        {
+            Metadata.Log.LogHasRoom(_logger, Number);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using System.Net;
+using System.Threading.Channels;
+using Ambry.Protocol;
+using Microsoft.AspNetCore.Connections;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>
+/// The connections of one group over the mapping's streams: those it opens to other members, and those that they open
+/// here. Thread safe.
+/// </summary>
+internal sealed class RaftTransport(int channel, IMappingClient client) : IConnectionFactory, IConnectionListenerFactory
+{
+    private const int PendingMax = 32;
+
+    private volatile Listener? _listener;
+
+    public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken)
+    {
+        var member = MemberSet.NodeOf(endpoint);
+        var stream = await client.OpenStreamAsync(member, channel, cancellationToken).ConfigureAwait(false);
+        return new RaftConnection(stream, endpoint, member);
+    }
+
+    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    {
+        var listener = new Listener(this, endpoint);
+        _listener = listener;
+        return ValueTask.FromResult<IConnectionListener>(listener);
+    }
+
+    /// <summary>Hands a stream to the group; completes when the group is done with it, or at once when it does not
+    /// listen.</summary>
+    public async Task ServeAsync(Stream stream, CancellationToken token)
+    {
+        if (_listener is not { } listener)
+        {
+            return;
+        }
+
+        var connection = new RaftConnection(stream, listener.EndPoint);
+        await using (connection.ConfigureAwait(false))
+        {
+            using var registration = token.Register(connection.Abort);
+            if (listener.TryOffer(connection))
+            {
+                await connection.Closed.ConfigureAwait(false);
+            }
+        }
+    }
+
+    private sealed class Listener(RaftTransport owner, EndPoint endPoint) : IConnectionListener
+    {
+        private readonly Channel<RaftConnection> _arrived = Channel.CreateBounded<RaftConnection>(
+            new BoundedChannelOptions(PendingMax) { SingleReader = true });
+
+        public EndPoint EndPoint => endPoint;
+
+        public bool TryOffer(RaftConnection connection) => _arrived.Writer.TryWrite(connection);
+
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
+        {
+            while (await _arrived.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
+            {
+                if (_arrived.Reader.TryRead(out var connection))
+                {
+                    return connection;
+                }
+            }
+
+            return null;
+        }
+
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default)
+        {
+            Interlocked.CompareExchange(ref owner._listener, null, this);
+            _arrived.Writer.TryComplete();
+            while (_arrived.Reader.TryRead(out var connection))
+            {
+                connection.Abort();
+            }
+
+            return ValueTask.CompletedTask;
+        }
+
+        public ValueTask DisposeAsync() => UnbindAsync(CancellationToken.None);
+    }
+}

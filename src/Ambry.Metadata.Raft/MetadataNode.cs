@@ -1,0 +1,315 @@
+using Ambry.Log;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Remote;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft;
+
+/// <summary>
+/// One member of a replicated mapping: a node log, and of every shard a state and a place in its Raft group. Thread
+/// safe.
+/// </summary>
+public sealed class MetadataNode : IMappingService, IAsyncDisposable
+{
+    private const int ProposalCommandsMax = 1000;
+    private const int ProposalBytesMax = 512 * 1024;
+
+    private static readonly TimeSpan DrainPoll = TimeSpan.FromMilliseconds(50);
+
+    private readonly MetadataNodeSetup _setup;
+    private readonly MemberParts _parts;
+    private readonly ILogger _logger;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly PeriodicTimer _timer;
+    private readonly List<RaftShard> _shards = [];
+    private readonly List<IDisposable> _gauges = [];
+    private readonly BalancePace _balancing = new();
+    private IMappingCalls? _calls;
+    private MemberSnapshots? _snapshots;
+    private ShardRepair? _repair;
+    private Task _loop = Task.CompletedTask;
+    private volatile bool _isStarted;
+    private volatile bool _isDraining;
+    private int _isDisposed;
+
+    private MetadataNode(MetadataNodeSetup setup, MemberParts parts, ILogger logger)
+    {
+        _setup = setup;
+        _parts = parts;
+        _logger = logger;
+        _timer = new PeriodicTimer(setup.Timing.CarePeriod, setup.Time);
+    }
+
+    /// <summary>Every shard has a leader that this member knows, and this member's own copies are well.</summary>
+    public bool IsReady => _isStarted && _shards.TrueForAll(shard => shard.IsOpen && shard.Leader is not null);
+
+    public DataNodeId Self => _setup.Self;
+
+    internal IReadOnlyList<RaftShard> Shards => _shards;
+
+    /// <summary>Of the system shard as applied here.</summary>
+    internal BucketCatalog Catalog => _parts.Catalog;
+
+    /// <summary>
+    /// Opens the member's folder, or creates it; takes over what a single member left there. Returns before the shards
+    /// have leaders, and before they take part when they have to wait: see <see cref="IsReady"/>.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed, or another process has the folder.</exception>
+    /// <exception cref="CorruptRecordException">What is stored is damaged.</exception>
+    public static async ValueTask<MetadataNode> OpenAsync(MetadataNodeSetup setup, CancellationToken token)
+    {
+        setup.Options.Validate();
+        var logger = setup.Logs.CreateLogger<MetadataNode>();
+        var parts = new MemberParts(setup, logger);
+        MetadataNode? node = null;
+        try
+        {
+            await parts.OpenAsync(token).ConfigureAwait(false);
+            node = new MetadataNode(setup, parts, logger);
+            await node.CreateShardsAsync(token).ConfigureAwait(false);
+            Log.MemberOpened(logger, setup.Self.ToString(), setup.Folder, node._shards.Count);
+            node._loop = node.RunAsync();
+            return node;
+        }
+        catch
+        {
+            IAsyncDisposable opened = node is null ? parts : node;
+            await opened.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>All that are members of some shard, as known here.</summary>
+    public IReadOnlyList<MappingMember> Members()
+    {
+        var leaders = _shards.Select(shard => shard.Leader).ToArray();
+        return
+        [
+            .. _shards.SelectMany(shard => shard.Members)
+                .GroupBy(node => node)
+                .Select(group => new MappingMember(group.Key, group.Count(), leaders.Count(l => l == group.Key)))
+                .OrderBy(member => member.Node.Host, StringComparer.Ordinal)
+                .ThenBy(member => member.Node.Port),
+        ];
+    }
+
+    public MappingStatus Status() => new(Self, [.. _shards.Select(shard => shard.Status())]);
+
+    /// <summary>Whether this member leads a shard now.</summary>
+    public bool Leads(int shard) => shard < _shards.Count && _shards[shard].IsLeader;
+
+    /// <summary>Gives all leadership away, so that stopping interrupts nobody; it leads nothing afterwards.</summary>
+    public async ValueTask DrainAsync(CancellationToken token)
+    {
+        _isDraining = true;
+        await Task.WhenAll(_shards.Select(shard => shard.DrainAsync(token).AsTask())).ConfigureAwait(false);
+        var timing = _setup.Timing;
+        for (int i = 0; i < 2 * timing.ElectionMaxMilliseconds / DrainPoll.TotalMilliseconds; i++)
+        {
+            if (_shards.TrueForAll(shard => shard.Leader is { } leader && (leader != Self || shard.Members.Count == 1)))
+            {
+                return;
+            }
+
+            await Task.Delay(DrainPoll, _setup.Time, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<MappingAnswer> CallMappingAsync(ReadOnlyMemory<byte> request, CancellationToken token) =>
+        _calls?.CallMappingAsync(request, token)
+        ?? ValueTask.FromResult(new MappingAnswer(PeerError.ReplicaUnavailable, default));
+
+    /// <inheritdoc/>
+    public bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) => MappingRights.Allows(caller, request);
+
+    /// <inheritdoc/>
+    public Task ServeStreamAsync(int channel, Stream stream, CancellationToken token) =>
+        channel >= 0 && channel < _shards.Count
+            ? _shards[channel].Group.ServeAsync(stream, token)
+            : _calls?.ServeStreamAsync(channel, stream, token) ?? Task.CompletedTask;
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
+        {
+            return;
+        }
+
+        _gauges.ForEach(gauge => gauge.Dispose());
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _loop.ConfigureAwait(false);
+        if (_snapshots is { } snapshots)
+        {
+            await snapshots.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await Task.WhenAll(_shards.Select(shard => shard.DisposeAsync().AsTask())).ConfigureAwait(false);
+        _timer.Dispose();
+        await _parts.DisposeAsync().ConfigureAwait(false);
+        _stop.Dispose();
+        Metadata.Log.Closed(_logger, _setup.Folder);
+    }
+
+    /// <summary>One round of what the loop does: log given back, groups cared for, leadership spread.</summary>
+    internal async ValueTask CareOnceAsync(CancellationToken token)
+    {
+        foreach (var shard in _shards.Where(shard => shard.IsOpen || (_isStarted && shard.State.HasFailed)))
+        {
+            await _repair!.LookAsync(shard, token).ConfigureAwait(false);
+            if (shard.Group.HasFailed)
+            {
+                continue;
+            }
+
+            await _parts.Logs.For(shard.Number).TruncateToAsync(NeededFrom(shard), token).ConfigureAwait(false);
+            await shard.Group.CareAsync(token).ConfigureAwait(false);
+        }
+
+        int led = _shards.Count(shard => shard.IsLeader);
+        if (!_isDraining && _balancing.IsDue(led) && await BalanceOnceAsync(token).ConfigureAwait(false))
+        {
+            _balancing.Tried(led);
+        }
+    }
+
+    /// <summary>
+    /// What a shard's log may begin behind. It holds on to what a member that fetches its state will need next, but not
+    /// at the price of the disk.
+    /// </summary>
+    private long NeededFrom(RaftShard shard)
+    {
+        long needed = shard.State.FoldedIndex;
+        if (shard.Group.LacksState && shard.Leader is { } leader && leader != Self)
+        {
+            // The leader's copy is whole and has all that is committed: it is fetched from there, not from the log.
+            needed = Math.Max(needed, shard.Group.State.LastCommittedEntryIndex);
+        }
+
+        return _parts.Logs.UsedBytes < _setup.LogOptions.HoldBytesMax && _snapshots is { } snapshots
+            ? Math.Min(needed, Math.Min(
+                snapshots.Source.NeededFrom(shard.Number), snapshots.Groups.NeededFrom(shard.Number)))
+            : needed;
+    }
+
+    /// <summary>
+    /// Gives up one shard when this member leads more than its share among those that answer; whoever is elected in its
+    /// place may be over its share too, so it takes a few rounds.
+    /// </summary>
+    internal async ValueTask<bool> BalanceOnceAsync(CancellationToken token)
+    {
+        if (IsChangingMembers())
+        {
+            return false;
+        }
+
+        var led = _shards.Where(shard => shard.IsLeader).ToArray();
+        int live = led.SelectMany(shard => shard.Group.LiveMembers).Distinct().Count();
+        int share = (_shards.Count + Math.Max(live, 1) - 1) / Math.Max(live, 1);
+        if (led.Length <= share)
+        {
+            return false;
+        }
+
+        var given = led[_setup.Ids.NextInt(led.Length)];
+        Log.Balancing(_logger, led.Length, _shards.Count, given.Number);
+        return await given.HandOverAsync(token).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Somebody is added or removed, shard by shard. A newcomer cannot take its share before the end, and a shard whose
+    /// leader goes meanwhile has to begin with it anew.
+    /// </summary>
+    private bool IsChangingMembers() => _shards.Exists(shard => shard.Group.IsChangingMembers
+        || !_shards[0].Members.ToHashSet().SetEquals(shard.Members));
+
+    private async ValueTask CreateShardsAsync(CancellationToken token)
+    {
+        _snapshots = new MemberSnapshots(this, _parts.States, _setup);
+        _repair = new ShardRepair(_snapshots.Groups, _parts.Logs, _setup.Time, _logger);
+        var snapshots = _setup.Snapshots?.Invoke(this) ?? _snapshots.Groups;
+        var limits = ShardLimits.From(_setup.Options);
+        limits = limits with
+        {
+            BatchCommands = Math.Min(limits.BatchCommands, ProposalCommandsMax),
+            BatchBytes = Math.Min(limits.BatchBytes, ProposalBytesMax),
+        };
+        for (int i = 0; i < _parts.States.Count; i++)
+        {
+            await GroupOpening.ReconcileAsync(i, _parts.Logs.For(i), _parts.States[i], snapshots, token)
+                .ConfigureAwait(false);
+            var parts = new RaftGroupParts(
+                i, Self, _parts.Logs.For(i), _parts.States[i], _parts.Catalog, _parts.Members[i], _setup.Client,
+                _setup.Timing, _setup.Time, _setup.Logs)
+            { Snapshots = snapshots, Metrics = _setup.Options.Metrics };
+            _shards.Add(new RaftShard(parts, limits, _setup.Ids));
+        }
+
+        var metrics = _setup.Options.Metrics;
+        _gauges.Add(metrics.Watch(MetadataGauge.Shards, () => _shards.Count));
+        _gauges.Add(metrics.Watch(MetadataGauge.Leaderless, () => _shards.Count(shard => shard.Leader is null)));
+        _calls = _setup.Calls?.Invoke(this) ?? MappingService.Of(this, _setup, _snapshots);
+    }
+
+    private async Task RunAsync()
+    {
+        await Task.Yield();
+        try
+        {
+            await StartShardsAsync().ConfigureAwait(false);
+            while (await _timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
+            {
+                await CareSafelyAsync().ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            // The member is closing.
+            return;
+        }
+    }
+
+    /// <summary>
+    /// A member that heard a leader just before it stopped has forgotten that it must not vote for another one while
+    /// the
+    /// leader's lease lasts; so it waits that long.
+    /// </summary>
+    private async ValueTask StartShardsAsync()
+    {
+        if (_parts.HasPast && _parts.Members.Exists(members => members.IsOneOfSeveral))
+        {
+            await Task.Delay(_setup.Timing.ElectionMax, _setup.Time, _stop.Token).ConfigureAwait(false);
+        }
+
+        await new FirstStart(_setup, _parts, _logger).RunAsync(_stop.Token).ConfigureAwait(false);
+        await Task.WhenAll(_shards.Select(StartAsync)).ConfigureAwait(false);
+        _isStarted = true;
+    }
+
+    private async Task StartAsync(RaftShard shard)
+    {
+        try
+        {
+            await shard.StartAsync(_stop.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!_stop.IsCancellationRequested)
+        {
+            Log.RaftStartFailed(_logger, failure, shard.Number);
+        }
+    }
+
+    private async ValueTask CareSafelyAsync()
+    {
+        try
+        {
+            await CareOnceAsync(_stop.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            Log.CareFailed(_logger, failure);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Shards;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>
+/// A shard whose word that a bucket is closed is not the last one: another process may have closed it for a moment, to
+/// see whether it is empty, or made a bucket of the name anew. The copy of the buckets is brought up to date, and the
+/// shard is asked once more.
+/// </summary>
+internal sealed class CatalogShard(IShard shard, SystemView view) : IShard
+{
+    public int Number => shard.Number;
+
+    public bool IsOpen => shard.IsOpen;
+
+    public async ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token)
+    {
+        var outcome = await shard.SubmitAsync(command, token).ConfigureAwait(false);
+        return outcome.Error == MetadataError.NoSuchBucket
+            && await view.CatchUpAsync(token).ConfigureAwait(false) == MetadataError.None
+            ? await shard.SubmitAsync(command, token).ConfigureAwait(false)
+            : outcome;
+    }
+
+    public ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
+        shard.SubmitPatientlyAsync(command);
+
+    public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token)
+    {
+        var page = await shard.ReadAsync(query, token).ConfigureAwait(false);
+        return page.Error == MetadataError.NoSuchBucket
+            && await view.CatchUpAsync(token).ConfigureAwait(false) == MetadataError.None
+            ? await shard.ReadAsync(query, token).ConfigureAwait(false)
+            : page;
+    }
+
+    public ValueTask DisposeAsync() => shard.DisposeAsync();
+}

@@ -1,0 +1,49 @@
+using Ambry.Metadata.Storage.Snapshots;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>What a process uses a replicated mapping with. Made before anything is asked.</summary>
+internal sealed class ClusterMetadataParts
+{
+    private readonly ILocalMember? _local;
+    private readonly TimeSpan _leaderlessLimit;
+
+    public ClusterMetadataParts(ClusterMetadataSetup setup, ILogger logger)
+    {
+        _local = setup.Local switch
+        {
+            MetadataNode node => new NodeMember(node),
+            ILocalMember member => member,
+            _ => null,
+        };
+        _leaderlessLimit = setup.LeaderlessLimit;
+        var client = setup is { Self: { } self, Local: { } local }
+            ? new LocalFirstClient(self, local, setup.Client)
+            : setup.Client;
+        IEnumerable<DataNodeId> seeds = setup.Self is { } own ? [.. setup.Seeds, own] : setup.Seeds;
+        var limits = new RemoteLimits(setup.CallTimeout, setup.AttemptTimeout, setup.CallTimeout * 3);
+        Snapshots = new SnapshotReading(
+            MappingSnapshots.Over(client, setup.Time), new SnapshotPullOptions(), setup.Ids, setup.Time, logger);
+        Caller = new MemberCaller(
+            new MappingDirectory([.. seeds], setup.Time, logger), client, limits, setup.Ids, setup.Time, logger);
+        Poll = new MemberPoll(Caller, setup.StatusPeriod, logger);
+        Release = new MemberRelease(Caller, Poll, ShardOf(0));
+        View = new SystemView(Caller, ShardOf(0), setup.WatchPeriod, setup.StaleAfter, logger);
+    }
+
+    public MemberCaller Caller { get; }
+
+    /// <summary>Reads shards of members as a whole.</summary>
+    public SnapshotReading Snapshots { get; }
+
+    public MemberPoll Poll { get; }
+
+    /// <summary>What all members know.</summary>
+    public MemberRelease Release { get; }
+
+    public SystemView View { get; }
+
+    public RemoteShard ShardOf(int number) => new(number, Caller, _local, _leaderlessLimit);
+}

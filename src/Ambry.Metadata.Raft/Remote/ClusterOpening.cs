@@ -1,0 +1,50 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>Waits until the members of a mapping answer. Stateless.</summary>
+internal static class ClusterOpening
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan SayEvery = TimeSpan.FromSeconds(5);
+
+    /// <exception cref="IOException">They did not in time.</exception>
+    public static async ValueTask RunAsync(
+        ClusterMetadataParts parts, ClusterMetadataSetup setup, ILogger logger, CancellationToken token)
+    {
+        long started = setup.Time.GetTimestamp();
+        var said = TimeSpan.Zero;
+        while (await TryAsync(parts, token).ConfigureAwait(false) is { } reason)
+        {
+            var elapsed = setup.Time.GetElapsedTime(started);
+            string members = string.Join(", ", parts.Caller.Directory.Members);
+            if (elapsed >= setup.OpenTimeout)
+            {
+                throw new IOException(
+                    $"The mapping could not be opened within {setup.OpenTimeout.TotalSeconds:0} s: {reason}. "
+                    + $"Asked: {members}.");
+            }
+
+            if (elapsed - said >= SayEvery)
+            {
+                said = elapsed;
+                Log.ClusterAwaited(logger, elapsed.TotalSeconds, reason, members);
+            }
+
+            await Task.Delay(Pause, setup.Time, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Null when it is open; else what is missing.</summary>
+    private static async ValueTask<string?> TryAsync(ClusterMetadataParts parts, CancellationToken token)
+    {
+        await parts.Poll.RunOnceAsync(token).ConfigureAwait(false);
+        if (parts.Caller.Directory.ShardCount == 0)
+        {
+            return "no member answers";
+        }
+
+        var error = await parts.View.CatchUpAsync(token).ConfigureAwait(false);
+        return error == MetadataError.None ? null : $"the system shard answers {error}";
+    }
+}

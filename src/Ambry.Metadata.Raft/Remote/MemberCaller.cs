@@ -1,0 +1,248 @@
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>How a call ended.</summary>
+internal enum CallEnd
+{
+    /// <summary>The reply says what was asked for.</summary>
+    Done,
+
+    /// <summary>No leader was found in time; it certainly had no effect.</summary>
+    NoLeader,
+
+    /// <summary>The member has too much to do; it certainly had no effect.</summary>
+    Busy,
+
+    /// <summary>Whether it had an effect is not known.</summary>
+    Unknown,
+}
+
+/// <param name="Payload">With Done.</param>
+internal readonly record struct CallResult(CallEnd End, ReadOnlyMemory<byte> Payload);
+
+/// <summary>A request to whoever leads a shard.</summary>
+/// <param name="MayRepeat">It changes nothing: it may be asked again when its fate is unknown.</param>
+/// <param name="Limit">Of all attempts together.</param>
+internal readonly record struct LeaderCall(int Shard, MappingRequest Request, bool MayRepeat, TimeSpan Limit);
+
+/// <summary>
+/// Finds the leader of a shard and asks it: follows hints, tries other members, waits through a fail-over, each within
+/// limits. What changes something is repeated only when it certainly had no effect. Thread safe.
+/// </summary>
+internal sealed class MemberCaller(
+    MappingDirectory directory,
+    IMappingClient client,
+    RemoteLimits limits,
+    IIdSource ids,
+    TimeProvider time,
+    ILogger logger)
+{
+    public MappingDirectory Directory => directory;
+
+    public RemoteLimits Limits => limits;
+
+    public TimeProvider Time => time;
+
+    /// <param name="token">Ends the search for a leader; a change that was sent is waited for.</param>
+    public async ValueTask<CallResult> CallLeaderAsync(LeaderCall call, CancellationToken token)
+    {
+        var search = new LeaderSearch(this, call);
+        while (true)
+        {
+            token.ThrowIfCancellationRequested();
+            if (directory.Choose(call.Shard, search.Asked, ids.NextInt(1 << 16)) is not { } node)
+            {
+                if (search.IsOver)
+                {
+                    return search.Ended;
+                }
+
+                await PauseAsync(search.NextPause(), token).ConfigureAwait(false);
+                continue;
+            }
+
+            if (await search.AskAsync(node, token).ConfigureAwait(false) is { } result)
+            {
+                return result;
+            }
+        }
+    }
+
+    /// <summary>Asks one member once. Null when there is no usable answer.</summary>
+    public async ValueTask<MappingReply?> CallMemberAsync(
+        DataNodeId node, MappingRequest request, TimeSpan limit, CancellationToken token)
+    {
+        var (reply, _) = await SendAsync(node, MappingRequestCodec.Encode(request), limit, token)
+            .ConfigureAwait(false);
+        return reply;
+    }
+
+    private async ValueTask<(MappingReply? Reply, bool WasSent)> SendAsync(
+        DataNodeId node, byte[] request, TimeSpan limit, CancellationToken token)
+    {
+        // Not a timer that cancels the source: one that fires as the call ends would meet a disposed one, and throw
+        // where nobody can catch it.
+        using var limited = new CancellationTokenSource(limit, time);
+        using var source = CancellationTokenSource.CreateLinkedTokenSource(token, limited.Token);
+        MappingAnswer answer;
+        try
+        {
+            answer = await client.CallMappingAsync(node, request, source.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return (null, WasSent: true);
+        }
+
+        if (answer.Error != PeerError.None)
+        {
+            Log.MemberSilent(logger, node, answer.Error);
+
+            // A listener that serves no mapping says so before it looks at a request.
+            return (null, answer.WasSent && answer.Error != PeerError.BadRequest);
+        }
+
+        if (MappingReply.TryDecode(answer.Body) is not { } reply)
+        {
+            Log.NotAnAnswer(logger, node);
+            return (null, WasSent: true);
+        }
+
+        return (reply, WasSent: true);
+    }
+
+    /// <summary>Waits, but not when a leader turns up meanwhile.</summary>
+    private async ValueTask PauseAsync(TimeSpan pause, CancellationToken token)
+    {
+        await directory.ChangedAsync().WaitAsync(Jittered(pause), time, token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        token.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Between half of it and all of it.</summary>
+    private TimeSpan Jittered(TimeSpan pause) => (pause / 2) + (pause / 2 * (ids.NextInt(1000) / 1000.0));
+
+    /// <summary>One call on its way to the leader. Used by one caller.</summary>
+    private sealed class LeaderSearch(MemberCaller caller, LeaderCall call)
+    {
+        private readonly HashSet<DataNodeId> _asked = [];
+        private readonly long _started = caller.Time.GetTimestamp();
+        private TimeSpan _pause = caller.Limits.PauseMin;
+        private DataNodeId? _unreached;
+        private DataNodeId? _named;
+
+        // Whom others are asked to pass the request on to.
+        private DataNodeId? _bypassed;
+        private byte[]? _request;
+        private bool _hasFailed;
+
+        public IReadOnlySet<DataNodeId> Asked => _asked;
+
+        public bool IsOver => Elapsed >= call.Limit;
+
+        /// <summary>What to say when it is over.</summary>
+        public CallResult Ended => new(_hasFailed ? CallEnd.Unknown : CallEnd.NoLeader, default);
+
+        private TimeSpan Elapsed => caller.Time.GetElapsedTime(_started);
+
+        /// <summary>Begins another round.</summary>
+        public TimeSpan NextPause()
+        {
+            _asked.Clear();
+            var pause = _pause;
+            _pause = _pause * 2 < caller.Limits.PauseMax ? _pause * 2 : caller.Limits.PauseMax;
+            return pause;
+        }
+
+        /// <summary>Null when others are to be asked.</summary>
+        public async ValueTask<CallResult?> AskAsync(DataNodeId node, CancellationToken token)
+        {
+            _asked.Add(node);
+            Encode(node);
+
+            // From here on a change is not cancelled: it may be on its way.
+            var (reply, wasSent) = await caller.SendAsync(
+                node, _request!, AttemptLimit(), call.MayRepeat ? token : CancellationToken.None)
+                .ConfigureAwait(false);
+            if (_bypassed is { } lost && reply is not { Status: ReplyStatus.Done or ReplyStatus.Busy })
+            {
+                caller.Directory.EndBypass(lost);
+            }
+
+            if (reply is null)
+            {
+                caller.Directory.Suspect(node);
+                _unreached = node;
+                return wasSent && !call.MayRepeat ? new CallResult(CallEnd.Unknown, default) : null;
+            }
+
+            switch (reply.Status)
+            {
+                case ReplyStatus.Done:
+                    NoteWay(node);
+                    return new CallResult(CallEnd.Done, reply.Payload);
+                case ReplyStatus.NotLeader:
+                    _named = reply.Leader;
+                    caller.Directory.Hint(call.Shard, node, reply.Leader);
+                    return null;
+                case ReplyStatus.Busy:
+                    return new CallResult(CallEnd.Busy, default);
+                case ReplyStatus.Failed when !call.MayRepeat:
+                    return new CallResult(CallEnd.Unknown, default);
+                default:
+                    _hasFailed |= reply.Status == ReplyStatus.Failed;
+                    return null;
+            }
+        }
+
+        private void Encode(DataNodeId node)
+        {
+            var leader = caller.Directory.BypassedLeaderOf(call.Shard)
+                ?? (Elapsed >= caller.Limits.ForwardAfter ? _unreached : null);
+            var bypassed = leader == node ? null : leader;
+            if (_request is null || bypassed.HasValue != _bypassed.HasValue)
+            {
+                _request = MappingRequestCodec.Encode(Request(mayForward: bypassed is not null));
+            }
+
+            _bypassed = bypassed;
+        }
+
+        private MappingRequest Request(bool mayForward) => call.Request switch
+        {
+            SubmitRequest submit => submit with { MayForward = mayForward },
+            ReadRequest read => read with { MayForward = mayForward },
+            WatchRequest watch => watch with
+            {
+                Kind = mayForward ? MappingRequestKind.WatchThrough : MappingRequestKind.Watch,
+            },
+            _ => call.Request,
+        };
+
+        /// <summary>The leader answered: itself, or by way of a member that had named it.</summary>
+        private void NoteWay(DataNodeId node)
+        {
+            if (_bypassed is not { } leader)
+            {
+                caller.Directory.Confirm(call.Shard, node);
+                return;
+            }
+
+            caller.Directory.ConfirmThroughOthers(call.Shard);
+            if (leader == _named)
+            {
+                caller.Directory.Bypass(leader);
+            }
+        }
+
+        /// <summary>What is left of the time, but enough for an answer.</summary>
+        private TimeSpan AttemptLimit()
+        {
+            var left = call.Limit - Elapsed;
+            var least = caller.Limits.Attempt / 3;
+            return left < least ? least : left < caller.Limits.Attempt ? left : caller.Limits.Attempt;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Shards;
+using Ambry.Protocol;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>The member in this process. Thread safe.</summary>
+internal sealed class NodeMember(MetadataNode node) : ILocalMember
+{
+    public IShard? FindLed(int shard) =>
+        shard < node.Shards.Count && node.Shards[shard] is { IsLeader: true } led ? led : null;
+}
+
+/// <summary>A shard of a member as others ask for it. Thread safe.</summary>
+internal sealed class NodeShard(RaftShard shard) : IMemberShard
+{
+    public IShard Shard => shard;
+
+    public bool IsLeader => shard.IsLeader;
+
+    public DataNodeId? Leader => shard.Leader;
+
+    public MappingShardStatus Status() => shard.Status();
+
+    public ValueTask<MetadataError> AddMemberAsync(DataNodeId member, CancellationToken token) =>
+        shard.AddMemberAsync(member, token);
+
+    public ValueTask<MetadataError> WelcomeAsync(WelcomeRequest request, CancellationToken token) =>
+        shard.Group.WelcomeAsync(request, token);
+
+    public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token) =>
+        shard.RemoveMemberAsync(member, token);
+
+    /// <summary>Which of the others is elected then is the group's affair.</summary>
+    public async ValueTask<MetadataError> GiveLeadershipAsync(DataNodeId? to, CancellationToken token) =>
+        await shard.HandOverAsync(token).ConfigureAwait(false) ? MetadataError.None : MetadataError.NoLeader;
+}

@@ -1,0 +1,91 @@
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Shards;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>
+/// A shard on the members: asks whoever leads it, in this process without a message. A command takes effect at most
+/// once: it is repeated only when it certainly had none. Thread safe.
+/// </summary>
+/// <param name="local">The member in this process, if there is one.</param>
+/// <param name="leaderlessLimit">Without a leader for this long it is not open.</param>
+internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember? local, TimeSpan leaderlessLimit)
+    : IShard
+{
+    public int Number => number;
+
+    public bool IsOpen => !caller.Directory.Leaderless(leaderlessLimit).Contains(number);
+
+    public async ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        if (local?.FindLed(number) is { } led)
+        {
+            var outcome = await led.SubmitAsync(command, token).ConfigureAwait(false);
+            if (outcome.Error != MetadataError.NoLeader)
+            {
+                return outcome;
+            }
+        }
+
+        return await SubmitAsync(command, caller.Limits.Call, token).ConfigureAwait(false);
+    }
+
+    public async ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command)
+    {
+        var pause = caller.Limits.PauseMin;
+        long started = caller.Time.GetTimestamp();
+        while (true)
+        {
+            var outcome = await SubmitAsync(command, CancellationToken.None).ConfigureAwait(false);
+            bool mayGoOn = outcome.Error is MetadataError.Busy or MetadataError.NoLeader
+                && caller.Time.GetElapsedTime(started) < caller.Limits.Patient;
+            if (!mayGoOn)
+            {
+                return outcome;
+            }
+
+            await Task.Delay(pause, caller.Time, CancellationToken.None).ConfigureAwait(false);
+            pause = pause * 2 < caller.Limits.PauseMax ? pause * 2 : caller.Limits.PauseMax;
+        }
+    }
+
+    public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token)
+    {
+        if (local?.FindLed(number) is { } led)
+        {
+            var page = await led.ReadAsync(query, token).ConfigureAwait(false);
+            if (page.Error is not (MetadataError.NoLeader or MetadataError.Unavailable))
+            {
+                return page;
+            }
+        }
+
+        var call = new LeaderCall(number, new ReadRequest(number, false, query), MayRepeat: true, caller.Limits.Call);
+        var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
+        return result.End switch
+        {
+            CallEnd.Done => ReplyCodec.TryReadPage(result.Payload) ?? ShardPage.Refused(MetadataError.Unavailable),
+            CallEnd.Busy => ShardPage.Refused(MetadataError.Busy),
+            CallEnd.NoLeader => ShardPage.Refused(MetadataError.NoLeader),
+            _ => ShardPage.Refused(MetadataError.Unavailable),
+        };
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private async ValueTask<CommandOutcome> SubmitAsync(
+        ReadOnlyMemory<byte> command, TimeSpan limit, CancellationToken token)
+    {
+        var call = new LeaderCall(number, new SubmitRequest(number, false, command), MayRepeat: false, limit);
+        var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
+        return result.End switch
+        {
+            CallEnd.Done => ReplyCodec.TryReadOutcome(result.Payload)
+                ?? new CommandOutcome(MetadataError.Unavailable),
+            CallEnd.Busy => new CommandOutcome(MetadataError.Busy),
+            CallEnd.NoLeader => new CommandOutcome(MetadataError.NoLeader),
+            _ => new CommandOutcome(MetadataError.Unavailable),
+        };
+    }
+}

@@ -1,0 +1,148 @@
+using System.Diagnostics;
+using Ambry.Metadata.Codec;
+using Ambry.Metadata.Shards;
+using Ambry.Protocol;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>Reads of a shard as bytes; docs/formats.md, "Mapping: requests between nodes". Pure.</summary>
+internal static class ShardQueryCodec
+{
+    /// <summary>A state key has up to 1,200 bytes.</summary>
+    public const int MaxKeyBytes = 4096;
+
+    private const int MaxLimit = 1 << 20;
+    private const byte Get = 1;
+    private const byte Scan = 2;
+    private const byte Names = 3;
+    private const byte Version = 4;
+    private const byte Holds = 5;
+
+    public static void Write(RecordWriter writer, ShardQuery query)
+    {
+        switch (query)
+        {
+            case GetQuery get:
+                writer.Byte(Get);
+                WriteBucket(writer, get.Bucket);
+                writer.Bytes(get.Key.Span, MaxKeyBytes);
+                break;
+            case ScanQuery scan:
+                writer.Byte(Scan);
+                WriteBucket(writer, scan.Bucket);
+                writer.Bytes(scan.From.Span, MaxKeyBytes);
+                writer.Bytes(scan.To.Span, MaxKeyBytes);
+                writer.Count(scan.Limit, MaxLimit);
+                break;
+            case NamesQuery names:
+                writer.Byte(Names);
+                writer.Number((long)names.Owner.Value);
+                writer.Byte(names.Table);
+                writer.Bytes(names.From.Span, MaxKeyBytes);
+                writer.Bytes(names.To.Span, MaxKeyBytes);
+                writer.Count(names.PrefixBytes, ObjectKey.MaxBytes);
+                writer.Bytes(names.Delimiter.Span, MaxKeyBytes);
+                writer.Bool(names.WithVersions);
+                writer.Count(names.Limit, MaxLimit);
+                break;
+            case VersionQuery version:
+                writer.Byte(Version);
+                writer.Number((long)version.Owner.Value);
+                writer.Key(version.Key);
+                writer.OptionalNumber(version.Version);
+                break;
+            case HoldsQuery holds:
+                writer.Byte(Holds);
+                writer.Number((long)holds.Owner.Value);
+                writer.Key(holds.Key);
+                writer.Bool(holds.Blob is not null);
+                if (holds.Blob is { } blob)
+                {
+                    writer.Blob(blob);
+                }
+
+                writer.Bytes(holds.From.Span, MaxKeyBytes);
+                break;
+            default:
+                throw new UnreachableException();
+        }
+    }
+
+    /// <summary>Null, or a reader that failed, when it is no query.</summary>
+    public static ShardQuery? Read(ref RecordReader reader)
+    {
+        switch (reader.Byte())
+        {
+            case Get:
+                return new GetQuery(ReadBucket(ref reader), ReadKey(ref reader));
+            case Scan:
+                return new ScanQuery(
+                    ReadBucket(ref reader), ReadKey(ref reader), ReadKey(ref reader), ReadLimit(ref reader));
+            case Names:
+                return ReadNames(ref reader);
+            case Version:
+                return ReadVersion(ref reader);
+            case Holds:
+                return ReadHolds(ref reader);
+            default:
+                reader.Fail();
+                return null;
+        }
+    }
+
+    private static NamesQuery ReadNames(ref RecordReader reader)
+    {
+        var owner = BucketCodec.ReadId(ref reader);
+        byte table = reader.Byte();
+        return new NamesQuery(
+            table,
+            owner,
+            ReadKey(ref reader),
+            ReadKey(ref reader),
+            reader.Count(ObjectKey.MaxBytes),
+            ReadKey(ref reader),
+            reader.Bool(),
+            ReadLimit(ref reader));
+    }
+
+    private static VersionQuery ReadVersion(ref RecordReader reader)
+    {
+        var owner = BucketCodec.ReadId(ref reader);
+        var key = reader.Key();
+        return new VersionQuery(owner, key, reader.OptionalNumber());
+    }
+
+    private static HoldsQuery ReadHolds(ref RecordReader reader)
+    {
+        var owner = BucketCodec.ReadId(ref reader);
+        var key = reader.Key();
+        BlobId? blob = reader.Bool() ? reader.Blob() : null;
+        return new HoldsQuery(owner, key, blob, ReadKey(ref reader));
+    }
+
+    /// <summary>At least one row: a walk of none would never end.</summary>
+    private static int ReadLimit(ref RecordReader reader)
+    {
+        int limit = reader.Count(MaxLimit);
+        if (limit == 0)
+        {
+            reader.Fail();
+        }
+
+        return limit;
+    }
+
+    private static byte[] ReadKey(ref RecordReader reader) => reader.Bytes(MaxKeyBytes).ToArray();
+
+    private static void WriteBucket(RecordWriter writer, BucketId? bucket)
+    {
+        writer.Bool(bucket is not null);
+        if (bucket is { } id)
+        {
+            writer.Number((long)id.Value);
+        }
+    }
+
+    private static BucketId? ReadBucket(ref RecordReader reader) =>
+        reader.Bool() ? BucketCodec.ReadId(ref reader) : null;
+}

@@ -1,0 +1,71 @@
+using Ambry.Metadata.Codec;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>A member's view of its shards as bytes; docs/formats.md, "Mapping: requests between nodes". Pure.</summary>
+internal static class StatusCodec
+{
+    private const int MaxShards = State.SlotMap.Slots;
+
+    public static RecordWriter Write(MappingStatus status)
+    {
+        var writer = new RecordWriter();
+        NodeCodec.Write(writer, status.Self);
+        writer.Count(status.Shards.Count, MaxShards);
+        foreach (var shard in status.Shards)
+        {
+            Write(writer, shard);
+        }
+
+        return writer;
+    }
+
+    /// <summary>Null when it is none. Its shards are numbered from 0 in order.</summary>
+    public static MappingStatus? TryRead(ReadOnlyMemory<byte> source)
+    {
+        var reader = new RecordReader(source.Span);
+        var node = NodeCodec.Read(ref reader);
+        int count = reader.Count(MaxShards);
+        var shards = new List<MappingShardStatus>(Math.Min(count, 64));
+        while (shards.Count < count && !reader.Failed)
+        {
+            shards.Add(Read(ref reader, shards.Count));
+        }
+
+        return reader.AtEnd ? new MappingStatus(node, shards) : null;
+    }
+
+    private static void Write(RecordWriter writer, MappingShardStatus shard)
+    {
+        writer.Byte((byte)shard.Role);
+        writer.Number(shard.Term);
+        NodeCodec.WriteOptional(writer, shard.Leader);
+        writer.Number(shard.LastIndex);
+        writer.Number(shard.CommittedIndex);
+        writer.Number(shard.AppliedIndex);
+        writer.Number(shard.FoldedIndex);
+        writer.Number(shard.LogBaseIndex);
+        NodeCodec.WriteMany(writer, shard.Members);
+    }
+
+    private static MappingShardStatus Read(ref RecordReader reader, int number)
+    {
+        var role = (MappingRole)reader.Byte();
+        if (!Enum.IsDefined(role))
+        {
+            reader.Fail();
+        }
+
+        return new MappingShardStatus(
+            number,
+            role,
+            reader.NumberUpTo(long.MaxValue),
+            NodeCodec.ReadOptional(ref reader),
+            reader.NumberUpTo(long.MaxValue),
+            reader.NumberUpTo(long.MaxValue),
+            reader.NumberUpTo(long.MaxValue),
+            reader.NumberUpTo(long.MaxValue),
+            reader.NumberUpTo(long.MaxValue),
+            NodeCodec.ReadMany(ref reader));
+    }
+}

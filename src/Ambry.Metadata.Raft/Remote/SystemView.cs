@@ -1,0 +1,241 @@
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>
+/// This process's copy of the buckets, and its journal of changed settings: every change of the system shard in order,
+/// whoever brings it. At most a period behind while the system shard has a leader. Thread safe; guarded by
+/// <c>_gate</c>.
+/// </summary>
+/// <param name="staleAfter">As long without an answer, and the copy is old.</param>
+internal sealed class SystemView(
+    MemberCaller caller, RemoteShard system, TimeSpan period, TimeSpan staleAfter, ILogger logger)
+{
+    private const int ScanLimit = 512;
+
+    /// <summary>A table that changes faster than it is read has to be read again; this often in a row it is not.
+    /// </summary>
+    private const int MaxFullReads = 8;
+
+    private readonly Lock _gate = new();
+    private readonly CatchUpTurns _turns = new();
+    private ulong _position;
+
+    // Rises with every change of the copy.
+    private long _edition;
+    private bool _isStarted;
+    private long _freshAt = caller.Time.GetTimestamp();
+    private bool _wasStale;
+
+    public BucketCatalog Buckets { get; } = new();
+
+    /// <summary>How long ago the copy was certain to be whole.</summary>
+    public TimeSpan Age => caller.Time.GetElapsedTime(Volatile.Read(ref _freshAt));
+
+    /// <summary>So old that nobody may be served by it: buckets and access keys may have changed since.</summary>
+    public bool IsStale => Age > staleAfter;
+
+    /// <summary>
+    /// Brings in everything that was answered anywhere before this call. Callers that come together share one request.
+    /// </summary>
+    /// <returns>None, or why it is not known whether the copy is whole.</returns>
+    public ValueTask<MetadataError> CatchUpAsync(CancellationToken token) =>
+        _turns.RunAsync(() => FollowAsync(TimeSpan.Zero, CancellationToken.None), token);
+
+    /// <summary>Follows until cancelled.</summary>
+    public async Task RunAsync(CancellationToken token)
+    {
+        while (!token.IsCancellationRequested)
+        {
+            try
+            {
+                var error = await FollowAsync(period, token).ConfigureAwait(false);
+                NoteAge();
+                if (error != MetadataError.None)
+                {
+                    await Task.Delay(period / 4, caller.Time, token).ConfigureAwait(false);
+                }
+            }
+            catch (OperationCanceledException) when (token.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception failure)
+            {
+                Log.WatchFailed(logger, failure);
+                await Task.Delay(period, caller.Time, token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    /// <summary>Asks for news once, and waits for some; reads everything when that is what it takes.</summary>
+    private async ValueTask<MetadataError> FollowAsync(TimeSpan wait, CancellationToken token)
+    {
+        long asked = caller.Time.GetTimestamp();
+        var (since, isStarted) = Position();
+        var (error, page) = await AskAsync(since, wait, token).ConfigureAwait(false);
+        if (page is null)
+        {
+            return error;
+        }
+
+        if (!page.IsComplete || !isStarted)
+        {
+            return await ReadAllAsync(page.Position, token).ConfigureAwait(false);
+        }
+
+        lock (_gate)
+        {
+            // Another question may have brought as much meanwhile, and more.
+            if (page.Position > _position)
+            {
+                _position = page.Position;
+                _edition++;
+                Buckets.Apply(page.Buckets);
+                Buckets.Changes.Apply(page.Position, page.Buckets, page.Settings);
+            }
+
+            FreshLocked(asked);
+        }
+
+        return MetadataError.None;
+    }
+
+    private static int Milliseconds(TimeSpan wait) =>
+        (int)Math.Min(wait.TotalMilliseconds, MappingRequestCodec.MaxWaitMilliseconds);
+
+    private (ulong Position, bool IsStarted) Position()
+    {
+        lock (_gate)
+        {
+            return (_position, _isStarted);
+        }
+    }
+
+    private async ValueTask<(MetadataError Error, SystemChangePage? Page)> AskAsync(
+        ulong since, TimeSpan wait, CancellationToken token)
+    {
+        var request = new WatchRequest(MappingRequestKind.Watch, since, Milliseconds(wait));
+        var call = new LeaderCall(0, request, MayRepeat: true, caller.Limits.Call);
+        var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
+        return result.End switch
+        {
+            CallEnd.Done when ReplyCodec.TryReadChanges(result.Payload) is { } page => (MetadataError.None, page),
+            CallEnd.NoLeader => (MetadataError.NoLeader, null),
+            CallEnd.Busy => (MetadataError.Busy, null),
+            _ => (MetadataError.Unavailable, null),
+        };
+    }
+
+    /// <summary>
+    /// Reads all buckets while they go on changing, then what changed since before the reading began: the last word on
+    /// every record that it may have seen too early or too late. When the copy has changed since that was asked for, by
+    /// another question, this may be the older answer, and positions of two leaders do not tell: it is read once more.
+    /// </summary>
+    private async ValueTask<MetadataError> ReadAllAsync(ulong position, CancellationToken token)
+    {
+        for (int attempt = 0; attempt < MaxFullReads; attempt++)
+        {
+            var (scanned, buckets) = await ScanAsync(token).ConfigureAwait(false);
+            if (scanned != MetadataError.None)
+            {
+                return scanned;
+            }
+
+            long edition = Volatile.Read(ref _edition);
+            long asked = caller.Time.GetTimestamp();
+            var (error, page) = await AskAsync(position, TimeSpan.Zero, token).ConfigureAwait(false);
+            if (page is null)
+            {
+                return error;
+            }
+
+            if (page.IsComplete && TryReplace(edition, buckets, page, asked))
+            {
+                return MetadataError.None;
+            }
+
+            position = page.Position;
+        }
+
+        return MetadataError.Unavailable;
+    }
+
+    private async ValueTask<(MetadataError Error, List<BucketChange> Buckets)> ScanAsync(CancellationToken token)
+    {
+        var buckets = new List<BucketChange>();
+        ReadOnlyMemory<byte> from = StateKeys.Table(StateKeys.BucketTable);
+        while (true)
+        {
+            var query = new ScanQuery(null, from, StateKeys.Table(StateKeys.BucketTable + 1), ScanLimit);
+            var page = await system.ReadAsync(query, token).ConfigureAwait(false);
+            if (page.Error != MetadataError.None)
+            {
+                return (page.Error, buckets);
+            }
+
+            buckets.AddRange(page.Rows.Select(row => StoredValues.Bucket(row.Value!.Value))
+                .Select(bucket => new BucketChange(bucket.Record.Name, bucket)));
+            if (!page.IsTruncated || page.Rows.Count == 0)
+            {
+                return (MetadataError.None, buckets);
+            }
+
+            from = (byte[])[.. page.Rows[^1].Key.Span, 0];
+        }
+    }
+
+    /// <summary>False when the copy is of another edition by now.</summary>
+    private bool TryReplace(long edition, List<BucketChange> buckets, SystemChangePage since, long asked)
+    {
+        lock (_gate)
+        {
+            if (_edition != edition)
+            {
+                return false;
+            }
+
+            var present = buckets.Select(bucket => bucket.Name).ToHashSet(StringComparer.Ordinal);
+            var gone = Buckets.Names.Where(name => !present.Contains(name))
+                .Select(name => new BucketChange(name, null));
+            Buckets.Apply([.. gone, .. buckets, .. since.Buckets]);
+
+            // Which settings changed meanwhile is not known: whoever follows them reads them again.
+            Buckets.Changes.Restart(since.Position);
+            _position = since.Position;
+            _edition++;
+            _isStarted = true;
+            FreshLocked(asked);
+        }
+
+        Log.SystemRead(logger, since.Position);
+        return true;
+    }
+
+    private void FreshLocked(long asked)
+    {
+        if (asked > _freshAt)
+        {
+            Volatile.Write(ref _freshAt, asked);
+        }
+    }
+
+    /// <summary>Being without news for long is itself news, once.</summary>
+    private void NoteAge()
+    {
+        bool isStale = IsStale;
+        if (isStale && !_wasStale)
+        {
+            Log.WatchStale(logger, Age.TotalSeconds);
+        }
+        else if (!isStale && _wasStale)
+        {
+            Log.WatchFresh(logger);
+        }
+
+        _wasStale = isStale;
+    }
+}

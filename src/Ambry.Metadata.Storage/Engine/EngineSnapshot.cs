@@ -1,0 +1,59 @@
+using Ambry.Metadata.Storage.Snapshots;
+
+namespace Ambry.Metadata.Storage.Engine;
+
+/// <summary>
+/// A shard as one fold left it. Reading goes leaf by leaf, each a job of its own on the engine's thread, so it never
+/// holds up the shard for longer than a fetch does. One reader at a time; releasing is idempotent.
+/// </summary>
+internal sealed class EngineSnapshot(EngineSnapshots source, LeafDirectory directory, long index) : IShardSnapshot
+{
+    private int _isReleased;
+
+    public long Index => index;
+
+    public async ValueTask<IReadOnlyList<ShardItem>> ReadAsync(
+        ReadOnlyMemory<byte> after, int bytesMax, CancellationToken token)
+    {
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _isReleased) != 0, this);
+        var items = new List<ShardItem>();
+        long bytes = 0;
+        for (LeafPlace? place = directory.Find(after.Span); place is { } here; place = directory.Next(here))
+        {
+            var run = await source.ReadPinnedAsync(directory[here], token).ConfigureAwait(false);
+            for (int i = FirstBehind(run, after); i < run.Count; i++)
+            {
+                var item = run[i];
+                bytes += LeafSplit.Size(item);
+                if (items.Count > 0 && bytes > bytesMax)
+                {
+                    return items;
+                }
+
+                items.Add(item);
+            }
+        }
+
+        return items;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isReleased, 1) == 0)
+        {
+            await source.ReleaseAsync(index).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Where to go on; the empty key is before all others.</summary>
+    private static int FirstBehind(PackedRun run, ReadOnlyMemory<byte> after)
+    {
+        if (after.IsEmpty)
+        {
+            return 0;
+        }
+
+        int found = run.Find(after.Span);
+        return found >= 0 ? found + 1 : ~found;
+    }
+}

@@ -1,0 +1,65 @@
+namespace Ambry.Metadata.Storage.Engine;
+
+/// <summary>
+/// One version of one leaf in the directory. Rewriting a leaf makes a new reference with the same id, so a reader
+/// that holds an old directory never sees newer content under it. The cached run is set and cleared by the engine's
+/// thread, read by any.
+/// </summary>
+internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
+{
+    private PackedRun? _cached;
+    private LeafFilter? _filter;
+    private LeafSteps? _steps;
+    private LeafSummary? _summary;
+
+    public int Id { get; } = id;
+
+    /// <summary>Every key of the leaf is at or above it; empty for the first leaf.</summary>
+    public ReadOnlyMemory<byte> LowerBound { get; } = lowerBound;
+
+    /// <summary>The index of the fold that wrote it; 0 for one that was there at opening.</summary>
+    public long WrittenAt { get; init; }
+
+    /// <summary>Read since the cache last looked. Racy by intent: a lost mark costs a fetch.</summary>
+    public bool Touched { get; set; }
+
+    /// <summary>Place in the cache's ring; engine's thread only.</summary>
+    public int CacheSlot { get; set; } = -1;
+
+    public PackedRun? Cached
+    {
+        get
+        {
+            var run = Volatile.Read(ref _cached);
+            if (run is not null && !Touched)
+            {
+                Touched = true;
+            }
+
+            return run;
+        }
+    }
+
+    /// <summary>Known once the leaf has been read or written; outlives the cached run.</summary>
+    public LeafFilter? Filter
+    {
+        get => Volatile.Read(ref _filter);
+        set => Volatile.Write(ref _filter, value);
+    }
+
+    /// <summary>As <see cref="Filter"/>.</summary>
+    public LeafSteps? Steps
+    {
+        get => Volatile.Read(ref _steps);
+        set => Volatile.Write(ref _steps, value);
+    }
+
+    /// <summary>Set by scans on any thread; outlives the cached run.</summary>
+    public LeafSummary? Summary
+    {
+        get => Volatile.Read(ref _summary);
+        set => Volatile.Write(ref _summary, value);
+    }
+
+    public void SetCached(PackedRun? run) => Volatile.Write(ref _cached, run);
+}

@@ -1,0 +1,85 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage.Engine;
+
+/// <summary>
+/// Owns the flushed leaves of a shard: the LiteDB store over its page file, the leaf cache and the snapshot pins. It
+/// keeps the cache and the pins consistent with the store. Only the engine thread calls its methods.
+/// </summary>
+internal sealed class LeafTree(string name, PageFile pages, LeafStore store, ShardEngineOptions options, ILogger logger)
+{
+    private readonly LeafCache _cache = new(options.CacheBytes);
+
+    public PageFile Pages { get; } = pages;
+
+    /// <summary>The open store. <see cref="Reopen"/> replaces it.</summary>
+    public LeafStore Store { get; private set; } = store;
+
+    public LeafPins Pins { get; } = new(store.HeldAtOpening);
+
+    public long CacheBytes => _cache.Bytes;
+
+    public PackedRun Fetch(LeafRef leaf)
+    {
+        if (leaf.Cached is { } cached)
+        {
+            return cached;
+        }
+
+        options.Metrics.LeafRead();
+        var run = Store.LoadLeaf(leaf.Id);
+        leaf.Filter ??= LeafFilter.Of(run);
+        leaf.Steps ??= LeafSteps.Of(run);
+        _cache.Add(leaf, run);
+        return run;
+    }
+
+    /// <summary>Replaces the cached leaves that a flush step has rewritten.</summary>
+    public void UpdateCache(FoldStep step)
+    {
+        var wasCached = step.Replaced.Where(_cache.Replace).ToHashSet();
+        foreach (var written in step.Written)
+        {
+            if (written.Replaces is { } old && wasCached.Contains(old))
+            {
+                _cache.Add(written.Leaf, PackedRun.Decode(written.Payload, RunKind.Leaf, written.Leaf.Id));
+            }
+        }
+
+        if (Pins.HasSnapshots)
+        {
+            // A snapshot keeps the old references alive, and the cache no longer accounts for their memory.
+            step.Replaced.ForEach(leaf => leaf.SetCached(null));
+        }
+    }
+
+    /// <summary>Discards the staged pages, reopens LiteDB at the last commit and returns its directory.</summary>
+    public LeafDirectory Reopen()
+    {
+        CloseLite();
+        _cache.Clear();
+        Pages.Discard();
+        Store = LeafStore.Open(Pages, out var directory);
+        Pins.Reset(Store.HeldAtOpening);
+        return directory;
+    }
+
+    public void Close()
+    {
+        CloseLite();
+        Pages.Dispose();
+    }
+
+    private void CloseLite()
+    {
+        try
+        {
+            Store.Dispose();
+        }
+        catch (Exception fault)
+        {
+            // LiteDB reports earlier faults when it stops. It holds no data that needs saving.
+            EngineLog.CloseFault(logger, name, fault);
+        }
+    }
+}

@@ -1,0 +1,231 @@
+using Ambry.Disks;
+using Ambry.Log;
+using Ambry.Metadata.Storage.Snapshots;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage.Engine;
+
+/// <summary>
+/// The ordered key-value store of one shard: memtables over leaves in a LiteDB file, which one dedicated thread owns. A
+/// read takes an immutable <see cref="ShardView"/> and completes on the caller's thread if its leaves are cached.
+/// Otherwise it runs on the engine thread, over the newest view.
+/// </summary>
+/// <remarks>
+/// <para>
+/// The files always hold the state at exactly <see cref="FoldedIndex"/>. Conditional commands that were replayed over a
+/// partly newer state would have other outcomes. <see cref="ShardFlusher"/> states the durability order.
+/// </para>
+/// <para>
+/// Locks: the gates of <see cref="MemtableSet"/> and <see cref="EngineThread"/> are never held together or during I/O.
+/// The flusher, the leaf tree and the snapshot queue are confined to the engine thread.
+/// </para>
+/// </remarks>
+internal sealed class ShardEngine : IShardState, IShardSnapshots
+{
+    private static readonly LeafSource Cached = leaf => leaf.Cached;
+
+    private readonly ShardFiles _files;
+    private readonly ILogger _logger;
+    private readonly EngineThread _thread;
+    private readonly MemtableSet _memtables;
+    private readonly LeafTree _leaves;
+    private readonly ShardFlusher _flusher;
+    private readonly EngineSnapshots _snapshots;
+    private readonly IDisposable[] _gauges;
+
+    private ShardEngine(
+        ShardFiles files,
+        OpenedShard opened,
+        EngineThread thread,
+        ReplayLog log,
+        ShardEngineOptions options,
+        TimeProvider time,
+        ILogger logger)
+    {
+        _files = files;
+        _logger = logger;
+        _thread = thread;
+        WasRebuilt = opened.WasRebuilt;
+        IsDamaged = opened.IsDamaged;
+        _memtables = new MemtableSet(options, thread, opened.Directory, opened.Store.FoldedIndex, IsDamaged);
+        _leaves = new LeafTree(files.Name, opened.Pages, opened.Store, options, logger);
+        var queue = new SnapshotQueue(_memtables, _leaves.Pins);
+        _flusher = new ShardFlusher(files, log, _memtables, _leaves, queue, thread, IsDamaged, options, time, logger);
+        _snapshots = new EngineSnapshots(files.Name, _memtables, _leaves, _flusher, queue, thread);
+        _gauges =
+        [
+            options.Metrics.Watch(MetadataGauge.OverlayBytes, () => _memtables.View.OverlayBytes),
+            options.Metrics.Watch(MetadataGauge.CacheBytes, () => _leaves.CacheBytes),
+        ];
+    }
+
+    /// <summary>
+    /// The files were damaged and have been dropped: the state is empty and the whole log must be replayed.
+    /// </summary>
+    public bool WasRebuilt { get; }
+
+    /// <summary>
+    /// An earlier run found a damaged leaf that the log cannot replace. Other leaves are readable. Changes are refused,
+    /// because their outcome may depend on that leaf.
+    /// </summary>
+    public bool IsDamaged { get; }
+
+    public bool HasFailed => _memtables.HasFailed;
+
+    public long AppliedIndex => _memtables.View.AppliedIndex;
+
+    public long FoldedIndex => _memtables.FlushedIndex;
+
+    /// <summary>Leaves fetched from LiteDB since it was opened last.</summary>
+    public long LeavesRead => _leaves.Store.LeavesRead;
+
+    /// <summary>Changes waiting to become leaves.</summary>
+    public int OverlayCount => _memtables.View.OverlayCount;
+
+    public int LeafCount => _memtables.View.Directory.LeafCount;
+
+    /// <summary>
+    /// Counts the leaves pinned by snapshots and those awaiting deletion. For tests, between flushes.
+    /// </summary>
+    internal (int Held, int Garbage) KeptLeaves => (_leaves.Pins.HeldCount, _leaves.Pins.GarbageCount);
+
+    /// <exception cref="MappingLostException">Entries between the files and the log are missing.</exception>
+    public static async ValueTask<ShardEngine> OpenAsync(
+        IDisk disk,
+        string folder,
+        ShardEngineOptions options,
+        ReplayLog log,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken token)
+    {
+        var files = new ShardFiles(disk, folder, options.RedoPreallocateBytes);
+        ShardEngine? engine = null;
+        var thread = new EngineThread(
+            $"shard {folder}", options.QueueMax, () => Volatile.Read(ref engine)?._flusher.BackgroundStep() ?? false);
+        try
+        {
+            var opened = await ShardOpener.OpenOrRebuildAsync(files, thread, log.OldestIndex, logger, token)
+                .ConfigureAwait(false);
+            EngineLog.Opened(logger, files.Name, opened.Store.FoldedIndex, opened.Directory.LeafCount);
+            engine = new ShardEngine(files, opened, thread, log, options, time, logger);
+            return engine;
+        }
+        catch
+        {
+            await thread.StopAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    public ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token)
+    {
+        _memtables.ThrowIfFailed();
+        return ShardReader.TryGet(_memtables.View, key, Cached, out var value)
+            ? new ValueTask<ReadOnlyMemory<byte>?>(value)
+            : new ValueTask<ReadOnlyMemory<byte>?>(FetchAsync(key, token));
+    }
+
+    public async ValueTask<IReadOnlyList<ShardItem>> ScanAsync(
+        ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, int limit, CancellationToken token) =>
+        (await ScanAsync(new ScanRange(from, to, limit), token).ConfigureAwait(false)).Items;
+
+    public ValueTask<ScannedPage> ScanPageAsync(PageScan scan, CancellationToken token) =>
+        ScanAsync(new ScanRange(scan.From, scan.To, scan.Limit, PageScan.BytesMax, scan.Projection), token);
+
+    public ValueTask<ShardItem?> PeekAsync(
+        ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, CancellationToken token)
+    {
+        _memtables.ThrowIfFailed();
+        var range = new ScanRange(from, to, 1);
+        return ShardReader.TryPeek(_memtables.View, range, out var item)
+            ? new ValueTask<ShardItem?>(item)
+            : new ValueTask<ShardItem?>(FetchFirstAsync(range, token));
+    }
+
+    public void Apply(long index, IReadOnlyList<ShardChange> changes) => _memtables.Apply(index, changes);
+
+    public ValueTask<MetadataError> WaitForRoomAsync(CancellationToken token) => _memtables.WaitForRoomAsync(token);
+
+    /// <summary>Makes all applied changes durable in the shard's files. It ends a back-off pause early.</summary>
+    /// <exception cref="DiskFullException">The disk is full. The flush is retried later.</exception>
+    /// <exception cref="CorruptRecordException">The flush needs a damaged leaf.</exception>
+    public ValueTask FoldAsync(CancellationToken token) => _memtables.FlushAsync(token);
+
+    /// <exception cref="ShardFailedException">The shard has stopped.</exception>
+    /// <exception cref="DiskFullException">The memtables cannot be flushed now.</exception>
+    /// <exception cref="CorruptRecordException">The flush needs a damaged leaf.</exception>
+    public ValueTask<IShardSnapshot> TakeAsync(CancellationToken token) => _snapshots.TakeAsync(token);
+
+    /// <inheritdoc/>
+    /// <exception cref="DiskFullException">There is no room.</exception>
+    public async ValueTask<bool> TryForgetAsync(CancellationToken token)
+    {
+        await FoldAsync(token).ConfigureAwait(false);
+        return await _thread.RunAsync(_flusher.TryEraseRemains, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Flushes everything, so that a clean restart replays nothing, and closes the files.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (!_flusher.IsClosed)
+            {
+                await FoldAsync(CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+        catch (Exception fault) when (fault is ShardFailedException or DiskFullException or CorruptRecordException)
+        {
+            EngineLog.CloseWithoutFolding(_logger, _files.Name, fault);
+        }
+
+        await CloseAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Closes without a flush; the log has the rest. No other call may be running or follow.</summary>
+    public async ValueTask CloseAsync()
+    {
+        if (_flusher.IsClosed)
+        {
+            return;
+        }
+
+        Array.ForEach(_gauges, gauge => gauge.Dispose());
+        await _flusher.CloseAsync().ConfigureAwait(false);
+        await _thread.StopAsync().ConfigureAwait(false);
+    }
+
+    private ValueTask<ScannedPage> ScanAsync(ScanRange range, CancellationToken token)
+    {
+        _memtables.ThrowIfFailed();
+        return ShardReader.TryScan(_memtables.View, range, Cached, out var page)
+            ? new ValueTask<ScannedPage>(page)
+            : new ValueTask<ScannedPage>(FetchAsync(range, token));
+    }
+
+    // These are separate methods, so that a read served from memory allocates no closure.
+    private Task<ReadOnlyMemory<byte>?> FetchAsync(ReadOnlyMemory<byte> key, CancellationToken token) =>
+        _thread.RunAsync(() => _flusher.ReadWithRecovery(() => GetOnThread(key)), token);
+
+    private Task<ScannedPage> FetchAsync(ScanRange range, CancellationToken token) =>
+        _thread.RunAsync(() => _flusher.ReadWithRecovery(() => ScanOnThread(range)), token);
+
+    private async Task<ShardItem?> FetchFirstAsync(ScanRange range, CancellationToken token)
+    {
+        var found = await FetchAsync(range, token).ConfigureAwait(false);
+        return found.Items.Count > 0 ? found.Items[0] : null;
+    }
+
+    private ReadOnlyMemory<byte>? GetOnThread(ReadOnlyMemory<byte> key)
+    {
+        ShardReader.TryGet(_memtables.View, key, _leaves.Fetch, out var value);
+        return value;
+    }
+
+    private ScannedPage ScanOnThread(ScanRange range)
+    {
+        ShardReader.TryScan(_memtables.View, range, _leaves.Fetch, out var page);
+        return page;
+    }
+}

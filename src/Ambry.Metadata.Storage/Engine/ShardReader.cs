@@ -1,0 +1,268 @@
+namespace Ambry.Metadata.Storage.Engine;
+
+/// <summary>
+/// How a read gets a leaf's run: from memory only (null when it is not there), or from LiteDB on its thread.
+/// </summary>
+internal delegate PackedRun? LeafSource(LeafRef leaf);
+
+/// <summary>
+/// Reads over one view. Pure but for the leaf source; false means a leaf was not to be had from it. Absence is written
+/// <c>default(ReadOnlyMemory&lt;byte&gt;?)</c>: a bare null in a conditional becomes an empty value by way of byte[].
+/// </summary>
+internal static class ShardReader
+{
+    public static bool TryGet(
+        ShardView view, ReadOnlyMemory<byte> key, LeafSource source, out ReadOnlyMemory<byte>? value)
+    {
+        if (view.Active.TryGet(key, out value) || view.Frozen.TryGet(key, out value))
+        {
+            return true;
+        }
+
+        var leaf = view.Directory[view.Directory.Find(key.Span)];
+        if (leaf.Filter is { } filter && !filter.MayContain(key.Span))
+        {
+            return true;
+        }
+
+        if (source(leaf) is not { } run)
+        {
+            return false;
+        }
+
+        var index = run.Find(key.Span);
+        value = index >= 0 ? run.ValueAt(index) : default(ReadOnlyMemory<byte>?);
+        return true;
+    }
+
+    public static bool TryScan(ShardView view, ScanRange range, LeafSource source, out ScannedPage page)
+    {
+        page = default;
+        List<ShardItem> items = [];
+        var active = new OverlayCursor(view.Active, range);
+        var frozen = new OverlayCursor(view.Frozen, range);
+        var leaves = new LeafCursor(
+            view.Directory, range, range.Projection is { } projection ? LeafSummary.Over(source, projection) : source);
+        long bytes = 0;
+        bool hasMore = true;
+        while (hasMore && items.Count < range.Limit && bytes < range.BytesMax)
+        {
+            if (!leaves.TryLoad())
+            {
+                return false;
+            }
+
+            int count = items.Count;
+            hasMore = Step(ref active, ref frozen, ref leaves, items);
+            bytes += items.Count > count ? items[^1].Key.Length + items[^1].Value.Length : 0;
+        }
+
+        page = new ScannedPage(items, hasMore);
+        return true;
+    }
+
+    /// <summary>The first item of a range, from memory alone; its value may be cut short.</summary>
+    public static bool TryPeek(ShardView view, ScanRange range, out ShardItem? item)
+    {
+        item = null;
+        if (!TryPeekLeaves(view.Directory, range, out var leaf))
+        {
+            return false;
+        }
+
+        var active = new OverlayCursor(view.Active, range);
+        var frozen = new OverlayCursor(view.Frozen, range);
+        while (Least(Least(active.Key, frozen.Key), leaf?.Key) is { } key)
+        {
+            var inActive = IsAt(active.Key, key);
+            var inFrozen = IsAt(frozen.Key, key);
+            var inLeaf = IsAt(leaf?.Key, key);
+            var value = inActive ? active.Value : inFrozen ? frozen.Value : leaf?.Value;
+            if (value is { } present)
+            {
+                item = new ShardItem(key, present);
+                return true;
+            }
+
+            if (inLeaf)
+            {
+                // It was removed, and what follows it in the leaf is not known.
+                return false;
+            }
+
+            active.Advance(inActive);
+            frozen.Advance(inFrozen);
+        }
+
+        return true;
+    }
+
+    private static bool TryPeekLeaves(LeafDirectory directory, ScanRange range, out ShardItem? item)
+    {
+        item = null;
+        for (LeafPlace? at = directory.Find(range.From.Span); at is { } place; at = directory.Next(place))
+        {
+            var leaf = directory[place];
+            if (leaf.LowerBound.Length > 0 && !range.IsBelowEnd(leaf.LowerBound))
+            {
+                return true;
+            }
+
+            if (!TryPeek(leaf, range.From.Span, out item))
+            {
+                return false;
+            }
+
+            if (item is { } found)
+            {
+                item = range.IsBelowEnd(found.Key) ? found : null;
+                return true;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool TryPeek(LeafRef leaf, ReadOnlySpan<byte> from, out ShardItem? item)
+    {
+        item = null;
+        if (leaf.Cached is not { } run)
+        {
+            return leaf.Steps is { } steps && steps.TryFind(from, out item);
+        }
+
+        var found = run.Find(from);
+        var index = found < 0 ? ~found : found;
+        item = index < run.Count ? run[index] : null;
+        return true;
+    }
+
+    /// <summary>Emits the least key of the three; the newest source wins a tie and the others pass over it.</summary>
+    private static bool Step(
+        ref OverlayCursor active, ref OverlayCursor frozen, ref LeafCursor leaves, List<ShardItem> items)
+    {
+        var least = Least(Least(active.Key, frozen.Key), leaves.Key);
+        if (least is not { } key)
+        {
+            return false;
+        }
+
+        var inActive = IsAt(active.Key, key);
+        var inFrozen = IsAt(frozen.Key, key);
+        var inLeaf = IsAt(leaves.Key, key);
+        var value = inActive ? active.Value : inFrozen ? frozen.Value : leaves.Value;
+        if (value is { } present)
+        {
+            items.Add(new ShardItem(key, present));
+        }
+
+        active.Advance(inActive);
+        frozen.Advance(inFrozen);
+        leaves.Advance(inLeaf);
+        return true;
+    }
+
+    private static ReadOnlyMemory<byte>? Least(ReadOnlyMemory<byte>? left, ReadOnlyMemory<byte>? right) =>
+        left is not { } l ? right : right is not { } r ? left : ByteOrder.Compare(l, r) <= 0 ? left : right;
+
+    private static bool IsAt(ReadOnlyMemory<byte>? cursor, ReadOnlyMemory<byte> key) =>
+        cursor is { } present && present.Span.SequenceEqual(key.Span);
+
+    private struct OverlayCursor
+    {
+        private readonly Overlay _overlay;
+        private readonly ScanRange _range;
+        private int _index;
+
+        public OverlayCursor(Overlay overlay, ScanRange range)
+        {
+            _overlay = overlay;
+            _range = range;
+            _index = overlay.Count == 0 ? 0 : overlay.Seek(range.From);
+            Load();
+        }
+
+        public ReadOnlyMemory<byte>? Key { get; private set; }
+
+        public ReadOnlyMemory<byte>? Value { get; private set; }
+
+        public void Advance(bool move)
+        {
+            if (move)
+            {
+                _index++;
+                Load();
+            }
+        }
+
+        private void Load()
+        {
+            Key = null;
+            Value = null;
+            if (_index < _overlay.Count && _overlay[_index] is var entry && _range.IsBelowEnd(entry.Key))
+            {
+                Key = entry.Key;
+                Value = entry.Value;
+            }
+        }
+    }
+
+    private struct LeafCursor(LeafDirectory directory, ScanRange range, LeafSource source)
+    {
+        private LeafPlace? _next = directory.Find(range.From.Span);
+        private PackedRun? _run;
+        private int _index;
+
+        public readonly ReadOnlyMemory<byte>? Key =>
+            _run is not null && range.IsBelowEnd(_run.KeyAt(_index))
+                ? _run.KeyAt(_index)
+                : default(ReadOnlyMemory<byte>?);
+
+        public readonly ReadOnlyMemory<byte>? Value => _run?.ValueAt(_index);
+
+        /// <summary>Stands on an entry, or behind the last leaf of the range.</summary>
+        public bool TryLoad()
+        {
+            while ((_run is null || _index >= _run.Count) && _next is { } place)
+            {
+                var leaf = directory[place];
+                if (leaf.LowerBound.Length > 0 && !range.IsBelowEnd(leaf.LowerBound))
+                {
+                    _next = null;
+                    break;
+                }
+
+                if (source(leaf) is not { } run)
+                {
+                    return false;
+                }
+
+                // Only the first leaf of a scan can hold keys below its start.
+                var found = _run is null ? run.Find(range.From.Span) : 0;
+                _index = found < 0 ? ~found : found;
+                _run = run;
+                _next = directory.Next(place);
+            }
+
+            if (_run is not null && _index >= _run.Count)
+            {
+                _run = null;
+            }
+
+            return true;
+        }
+
+        public void Advance(bool move) => _index += move ? 1 : 0;
+    }
+}
+
+/// <summary>From ≤ key &lt; To, at most Limit; an empty To is no bound.</summary>
+internal readonly record struct ScanRange(
+    ReadOnlyMemory<byte> From,
+    ReadOnlyMemory<byte> To,
+    int Limit,
+    long BytesMax = long.MaxValue,
+    IScanProjection? Projection = null)
+{
+    public bool IsBelowEnd(ReadOnlyMemory<byte> key) => To.IsEmpty || ByteOrder.Compare(key, To) < 0;
+}

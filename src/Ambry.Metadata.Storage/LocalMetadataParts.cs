@@ -1,0 +1,136 @@
+using Ambry.Disks;
+using Ambry.Log;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
+using Ambry.Metadata.Storage.Engine;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage;
+
+/// <summary>Opens the state of one shard in a folder, given the log that is replayed into it.</summary>
+internal delegate ValueTask<IShardState> ShardStateOpener(string folder, ReplayLog log);
+
+/// <summary>What a local mapping is made of, opened in order and closed in reverse; half opened, it closes what there
+/// is.</summary>
+internal sealed class LocalMetadataParts : IAsyncDisposable
+{
+    private IDisposable? _lock;
+    private AppendLog? _log;
+    private NodeLog? _nodeLog;
+    private IDisposable? _logGauge;
+
+    public List<Shard> Shards { get; } = [];
+
+    public BucketCatalog Catalog { get; } = new();
+
+    public NodeLog NodeLog => _nodeLog ?? throw new InvalidOperationException("Not opened.");
+
+    public long ReplayedEntries { get; private set; }
+
+    public bool WasEmpty { get; private set; }
+
+    public async ValueTask OpenAsync(
+        IDisk disk,
+        string folder,
+        MetadataOptions options,
+        TimeProvider time,
+        ILogger logger,
+        ShardStateOpener openState,
+        CancellationToken token)
+    {
+        disk.CreateDirectory(folder);
+        if (Path.GetDirectoryName(folder) is { } parent)
+        {
+            await disk.SyncDirectoryAsync(parent, token);
+        }
+
+        _lock = disk.TryLock($"{folder}/lock")
+            ?? throw new IOException($"The mapping in {folder} is in use by another process.");
+        int shardCount = await MetadataManifest.ReadOrCreateAsync(disk, folder, options.ShardCount, token);
+        var logOptions = new AppendLogOptions { SegmentBytes = options.LogSegmentBytes, Mode = options.Durability };
+        _log = await AppendLog.OpenAsync(disk, $"{folder}/log", logOptions, time, logger, token);
+        _logGauge = options.Metrics.Watch(MetadataGauge.LogBytes, () => _log.UsedBytes);
+        _nodeLog = new NodeLog(_log, shardCount);
+        WasEmpty = _nodeLog is { FirstIndex: 1, DurableIndex: 0 };
+        await _nodeLog.RequireSingleMemberAsync(folder, token);
+        var log = new ReplayLog(_log.FirstLsn, _nodeLog.SyncAsync);
+        await OpenStatesAsync(shardCount, i => openState($"{folder}/shard-{i:D4}", log), options, logger);
+        RequireLogReaches(_nodeLog, folder);
+        await CatalogLoader.LoadAsync(Shards[0].State, Catalog, token);
+        await ReplayAsync(_nodeLog, token);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var shard in Shards)
+        {
+            await shard.DisposeAsync();
+        }
+
+        _logGauge?.Dispose();
+        if (_log is not null)
+        {
+            await _log.DisposeAsync();
+        }
+
+        _lock?.Dispose();
+        _lock = null;
+    }
+
+    /// <summary>
+    /// A log that ends before what a shard has folded would give an index twice: it was lost, exchanged or rolled back.
+    /// </summary>
+    private void RequireLogReaches(NodeLog log, string folder)
+    {
+        var newest = Shards.MaxBy(shard => shard.State.FoldedIndex)!;
+        if (newest.State.FoldedIndex > log.DurableIndex)
+        {
+            throw new MappingLostException(
+                $"The node log in {folder}/log ends at index {log.DurableIndex}, but shard {newest.Number} holds index "
+                + $"{newest.State.FoldedIndex}: the log was lost or is an older one. Restore it.");
+        }
+    }
+
+    private async ValueTask ReplayAsync(NodeLog log, CancellationToken token)
+    {
+        long from = Shards.Min(shard => shard.State.FoldedIndex) + 1;
+        if (from < log.FirstIndex)
+        {
+            throw new CorruptRecordException(
+                $"The node log begins at {log.FirstIndex}, but a shard needs it from {from}.");
+        }
+
+        ReplayedEntries = await new ShardReplay(log, Shards).RunAsync(from, token);
+    }
+
+    private static async Task<IShardState> OpenStateAsync(int shard, Func<int, ValueTask<IShardState>> open)
+    {
+        // Beside the others, where there is more than one thread.
+        await Task.Yield();
+        return await open(shard);
+    }
+
+    /// <summary>All at once: a crash may have left each of them a redo file to copy.</summary>
+    private async Task OpenStatesAsync(
+        int count, Func<int, ValueTask<IShardState>> open, MetadataOptions options, ILogger logger)
+    {
+        var opening = Enumerable.Range(0, count).Select(i => OpenStateAsync(i, open)).ToArray();
+        try
+        {
+            await Task.WhenAll(opening);
+        }
+        finally
+        {
+            // What did open is closed with the rest.
+            for (int i = 0; i < count; i++)
+            {
+                if (opening[i].IsCompletedSuccessfully)
+                {
+                    var state = await opening[i];
+                    Shards.Add(new Shard(
+                        i, state, NodeLog.ForShard(i), Catalog, ShardLimits.From(options), logger));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,198 @@
+using Ambry.Disks;
+using Ambry.Log;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.Storage.Engine;
+using Ambry.Metadata.Storage.Snapshots;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage;
+
+/// <summary>
+/// The mapping of a process that is its only member: all shards in one folder, on one node log. A change is answered
+/// after its log entry is durable and applied; opening replays what the shards had not folded. Thread safe.
+/// </summary>
+public sealed class LocalMetadataStore : ShardedMetadataStore, IMappingBackup
+{
+    /// <summary>A fold replaces a leaf, the next one drops those that a backup held until then.</summary>
+    private const int FoldsToForget = 2;
+
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly LocalMetadataParts _parts;
+    private readonly LogMaintenance _maintenance;
+    private readonly ILogger _logger;
+    private readonly string _folder;
+    private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly PeriodicTimer _timer;
+    private Task _loop = Task.CompletedTask;
+    private int _isDisposed;
+
+    private LocalMetadataStore(
+        LocalMetadataParts parts, MetadataOptions options, string folder, TimeProvider time, ILogger logger)
+        : base(parts.Shards, parts.Catalog, options.DefaultBucketWidth, options.Limits, time: time)
+    {
+        _parts = parts;
+        _folder = folder;
+        _logger = logger;
+        _time = time;
+        _maintenance = new LogMaintenance(parts.NodeLog, parts.Shards);
+        WasEmpty = parts.WasEmpty;
+        _timer = new PeriodicTimer(options.MaintenancePeriod, time);
+    }
+
+    /// <summary>Whether this opening made it: nothing was ever written to it before.</summary>
+    public bool WasEmpty { get; }
+
+    internal IReadOnlyList<Shard> Shards => _parts.Shards;
+
+    internal NodeLog NodeLog => _parts.NodeLog;
+
+    /// <summary>
+    /// Opens the mapping in a folder, or creates it there: replays the log into the shards and ends interrupted bucket
+    /// deletions.
+    /// </summary>
+    /// <exception cref="IOException">The disk failed, or another process has the folder.</exception>
+    /// <exception cref="CorruptRecordException">What is stored is damaged beyond what the log can make
+    /// good.</exception>
+    public static ValueTask<LocalMetadataStore> OpenAsync(
+        IDisk disk,
+        string folder,
+        MetadataOptions options,
+        TimeProvider time,
+        ILoggerFactory logs,
+        CancellationToken token)
+    {
+        var logger = logs.CreateLogger<LocalMetadataStore>();
+        return OpenAsync(disk, folder, options, time, logger, OpenEngineAsync, token);
+
+        async ValueTask<IShardState> OpenEngineAsync(string shardFolder, ReplayLog log) =>
+            await ShardEngine.OpenAsync(
+                disk,
+                shardFolder,
+                ShardEngineOptions.For(options.ShardCount, options),
+                log,
+                time,
+                logger,
+                token);
+    }
+
+    internal static async ValueTask<LocalMetadataStore> OpenAsync(
+        IDisk disk,
+        string folder,
+        MetadataOptions options,
+        TimeProvider time,
+        ILogger logger,
+        ShardStateOpener openState,
+        CancellationToken token)
+    {
+        options.Validate();
+        var parts = new LocalMetadataParts();
+        LocalMetadataStore? store = null;
+        try
+        {
+            await parts.OpenAsync(disk, folder, options, time, logger, openState, token);
+            Log.Opened(logger, folder, parts.Shards.Count, parts.ReplayedEntries);
+            parts.Shards.ForEach(shard => shard.Start());
+            store = new LocalMetadataStore(parts, options, folder, time, logger);
+            await store.EndDeletionsAsync();
+            store._loop = store.MaintainAsync();
+            return store;
+        }
+        catch
+        {
+            await (store?.DisposeAsync() ?? parts.DisposeAsync());
+            throw;
+        }
+    }
+
+    /// <summary>Answers what is queued, folds the shards, and closes the log.</summary>
+    public override async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
+        {
+            return;
+        }
+
+        await _stop.CancelAsync();
+        await _loop;
+        _timer.Dispose();
+        _stop.Dispose();
+        await base.DisposeAsync();
+        await _parts.DisposeAsync();
+        Log.Closed(_logger, _folder);
+    }
+
+    public ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token)
+    {
+        var header = new BackupHeader(_time.GetUtcNow(), Shards.Count, name, MappingId: null);
+        return MappingBackup.RunAsync(
+            target, header, (shard, stop) => ((IShardSnapshots)Shards[shard].State).TakeAsync(stop), _logger, token);
+    }
+
+    /// <summary>
+    /// Removes from the files what the mapping does not hold any more: replaced and deleted values in the log, in
+    /// leaves and in redo files. Takes a few folds; clients go on.
+    /// </summary>
+    /// <exception cref="IOException">The disk has no room, or a shard has failed; some of it may be left.</exception>
+    public async ValueTask ForgetAsync(CancellationToken token)
+    {
+        await NodeLog.SealTailAsync(token);
+        for (int fold = 0; fold < FoldsToForget; fold++)
+        {
+            foreach (var shard in Shards.Where(shard => shard.IsOpen))
+            {
+                await shard.NudgeAsync();
+                while (!await shard.State.TryForgetAsync(token))
+                {
+                    await Task.Delay(BusyPause, _time, token);
+                }
+            }
+        }
+
+        await _maintenance.RunOnceAsync(token);
+    }
+
+    /// <summary>One round of what the loop does.</summary>
+    internal async ValueTask RunMaintenanceOnceAsync(CancellationToken token)
+    {
+        await EndDeletionsAsync();
+        await _maintenance.RunOnceAsync(token);
+    }
+
+    private async ValueTask EndDeletionsAsync()
+    {
+        foreach (var (bucket, outcome) in await ResumeDeletionsAsync())
+        {
+            Log.DeletionResumed(_logger, bucket.Id.Value, outcome);
+        }
+    }
+
+    private async Task MaintainAsync()
+    {
+        try
+        {
+            while (await _timer.WaitForNextTickAsync(_stop.Token))
+            {
+                await MaintainOnceAsync();
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The store is closing.
+            return;
+        }
+    }
+
+    private async ValueTask MaintainOnceAsync()
+    {
+        try
+        {
+            await RunMaintenanceOnceAsync(_stop.Token);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            Log.MaintenanceFailed(_logger, failure, _folder);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using Ambry.Log;
+using Ambry.Metadata.Shards;
+
+namespace Ambry.Metadata.Storage;
+
+/// <summary>One entry of the node log.</summary>
+internal readonly record struct NodeLogEntry(int Shard, long Index, ReadOnlyMemory<byte> Batch);
+
+/// <summary>
+/// The log that all shards of a node share, so that one sync serves them all. An entry's index is its LSN. A segment is
+/// given back when no shard needs it. Thread safe; layout: docs/formats.md, "Mapping: node log entry".
+/// </summary>
+internal sealed class NodeLog(IAppendLog log, int shardCount)
+{
+    public const int HeaderBytes = 4;
+
+    private const byte Version = 1;
+
+    private readonly Lock _gate = new();
+    private readonly long[] _neededFrom = new long[shardCount];
+
+    public long DurableIndex => log.DurableLsn;
+
+    public long FirstIndex => log.FirstLsn;
+
+    /// <summary>Everything appended so far is durable afterwards, in every mode.</summary>
+    /// <exception cref="IOException">The log has failed.</exception>
+    public ValueTask SyncAsync(CancellationToken token) => log.SyncAsync(token);
+
+    /// <summary>Has what follows begin a new segment, so that the one until now can go as a whole.</summary>
+    /// <exception cref="LogFullException">There is no room for one; the log goes on as before.</exception>
+    public ValueTask SealTailAsync(CancellationToken token) => log.SealTailAsync(token);
+
+    /// <summary>
+    /// Refuses a log that groups of several members have written to: opened by one alone it would fork from what they
+    /// agreed on. What groups wrote is always behind what a single member wrote, so the newest record tells.
+    /// </summary>
+    /// <exception cref="IOException">The log is a group member's.</exception>
+    public async ValueTask RequireSingleMemberAsync(string folder, CancellationToken token)
+    {
+        if (log.DurableLsn < log.FirstLsn)
+        {
+            return;
+        }
+
+        await foreach (var record in log.ReadFromAsync(log.DurableLsn, token))
+        {
+            if (record.Header.Kind is >= NodeLogKind.Entries and <= NodeLogKind.Adoption)
+            {
+                throw new IOException(
+                    $"The mapping in {folder} belongs to a member of a metadata group now and cannot be opened by a "
+                    + "process alone: start it as that member.");
+            }
+        }
+    }
+
+    public IShardLog ForShard(int shard) => new ShardLog(this, shard);
+
+    public async IAsyncEnumerable<NodeLogEntry> ReadFromAsync(
+        long index, [EnumeratorCancellation] CancellationToken token)
+    {
+        await foreach (var record in log.ReadFromAsync(Math.Max(index, log.FirstLsn), token))
+        {
+            yield return new NodeLogEntry(ReadHeader(record), record.Header.Lsn, record.Part1);
+        }
+    }
+
+    private static byte[] WriteHeader(int shard)
+    {
+        byte[] header = new byte[HeaderBytes];
+        header[0] = Version;
+        BinaryPrimitives.WriteUInt16LittleEndian(header.AsSpan(2), (ushort)shard);
+        return header;
+    }
+
+    private int ReadHeader(LogRecord record)
+    {
+        var header = record.Part0.Span;
+        bool isKnown = record.Header.Kind == NodeLogKind.Batch
+            && header.Length == HeaderBytes
+            && header[0] == Version
+            && header[1] == 0;
+        int shard = isKnown ? BinaryPrimitives.ReadUInt16LittleEndian(header[2..]) : shardCount;
+        return shard < shardCount
+            ? shard
+            : throw new CorruptRecordException(
+                $"Record {record.Header.Lsn} of the node log is not a batch of one of its shards.");
+    }
+
+    private async ValueTask<long> AppendAsync(byte[] header, ReadOnlyMemory<byte> batch, CancellationToken token)
+    {
+        var appended = await log.AppendAsync(new LogAppend(NodeLogKind.Batch, header, batch), token);
+        return appended.Lsn;
+    }
+
+    private ValueTask TruncateAsync(int shard, long index, CancellationToken token)
+    {
+        long needed;
+        lock (_gate)
+        {
+            _neededFrom[shard] = Math.Max(_neededFrom[shard], index);
+            needed = _neededFrom.Min();
+        }
+
+        return needed > log.FirstLsn ? log.TruncateBelowAsync(needed, token) : ValueTask.CompletedTask;
+    }
+
+    /// <summary>One shard's view. There is one member: it always leads, and what is appended is applied before it is
+    /// answered.</summary>
+    private sealed class ShardLog(NodeLog node, int shard) : IShardLog
+    {
+        private readonly byte[] _header = WriteHeader(shard);
+
+        public bool HasLease => true;
+
+        public ValueTask<long> AppendAsync(ReadOnlyMemory<byte> batch, CancellationToken token) =>
+            node.AppendAsync(_header, batch, token);
+
+        public async IAsyncEnumerable<ShardLogEntry> ReadFromAsync(
+            long index, [EnumeratorCancellation] CancellationToken token)
+        {
+            await foreach (var entry in node.ReadFromAsync(index, token))
+            {
+                if (entry.Shard == shard)
+                {
+                    yield return new ShardLogEntry(entry.Index, entry.Batch);
+                }
+            }
+        }
+
+        public ValueTask TruncateBelowAsync(long index, CancellationToken token) =>
+            node.TruncateAsync(shard, index, token);
+
+        public ValueTask<long?> ReadBarrierAsync(CancellationToken token) => ValueTask.FromResult<long?>(0);
+    }
+}

@@ -1,0 +1,40 @@
+using Ambry.Protocol;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>What a frame of a backup is. On disk: numbers stay.</summary>
+internal enum BackupFrame : byte
+{
+    Header = 1,
+    ShardBegin = 2,
+    Items = 3,
+    ShardEnd = 4,
+    Trailer = 5,
+    Holders = 6,
+}
+
+/// <summary>
+/// A backup is a magic and then frames: length, kind, payload, checksum. Layout: docs/formats.md, "Mapping: backup".
+/// </summary>
+internal static class BackupFormat
+{
+    /// <summary>The first one had no holders behind the shards.</summary>
+    public const byte Version = 2;
+
+    /// <summary>The same layout, with a raised command level: releases that lack the level must refuse it.</summary>
+    public const byte ManySettingsVersion = 3;
+
+    public const int HeadBytes = 8;
+
+    /// <summary>Keys and values of one frame of items; a larger item has a frame of its own.</summary>
+    public const int PageBytes = 1 << 20;
+
+    /// <summary>The largest frame: one item and a little.</summary>
+    public const int PayloadBytesMax = 9 << 20;
+
+    public static ReadOnlySpan<byte> Magic => "AMBRBKUP"u8;
+
+    /// <summary>What a frame's checksum is over.</summary>
+    public static uint ChecksumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> payload) =>
+        Crc32C.Append(Crc32C.Compute(head), payload);
+}

@@ -1,0 +1,243 @@
+using System.Runtime.CompilerServices;
+using Ambry.Log;
+using Ambry.Metadata.Codec;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.State;
+using Ambry.Protocol;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>
+/// Makes the holder sets of a restored mapping know everybody who shares a blob. The shards of a backup are of
+/// different moments, so a set may lack a copy or a loan that another shard has, and to delete the blob's first name
+/// would take the content of both. A holder that has no name stays: it keeps a blob for nothing, and loses none. Why
+/// this is enough: docs/adr/0011-holders-in-backups.md. Used once, before anybody is served.
+/// </summary>
+/// <param name="shards">All of them, by number.</param>
+/// <param name="index">Not below that of any shard; changes come behind it.</param>
+internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index)
+{
+    private const int PageItems = 512;
+
+    private static readonly byte[] Present = [1];
+
+    /// <summary>Objects that a newer composite may be made of.</summary>
+    private readonly HashSet<BlobId> _pieces = [];
+
+    /// <summary>What <see cref="AddAsync"/> takes, in this order: where sets live, and who is in them.</summary>
+    public static IReadOnlyList<byte> Tables { get; } = [StateKeys.HomeOfTable, StateKeys.HolderTable];
+
+    /// <summary>Of the last change made.</summary>
+    public long Index { get; private set; } = index;
+
+    /// <summary>Holders that had not been counted.</summary>
+    public long Added { get; private set; }
+
+    /// <summary>Adds what the sets of a shard had when all shards had been read.</summary>
+    /// <exception cref="CorruptRecordException">An item is of no such table.</exception>
+    /// <exception cref="IOException">The disk has no room.</exception>
+    public async ValueTask AddAsync(int shard, IReadOnlyList<ShardItem> items, CancellationToken token)
+    {
+        var context = new ApplyContext(new WriteSet(shards[shard]));
+        foreach (var item in items)
+        {
+            if (item.Key.Length <= BlobId.EncodedLength || !BlobId.TryRead(item.Key.Span[1..], out var blob)
+                || !Tables.Contains(item.Key.Span[0]))
+            {
+                throw new CorruptRecordException("The backup has a holder that does not decode.");
+            }
+
+            if (await context.Writes.GetAsync(item.Key, token).ConfigureAwait(false) is not null)
+            {
+                continue;
+            }
+
+            if (item.Key.Span[0] == StateKeys.HomeOfTable)
+            {
+                var (bucket, key) = StoredValues.Home(item.Value);
+                await BeginSetAsync(context, blob, bucket, key, token).ConfigureAwait(false);
+            }
+            else
+            {
+                context.Writes.Set(item.Key, item.Value);
+                Added++;
+            }
+        }
+
+        await ApplyAsync(shards[shard], context, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds every copy that the mapping has.</summary>
+    /// <exception cref="IOException">The disk has no room.</exception>
+    public async ValueTask AddCopiesAsync(CancellationToken token)
+    {
+        foreach (var shard in shards)
+        {
+            ReadOnlyMemory<byte> from = StateKeys.Table(StateKeys.ObjectTable);
+            while (!from.IsEmpty)
+            {
+                var items = await shard.ScanAsync(
+                    from, StateKeys.Table(StateKeys.ObjectTable + 1), PageItems, token).ConfigureAwait(false);
+                await AddCopiesAsync(items, token).ConfigureAwait(false);
+                from = items.Count < PageItems ? default : (byte[])[.. items[^1].Key.Span, 0];
+            }
+        }
+    }
+
+    /// <summary>Notes that loans may lack their holders: what seems to be held by nobody may be a part of something.
+    /// </summary>
+    /// <exception cref="IOException">The mapping has no room for it.</exception>
+    public async ValueTask MarkIncompleteAsync(CancellationToken token)
+    {
+        var context = new ApplyContext(new WriteSet(shards[0])) { Version = (ulong)(Index + 1) << 16 };
+        var put = new PutSettingCommand(MappingIdentityRecord.Rebuilt, Present, Expected: null);
+        var outcome = await SettingCommands.ApplyAsync(context, put, token).ConfigureAwait(false);
+        if (outcome.Error != MetadataError.None)
+        {
+            throw new IOException($"That the backup lacks holders cannot be noted: {outcome.Error}.");
+        }
+
+        await ApplyAsync(shards[0], context, token).ConfigureAwait(false);
+    }
+
+    private async ValueTask AddCopiesAsync(IReadOnlyList<ShardItem> versions, CancellationToken token)
+    {
+        var copies = versions.Select(Read).Where(held => held.Handle?.Home is not null);
+        foreach (var group in copies.GroupBy(copy => ShardOf(copy.Handle!.Home!)))
+        {
+            var context = new ApplyContext(new WriteSet(shards[group.Key]));
+            foreach (var (holder, handle) in group)
+            {
+                byte[] added = StateKeys.Holder(handle!.Id, holder);
+                if (await context.Writes.GetAsync(added, token).ConfigureAwait(false) is null)
+                {
+                    var home = handle.Home!;
+                    await BeginSetAsync(context, handle.Id, home.Bucket.Id, home.Key, token).ConfigureAwait(false);
+                    context.Writes.Set(added, Present);
+                    Added++;
+                }
+            }
+
+            await ApplyAsync(shards[group.Key], context, token).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask ApplyAsync(IShardState shard, ApplyContext context, CancellationToken token)
+    {
+        if (context.Writes.Changes.Count == 0)
+        {
+            return;
+        }
+
+        var refusal = await shard.WaitForRoomAsync(token).ConfigureAwait(false);
+        if (refusal != MetadataError.None)
+        {
+            throw new IOException($"The holders of blobs cannot be written: {refusal}.");
+        }
+
+        shard.Apply(++Index, context.Writes.Changes);
+    }
+
+    /// <summary>
+    /// Before a blob gets a holder that its home did not know of: the first name, which needed no set to hold it, has
+    /// to be in the set too.
+    /// </summary>
+    private async ValueTask BeginSetAsync(
+        ApplyContext context, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
+    {
+        context.KeepHome(blob, bucket, key);
+        if (await context.IsAnyAsync(StateKeys.HolderPrefix(blob), token).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        if (await FindFirstHolderAsync(context.Writes, blob, bucket, key, token).ConfigureAwait(false) is { } first)
+        {
+            context.Writes.Set(StateKeys.Holder(blob, first), Present);
+        }
+        else if (blob.Kind == BlobKind.Composite)
+        {
+            await KeepPiecesAsync(context, blob, bucket, key, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The holder of the version that the blob was written for; null when that is not there.</summary>
+    private static async ValueTask<Guid?> FindFirstHolderAsync(
+        WriteSet writes, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
+    {
+        var versions = WalkAsync(writes, StateKeys.Object(bucket, key), StateKeys.OlderEnd(bucket, key), token);
+        await foreach (var version in versions.ConfigureAwait(false))
+        {
+            var (holder, handle) = Read(version);
+            if (handle is { Home: null } && handle.Id == blob)
+            {
+                return holder;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// The composite was written after its home was read. It may be made of what the home has under the same name: of
+    /// the object that was appended to, or of the parts of an upload that was completed. Those must not be deleted for
+    /// themselves, nor the composite with them: object and composite hold each other for good, and the uploads are
+    /// forgotten without their parts being queued.
+    /// </summary>
+    /// <remarks>What has a set already has been lent or copied, and is never taken over.</remarks>
+    private async ValueTask KeepPiecesAsync(
+        ApplyContext context, BlobId composite, BucketId bucket, ObjectKey key, CancellationToken token)
+    {
+        var found = await VersionChain.FindAsync(context, bucket, key, VersionRef.Null, token).ConfigureAwait(false);
+        if (found?.Entry is { Kind: EntryKind.Object, Handle: { Home: null } old } version
+            && (_pieces.Contains(old.Id)
+                || !await context.IsAnyAsync(StateKeys.HolderPrefix(old.Id), token).ConfigureAwait(false)))
+        {
+            _pieces.Add(old.Id);
+            context.KeepHome(old.Id, bucket, key);
+            context.Writes.Set(StateKeys.Holder(old.Id, version.HolderId), Present);
+            context.Writes.Set(StateKeys.Holder(old.Id, composite.Uuid), Present);
+            context.Writes.Set(StateKeys.Holder(composite, old.Id.Uuid), Present);
+        }
+
+        byte[] behind = [.. key.Span, 0];
+        foreach (byte table in (byte[])[StateKeys.PartTable, StateKeys.UploadTable])
+        {
+            var rows = WalkAsync(
+                context.Writes,
+                StateKeys.Name(table, bucket, key.Span),
+                StateKeys.Name(table, bucket, behind),
+                token);
+            await foreach (var row in rows.ConfigureAwait(false))
+            {
+                context.Writes.Remove(row.Key);
+            }
+        }
+    }
+
+    /// <summary>What it has given may be removed meanwhile.</summary>
+    private static async IAsyncEnumerable<ShardItem> WalkAsync(
+        WriteSet writes,
+        ReadOnlyMemory<byte> from,
+        ReadOnlyMemory<byte> to,
+        [EnumeratorCancellation] CancellationToken token)
+    {
+        while (!from.IsEmpty)
+        {
+            var page = await writes.ScanAsync(from, to, PageItems, token).ConfigureAwait(false);
+            foreach (var item in page)
+            {
+                yield return item;
+            }
+
+            from = page.Count < PageItems ? default : (byte[])[.. page[^1].Key.Span, 0];
+        }
+    }
+
+    private int ShardOf(HandleHome home) => SlotMap.ShardOf(home.Bucket, home.Key, shards.Count);
+
+    private static (Guid Holder, BlobHandle? Handle) Read(ShardItem version) =>
+        EntryCodec.TryReadHandle(version.Value.Span, out var holder, out var handle)
+            ? (holder, handle)
+            : throw new CorruptRecordException("A version of an object does not decode.");
+}

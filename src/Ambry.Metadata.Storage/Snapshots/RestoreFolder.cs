@@ -1,0 +1,108 @@
+using Ambry.Disks;
+using Ambry.Log;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>
+/// The folder a backup is restored into, from empty to opened by a mapping. The file <c>restoring</c> is in it from
+/// before the first shard until after the manifest, so that a restore that was stopped is never taken for a mapping,
+/// and can be begun again.
+/// </summary>
+internal sealed class RestoreFolder(IDisk disk, string folder)
+{
+    public const string Mark = "restoring";
+
+    private const string LogFolder = "log";
+    private const string LockFile = "lock";
+
+    private readonly string _mark = $"{folder}/{Mark}";
+
+    public static string ShardFolder(string folder, int shard) => $"{folder}/shard-{shard:D4}";
+
+    /// <exception cref="MappingRestoreException">Something else is in the folder.</exception>
+    public async ValueTask BeginAsync(CancellationToken token)
+    {
+        disk.CreateDirectory(folder);
+        if (disk.FileExists(_mark))
+        {
+            await ClearAsync(token).ConfigureAwait(false);
+        }
+
+        if (disk.ListFiles(folder).Any(name => name != LockFile) || disk.ListDirectories(folder).Count > 0)
+        {
+            throw new MappingRestoreException($"{folder} is not empty: a backup is restored into a new folder only.");
+        }
+
+        using (var mark = disk.Open(_mark, create: true))
+        {
+            await mark.SyncAsync(token).ConfigureAwait(false);
+        }
+
+        for (string path = folder; path.Length > 0; path = Parent(path))
+        {
+            await disk.SyncDirectoryAsync(path, token).ConfigureAwait(false);
+        }
+
+        await disk.SyncDirectoryAsync("", token).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// The shards are whole. The log begins behind all of them, as a single member's that was cut: so versions rise.
+    /// </summary>
+    public async ValueTask EndAsync(
+        RestoreSummary summary,
+        MappingRestoreOptions options,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken token)
+    {
+        var logOptions = new AppendLogOptions
+        {
+            SegmentBytes = options.LogSegmentBytes,
+            FirstLsn = summary.NewestIndex + 1,
+        };
+        var log = await AppendLog.OpenAsync(disk, $"{folder}/{LogFolder}", logOptions, time, logger, token)
+            .ConfigureAwait(false);
+        await log.DisposeAsync().ConfigureAwait(false);
+        await MetadataManifest.CreateAsync(disk, folder, summary.Shards, token).ConfigureAwait(false);
+        disk.Delete(_mark);
+        await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Empties the folder as far as it can be; the mark stays until nothing else is left.</summary>
+    public async ValueTask TryClearAsync(ILogger logger)
+    {
+        try
+        {
+            await ClearAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (IOException fault)
+        {
+            SnapshotLog.ImportLeft(logger, folder, fault);
+        }
+    }
+
+    private async ValueTask ClearAsync(CancellationToken token)
+    {
+        foreach (string name in disk.ListDirectories(folder))
+        {
+            string path = $"{folder}/{name}";
+            foreach (string file in disk.ListFiles(path))
+            {
+                disk.Delete($"{path}/{file}");
+            }
+
+            disk.DeleteDirectory(path);
+        }
+
+        disk.Delete($"{folder}/{MetadataManifest.FileName}");
+        disk.Delete($"{folder}/{MetadataManifest.FileName}.tmp");
+        await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
+        disk.Delete(_mark);
+        await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
+    }
+
+    private static string Parent(string path) =>
+        path.LastIndexOf('/') is var slash and >= 0 ? path[..slash] : "";
+}

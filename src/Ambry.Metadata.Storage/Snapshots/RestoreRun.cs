@@ -1,0 +1,191 @@
+using Ambry.Disks;
+using Ambry.Log;
+using Ambry.Metadata.Codec;
+using Ambry.Metadata.State;
+using Ambry.Metadata.Storage.Engine;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>Reads a backup into the folders of its shards, and makes one mapping of them. Used once.</summary>
+internal sealed class RestoreRun(
+    IDisk disk, string folder, MappingRestoreOptions options, TimeProvider time, ILogger logger)
+{
+    private readonly SortedDictionary<int, long> _indexes = [];
+    private ShardImport? _import;
+    private RestoredShards? _restored;
+    private int _shard = -1;
+    private long _index;
+    private long _items;
+    private long _itemsOfShard;
+    private long _deletionsDropped;
+
+    /// <exception cref="CorruptRecordException">The backup is damaged or cut off.</exception>
+    /// <exception cref="MappingRestoreException">It has another number of shards than wanted.</exception>
+    public async ValueTask<RestoreSummary> ReadAsync(Stream source, CancellationToken token)
+    {
+        using var reader = new BackupReader(source);
+        var header = await reader.ReadHeaderAsync(token).ConfigureAwait(false);
+        if (options.ShardCount is { } wanted && wanted != header.ShardCount)
+        {
+            throw new MappingRestoreException(
+                $"The backup has {header.ShardCount} shards and the mapping {wanted}: keys were placed by that number, "
+                + "restore it into a mapping with as many.");
+        }
+
+        try
+        {
+            byte[] trailer = await ReadShardsAsync(reader, header.ShardCount, token).ConfigureAwait(false);
+            await reader.CheckEndAsync(trailer, _indexes.Count, _items, token).ConfigureAwait(false);
+            var shards = await OpenRestoredAsync(header.ShardCount, token).ConfigureAwait(false);
+            if (!header.HasHolders)
+            {
+                await shards.Holders.MarkIncompleteAsync(token).ConfigureAwait(false);
+            }
+
+            await shards.LevelAsync(token).ConfigureAwait(false);
+            return new RestoreSummary(
+                header.CreatedAt,
+                header.Name,
+                header.MappingId,
+                header.ShardCount,
+                _items,
+                shards.Holders.Index,
+                _deletionsDropped,
+                shards.Holders.Added);
+        }
+        finally
+        {
+            await DropImportAsync().ConfigureAwait(false);
+            if (_restored is { } restored)
+            {
+                await restored.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async ValueTask<byte[]> ReadShardsAsync(BackupReader reader, int shardCount, CancellationToken token)
+    {
+        while (true)
+        {
+            var part = await reader.ReadAsync(token).ConfigureAwait(false);
+            switch (part.Kind)
+            {
+                case BackupFrame.ShardBegin:
+                    await BeginShardAsync(part.Payload, shardCount, token).ConfigureAwait(false);
+                    break;
+                case BackupFrame.Items when _import is not null:
+                    await AppendAsync(BackupReader.DecodeItems(part.Payload), token).ConfigureAwait(false);
+                    break;
+                case BackupFrame.ShardEnd when _import is not null:
+                    await EndShardAsync(part.Payload, token).ConfigureAwait(false);
+                    break;
+                case BackupFrame.Holders when _import is null:
+                    await AddHoldersAsync(part.Payload, shardCount, token).ConfigureAwait(false);
+                    break;
+                case BackupFrame.Trailer when _import is null:
+                    return part.Payload;
+                default:
+                    throw new CorruptRecordException("The backup has its parts in the wrong order.");
+            }
+        }
+    }
+
+    private async ValueTask BeginShardAsync(byte[] payload, int shardCount, CancellationToken token)
+    {
+        var (shard, index) = BackupReader.DecodeShard(payload);
+        Require(shard < shardCount && !_indexes.ContainsKey(shard), "has a shard that it should not have");
+        Require(_import is null || shard == _shard, "has its shards in each other");
+        Require(_restored is null, "has a shard behind its holders");
+        await DropImportAsync().ConfigureAwait(false);
+        (_shard, _index, _itemsOfShard) = (shard, index, 0);
+        _import = await ShardImport.BeginAsync(
+            disk, RestoreFolder.ShardFolder(folder, shard), new ShardEngineOptions(), logger, token)
+            .ConfigureAwait(false);
+    }
+
+    private async ValueTask AppendAsync(List<ShardItem> items, CancellationToken token)
+    {
+        _itemsOfShard += items.Count;
+        if (_shard == 0 && options.CheckSetting is { } check)
+        {
+            foreach (var item in items.Where(item => item.Key.Length > 0 && item.Key.Span[0] == StateKeys.SettingTable))
+            {
+                check(StoredValues.Setting(StateKeys.SettingName(item.Key.Span), item.Value));
+            }
+        }
+
+        _deletionsDropped += items.RemoveAll(IsDeletion);
+        items.RemoveAll(IsClosedMark);
+        try
+        {
+            // Names that were given since the backup are not in it: it must not judge their blobs.
+            var kept = _shard == 0 ? items.ConvertAll(MappingIdentityRecord.Forget) : items;
+            await _import!.AppendAsync(kept, token).ConfigureAwait(false);
+        }
+        catch (ArgumentException fault)
+        {
+            throw new CorruptRecordException($"The backup has items that no shard can have: {fault.Message}");
+        }
+    }
+
+    private async ValueTask EndShardAsync(byte[] payload, CancellationToken token)
+    {
+        var (shard, items) = BackupReader.DecodeShard(payload);
+        Require(shard == _shard && items == _itemsOfShard, "has a shard that is not whole");
+        await _import!.CompleteAsync(_index, token).ConfigureAwait(false);
+        await DropImportAsync().ConfigureAwait(false);
+        _indexes.Add(shard, _index);
+        _items += items;
+    }
+
+    private async ValueTask AddHoldersAsync(byte[] payload, int shardCount, CancellationToken token)
+    {
+        var (shard, items) = BackupReader.DecodeHolders(payload);
+        Require(shard < shardCount, "has holders of a shard that it should not have");
+        var restored = await OpenRestoredAsync(shardCount, token).ConfigureAwait(false);
+        await restored.Holders.AddAsync(shard, items, token).ConfigureAwait(false);
+    }
+
+    private async ValueTask<RestoredShards> OpenRestoredAsync(int shardCount, CancellationToken token)
+    {
+        Require(_indexes.Count == shardCount, "lacks shards");
+        return _restored ??= await RestoredShards.OpenAsync(
+            disk, folder, [.. _indexes.Values], time, logger, token).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// A blob that was to be deleted when its shard was read may have a name in a shard that was read at another
+    /// moment.
+    /// It stays, and the search for orphans finds it if it has none.
+    /// </summary>
+    private static bool IsDeletion(ShardItem item) =>
+        item.Key.Length > 0 && item.Key.Span[0] == StateKeys.ReclaimTable
+        && ReclaimCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
+
+    /// <summary>
+    /// They keep late writes out of a bucket while it is deleted. Nothing is late any more, and a deletion may have
+    /// been
+    /// taken back since this shard was read; one that was not is ended at the next opening.
+    /// </summary>
+    private static bool IsClosedMark(ShardItem item) =>
+        item.Key.Length > 0 && item.Key.Span[0] == StateKeys.ClosedTable;
+
+    /// <summary>What was not completed goes.</summary>
+    private async ValueTask DropImportAsync()
+    {
+        if (_import is { } import)
+        {
+            _import = null;
+            await import.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static void Require(bool condition, string what)
+    {
+        if (!condition)
+        {
+            throw new CorruptRecordException($"The backup {what}.");
+        }
+    }
+}

@@ -1,0 +1,177 @@
+using System.Buffers.Binary;
+using Ambry.Metadata.Codec;
+using Ambry.Protocol;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>What a reader of a snapshot asks; one of the kinds of <see cref="SnapshotPageCodec"/>.</summary>
+internal abstract record SnapshotQuestion;
+
+/// <param name="MustBeCurrent">It has to have everything that was answered before the question.</param>
+internal sealed record OpenSnapshot(int Shard, bool MustBeCurrent) : SnapshotQuestion;
+
+internal sealed record ReadSnapshot(Guid Session, ReadOnlyMemory<byte> After, int BytesMax) : SnapshotQuestion;
+
+internal sealed record CloseSnapshot(Guid Session) : SnapshotQuestion;
+
+/// <summary>
+/// Requests and answers of reading snapshots between members, each with a checksum of its own. Layout: docs/formats.md,
+/// "Mapping: backup". Decoding never throws on bad input.
+/// </summary>
+internal static class SnapshotPageCodec
+{
+    /// <summary>Keys and values of one page, so that a single large item beyond it still fits a message.</summary>
+    public const int PageBytesMax = 4 << 20;
+
+    private const byte Version = 1;
+    private const byte Open = 1;
+    private const byte Read = 2;
+    private const byte Close = 3;
+    private const int ShardsMax = 1 << 16;
+    private const int KeyBytesMax = 4096;
+
+    public static byte[] Encode(SnapshotQuestion request)
+    {
+        var writer = new RecordWriter();
+        writer.Byte(Version);
+        switch (request)
+        {
+            case OpenSnapshot open:
+                writer.Byte(Open);
+                writer.Count(open.Shard, ShardsMax);
+                writer.Bool(open.MustBeCurrent);
+                break;
+            case ReadSnapshot read:
+                writer.Byte(Read);
+                writer.Id(read.Session);
+                writer.Bytes(read.After.Span, KeyBytesMax);
+                writer.Count(read.BytesMax, PageBytesMax);
+                break;
+            case CloseSnapshot close:
+                writer.Byte(Close);
+                writer.Id(close.Session);
+                break;
+            default:
+                throw new ArgumentOutOfRangeException(nameof(request));
+        }
+
+        return Sealed(writer);
+    }
+
+    /// <summary>Null when the bytes are no request.</summary>
+    public static SnapshotQuestion? DecodeRequest(ReadOnlySpan<byte> bytes)
+    {
+        if (!TryUnseal(bytes, out var body))
+        {
+            return null;
+        }
+
+        var reader = new RecordReader(body);
+        reader.Version(Version);
+        SnapshotQuestion? request = reader.Byte() switch
+        {
+            Open => new OpenSnapshot(reader.Count(ShardsMax), reader.Bool()),
+            Read => new ReadSnapshot(
+                reader.Id(), reader.Bytes(KeyBytesMax).ToArray(), reader.Count(PageBytesMax)),
+            Close => new CloseSnapshot(reader.Id()),
+            _ => null,
+        };
+        return reader.AtEnd ? request : null;
+    }
+
+    public static byte[] Encode(SnapshotOpened opened)
+    {
+        var writer = Answer(Open, opened.Error);
+        writer.Id(opened.Session);
+        writer.Number(opened.At.Index);
+        writer.Number(opened.At.Term);
+        return Sealed(writer);
+    }
+
+    public static byte[] Encode(SnapshotPage page)
+    {
+        var writer = Answer(Read, page.Error);
+        SnapshotItems.Write(writer, page.Items);
+        return Sealed(writer);
+    }
+
+    public static byte[] EncodeClosed(SnapshotError error) => Sealed(Answer(Close, error));
+
+    /// <summary>Unavailable when the bytes are no such answer: asking again may help.</summary>
+    public static SnapshotOpened DecodeOpened(ReadOnlySpan<byte> bytes)
+    {
+        if (!TryUnseal(bytes, out var body))
+        {
+            return SnapshotOpened.Refused(SnapshotError.Unavailable);
+        }
+
+        var reader = new RecordReader(body);
+        var error = ReadAnswer(ref reader, Open);
+        var opened = new SnapshotOpened(
+            error,
+            reader.Id(),
+            new InstalledSnapshot(reader.NumberUpTo(long.MaxValue), reader.NumberUpTo(long.MaxValue)));
+        return reader.AtEnd ? opened : SnapshotOpened.Refused(Cut(error));
+    }
+
+    /// <inheritdoc cref="DecodeOpened"/>
+    public static SnapshotPage DecodePage(ReadOnlySpan<byte> bytes)
+    {
+        if (!TryUnseal(bytes, out var body))
+        {
+            return SnapshotPage.Refused(SnapshotError.Unavailable);
+        }
+
+        var reader = new RecordReader(body);
+        var error = ReadAnswer(ref reader, Read);
+        var items = SnapshotItems.Read(ref reader);
+        return reader.AtEnd ? new SnapshotPage(error, items) : SnapshotPage.Refused(Cut(error));
+    }
+
+    /// <summary>A refusal of another kind of answer still says why.</summary>
+    private static SnapshotError Cut(SnapshotError error) =>
+        error == SnapshotError.None ? SnapshotError.Unavailable : error;
+
+    private static RecordWriter Answer(byte kind, SnapshotError error)
+    {
+        var writer = new RecordWriter();
+        writer.Byte(Version);
+        writer.Byte(kind);
+        writer.Byte((byte)error);
+        return writer;
+    }
+
+    private static SnapshotError ReadAnswer(ref RecordReader reader, byte kind)
+    {
+        reader.Version(Version);
+        if (reader.Byte() != kind)
+        {
+            reader.Fail();
+        }
+
+        byte error = reader.Byte();
+        return error <= (byte)SnapshotError.NotCurrent ? (SnapshotError)error : SnapshotError.Unavailable;
+    }
+
+    private static byte[] Sealed(RecordWriter writer)
+    {
+        byte[] bytes = new byte[writer.Length + sizeof(uint)];
+        writer.Written.CopyTo(bytes);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(writer.Length), Crc32C.Compute(writer.Written));
+        return bytes;
+    }
+
+    private static bool TryUnseal(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> body)
+    {
+        body = default;
+        if (bytes.Length < sizeof(uint)
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[^sizeof(uint)..])
+                != Crc32C.Compute(bytes[..^sizeof(uint)]))
+        {
+            return false;
+        }
+
+        body = bytes[..^sizeof(uint)];
+        return true;
+    }
+}

@@ -1,0 +1,273 @@
+using Ambry.Log;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>A shard's state to take snapshots of, and who knows more about it.</summary>
+/// <param name="TermAt">The term of an entry; null when it is not known any more.</param>
+/// <param name="IsCurrentAsync">Whether it has everything that was answered by anyone before the call.</param>
+internal readonly record struct SnapshotSubject(
+    IShardSnapshots State, Func<long, long?> TermAt, Func<CancellationToken, ValueTask<bool>> IsCurrentAsync);
+
+/// <summary>
+/// The serving side of reading snapshots from other members: a few sessions, each holding one snapshot until it is
+/// closed or nobody has read it for a minute. Thread safe.
+/// </summary>
+internal sealed class SnapshotSource : IAsyncDisposable
+{
+    public const int SessionsMax = 4;
+
+    /// <summary>A held snapshot costs disk space for every leaf that changes.</summary>
+    public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(15);
+
+    private readonly Func<int, SnapshotSubject?> _find;
+    private readonly IIdSource _ids;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly ITimer _timer;
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Guid, Session> _sessions = [];
+    private readonly List<Departure> _departures = [];
+    private int _opening;
+    private bool _isDisposed;
+
+    /// <param name="find">The state of a shard here; null when there is none.</param>
+    public SnapshotSource(
+        Func<int, SnapshotSubject?> find, IIdSource ids, TimeProvider time, ILogger<SnapshotSource> logger)
+    {
+        (_find, _ids, _time, _logger) = (find, ids, time, logger);
+        _timer = time.CreateTimer(_ => _ = CloseIdleAsync(), null, LookEvery, LookEvery);
+    }
+
+    public int SessionCount
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _sessions.Count;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The oldest state of a shard that somebody is fetching, or has fetched within <see cref="IdleMax"/>: whoever puts
+    /// it in place needs the log's entries from there on, or has to fetch another one. <see cref="long.MaxValue"/> for
+    /// none.
+    /// </summary>
+    public long NeededFrom(int shard)
+    {
+        lock (_gate)
+        {
+            _departures.RemoveAll(one => _time.GetElapsedTime(one.At) >= IdleMax);
+            return _sessions.Values.Where(one => one.Shard == shard).Select(one => one.Snapshot.Index)
+                .Concat(_departures.Where(one => one.Shard == shard).Select(one => one.Index))
+                .DefaultIfEmpty(long.MaxValue)
+                .Min();
+        }
+    }
+
+    /// <summary>Answers an encoded request with an encoded answer.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, CancellationToken token)
+    {
+        switch (SnapshotPageCodec.DecodeRequest(request.Span))
+        {
+            case OpenSnapshot open:
+                return SnapshotPageCodec.Encode(await OpenAsync(open, token).ConfigureAwait(false));
+            case ReadSnapshot read:
+                var page = await ReadAsync(read.Session, read.After, read.BytesMax, token).ConfigureAwait(false);
+                return SnapshotPageCodec.Encode(page);
+            case CloseSnapshot close:
+                await CloseAsync(close.Session).ConfigureAwait(false);
+                return SnapshotPageCodec.EncodeClosed(SnapshotError.None);
+            default:
+                return SnapshotPageCodec.EncodeClosed(SnapshotError.BadRequest);
+        }
+    }
+
+    public async ValueTask<SnapshotOpened> OpenAsync(OpenSnapshot question, CancellationToken token)
+    {
+        int shard = question.Shard;
+        if (_find(shard) is not { } subject)
+        {
+            return SnapshotOpened.Refused(SnapshotError.NotHere);
+        }
+
+        // Before it is taken: what is applied by then is in it.
+        if (question.MustBeCurrent && !await subject.IsCurrentAsync(token).ConfigureAwait(false))
+        {
+            return SnapshotOpened.Refused(SnapshotError.NotCurrent);
+        }
+
+        lock (_gate)
+        {
+            if (_isDisposed || _sessions.Count + _opening >= SessionsMax)
+            {
+                return SnapshotOpened.Refused(SnapshotError.Busy);
+            }
+
+            _opening++;
+        }
+
+        IShardSnapshot? snapshot = null;
+        try
+        {
+            snapshot = await subject.State.TakeAsync(token).ConfigureAwait(false);
+        }
+        catch (Exception fault) when (fault is IOException or ObjectDisposedException)
+        {
+            SnapshotLog.TakeFailed(_logger, shard, fault);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _opening--;
+            }
+        }
+
+        return snapshot is null
+            ? SnapshotOpened.Refused(SnapshotError.Unavailable)
+            : await AddAsync(shard, subject, snapshot).ConfigureAwait(false);
+    }
+
+    public async ValueTask<SnapshotPage> ReadAsync(
+        Guid id, ReadOnlyMemory<byte> after, int bytesMax, CancellationToken token)
+    {
+        if (Find(id) is not { } session)
+        {
+            return SnapshotPage.Refused(SnapshotError.Gone);
+        }
+
+        // A reader that lost its connection may ask again while its first question is still being answered.
+        await session.OneReader.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            session.LastUse = _time.GetTimestamp();
+            int bytes = Math.Clamp(bytesMax, 1, SnapshotPageCodec.PageBytesMax);
+            var items = await session.Snapshot.ReadAsync(after, bytes, token).ConfigureAwait(false);
+            session.LastUse = _time.GetTimestamp();
+            return new SnapshotPage(SnapshotError.None, items);
+        }
+        catch (ObjectDisposedException)
+        {
+            await CloseAsync(id).ConfigureAwait(false);
+            return SnapshotPage.Refused(SnapshotError.Gone);
+        }
+        catch (CorruptRecordException damage)
+        {
+            SnapshotLog.ReadFailed(_logger, session.Shard, damage);
+            return SnapshotPage.Refused(SnapshotError.Damaged);
+        }
+        catch (IOException fault)
+        {
+            SnapshotLog.ReadFailed(_logger, session.Shard, fault);
+            return SnapshotPage.Refused(SnapshotError.Unavailable);
+        }
+        finally
+        {
+            session.OneReader.Release();
+        }
+    }
+
+    public async ValueTask CloseAsync(Guid id)
+    {
+        Session? session;
+        lock (_gate)
+        {
+            if (_sessions.Remove(id, out session))
+            {
+                _departures.Add(new Departure(session.Shard, session.Snapshot.Index, _time.GetTimestamp()));
+            }
+        }
+
+        if (session is not null)
+        {
+            await session.Snapshot.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _timer.DisposeAsync().ConfigureAwait(false);
+        Guid[] ids;
+        lock (_gate)
+        {
+            _isDisposed = true;
+            ids = [.. _sessions.Keys];
+        }
+
+        foreach (var id in ids)
+        {
+            await CloseAsync(id).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<SnapshotOpened> AddAsync(int shard, SnapshotSubject subject, IShardSnapshot snapshot)
+    {
+        if (subject.TermAt(snapshot.Index) is { } term)
+        {
+            var id = _ids.NextId();
+            lock (_gate)
+            {
+                if (!_isDisposed)
+                {
+                    _sessions.Add(id, new Session(shard, snapshot) { LastUse = _time.GetTimestamp() });
+                    SnapshotLog.SessionOpened(_logger, shard, snapshot.Index);
+                    return new SnapshotOpened(
+                        SnapshotError.None, id, new InstalledSnapshot(snapshot.Index, term));
+                }
+            }
+        }
+
+        await snapshot.DisposeAsync().ConfigureAwait(false);
+        return SnapshotOpened.Refused(SnapshotError.Unavailable);
+    }
+
+    private Session? Find(Guid id)
+    {
+        lock (_gate)
+        {
+            return _sessions.GetValueOrDefault(id);
+        }
+    }
+
+    private async Task CloseIdleAsync()
+    {
+        KeyValuePair<Guid, Session>[] idle;
+        lock (_gate)
+        {
+            idle = [.. _sessions.Where(one =>
+                one.Value.OneReader.CurrentCount > 0 && _time.GetElapsedTime(one.Value.LastUse) >= IdleMax)];
+        }
+
+        foreach (var (id, session) in idle)
+        {
+            SnapshotLog.SessionIdle(_logger, session.Shard);
+            await CloseAsync(id).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A session that was closed.</summary>
+    private readonly record struct Departure(int Shard, long Index, long At);
+
+    private sealed class Session(int shard, IShardSnapshot snapshot)
+    {
+        private long _lastUse;
+
+        public int Shard { get; } = shard;
+
+        public IShardSnapshot Snapshot { get; } = snapshot;
+
+        public SemaphoreSlim OneReader { get; } = new(1);
+
+        public long LastUse
+        {
+            get => Interlocked.Read(ref _lastUse);
+            set => Interlocked.Exchange(ref _lastUse, value);
+        }
+    }
+}

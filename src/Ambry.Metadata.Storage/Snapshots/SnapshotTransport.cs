@@ -1,0 +1,54 @@
+using Ambry.Protocol;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>Carries an encoded request to a node and brings the encoded answer back.</summary>
+internal delegate ValueTask<MappingAnswer> SnapshotCall(
+    DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token);
+
+/// <summary>
+/// Reading snapshots over calls between members; the other side is <see cref="SnapshotSource.AnswerAsync"/>. A call
+/// that takes too long counts as not answered. Thread safe.
+/// </summary>
+internal sealed class SnapshotTransport(SnapshotCall call, TimeProvider time) : ISnapshotTransport
+{
+    /// <summary>Taking a snapshot folds first; on a slow disk that takes seconds.</summary>
+    private static readonly TimeSpan CallMax = TimeSpan.FromSeconds(30);
+
+    public async ValueTask<SnapshotOpened> OpenAsync(
+        DataNodeId from, int shard, bool mustBeCurrent, CancellationToken token)
+    {
+        var answer = await AskAsync(from, new OpenSnapshot(shard, mustBeCurrent), token).ConfigureAwait(false);
+        return answer is { } body
+            ? SnapshotPageCodec.DecodeOpened(body.Span)
+            : SnapshotOpened.Refused(SnapshotError.Unavailable);
+    }
+
+    public async ValueTask<SnapshotPage> ReadAsync(
+        DataNodeId from, Guid session, ReadOnlyMemory<byte> after, int bytesMax, CancellationToken token)
+    {
+        var request = new ReadSnapshot(session, after, bytesMax);
+        return await AskAsync(from, request, token).ConfigureAwait(false) is { } body
+            ? SnapshotPageCodec.DecodePage(body.Span)
+            : SnapshotPage.Refused(SnapshotError.Unavailable);
+    }
+
+    public async ValueTask CloseAsync(DataNodeId from, Guid session, CancellationToken token) =>
+        _ = await AskAsync(from, new CloseSnapshot(session), token).ConfigureAwait(false);
+
+    private async ValueTask<ReadOnlyMemory<byte>?> AskAsync(
+        DataNodeId node, SnapshotQuestion request, CancellationToken token)
+    {
+        using var late = new CancellationTokenSource(CallMax, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        try
+        {
+            var answer = await call(node, SnapshotPageCodec.Encode(request), either.Token).ConfigureAwait(false);
+            return answer.Error == PeerError.None ? answer.Body : default(ReadOnlyMemory<byte>?);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+}
