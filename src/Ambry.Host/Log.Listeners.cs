@@ -1,4 +1,4 @@
-using Ambry.Host.Connections;
+using Ambry.Gateway;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host;

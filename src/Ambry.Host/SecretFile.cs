@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.Handles;
 using Ambry.Host.Configuration;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,7 @@ namespace Ambry.Host;
 /// Secrets of an operator's file, one a line. All lines count, so that a new secret can stand beside the old one until
 /// everybody has it. The file may be replaced while the process runs. Thread safe.
 /// </summary>
-internal sealed class SecretFile
+internal sealed class SecretFile : ISecretSource
 {
     /// <summary>Several of the longest secrets that there are.</summary>
     private const long FileBytesMax = 64 * 1024;

@@ -57,11 +57,14 @@ internal static class ProjectTable
         // Disks, because a server hands the disks to its stores.
         new("Server", ["Protocol", "Disks", "Log", "Store", "ClusterMap", "Replication"], []),
         new("Gateway", ["S3", "Objects", "Protocol", "Access"], []) { UsesAspNet = true },
+
+        // Gateway, Objects and S3, for ranges, conditions and sending content to slow clients.
+        new("Handles", ["Protocol", "Access", "Router", "Objects", "S3", "Gateway"], []) { UsesAspNet = true },
         new(
             "Host",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
-                "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway",
+                "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
             ],
             ["System.CommandLine"])
         {

@@ -1,5 +1,5 @@
 using Ambry.Access;
-using Ambry.Host.Connections;
+using Ambry.Gateway;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Ambry.Handles;
 using Ambry.Host.Handles;
 
 namespace Ambry.Host.Configuration;

@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Ambry.Handles;
 using Ambry.Host.Admin;
-using Ambry.Host.Handles;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;

@@ -1,5 +1,5 @@
 using System.Collections;
-using Ambry.Host.Handles;
+using Ambry.Handles;
 using Ambry.Network;
 using Ambry.Protocol;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Handles;
 
 namespace Ambry.Host.Handles;
 

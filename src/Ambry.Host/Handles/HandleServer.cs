@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Ambry.Handles;
 using Ambry.Host.Connections;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -83,7 +84,7 @@ internal sealed class HandleServer : IAsyncDisposable
             router,
             keys ?? new HandleKeys(options.Keys, null),
             new HandleMetrics(meter),
-            RefusalLog.Create(Places.Listener, app, loggers),
+            RefusalLog.Create(Places.Listener, app, loggers).Note,
             fault);
         var api = new HandleApi(options, parts, time, ids, loggers.CreateLogger<HandleApi>());
         app.Run(api.InvokeAsync);

@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Handles;
 using Ambry.Host;
 using Ambry.Host.Handles;
 using Ambry.Integration.Tests.Support;

@@ -1,4 +1,4 @@
-using Ambry.Host.Handles;
+using Ambry.Handles;
 
 namespace Ambry.Integration.Tests.Handles;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Ambry.Handles;
 using Ambry.Host;
 using Ambry.Host.Handles;
 using Ambry.Protocol;

@@ -1,3 +1,4 @@
+using Ambry.Handles;
 using Ambry.Host;
 using Ambry.Host.Handles;
 using Ambry.Protocol;

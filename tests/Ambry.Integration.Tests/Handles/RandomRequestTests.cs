@@ -1,4 +1,4 @@
-using Ambry.Host.Handles;
+using Ambry.Handles;
 using Xunit.Abstractions;
 
 namespace Ambry.Integration.Tests.Handles;

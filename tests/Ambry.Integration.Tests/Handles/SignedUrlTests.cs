@@ -1,5 +1,5 @@
 using System.Globalization;
-using Ambry.Host.Handles;
+using Ambry.Handles;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Handles;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Ambry.Host.Handles;
+using Ambry.Handles;
 using Ambry.Protocol;
 using Ambry.Testing.Peers;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// The x-ambry-* fields of a request, lower-case, each once: its headers, or for a signed URL what was fixed in it.

@@ -1,6 +1,6 @@
 using Ambry.Router;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>The one place where what an operation came to becomes what an HTTP client is told. Pure.</summary>
 internal static class HandleErrorMap

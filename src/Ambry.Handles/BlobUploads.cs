@@ -2,7 +2,7 @@ using System.Globalization;
 using Ambry.Router;
 using Microsoft.AspNetCore.Http;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>POST /: stores the body, which passes through and is never held whole. Thread safe.</summary>
 internal sealed class BlobUploads(IBlobRouter router, UploadHeads heads, HandleKeys keys)

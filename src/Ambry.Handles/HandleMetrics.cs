@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// What the handle API counts. Tags come from closed sets: operation names and status codes. Thread safe.

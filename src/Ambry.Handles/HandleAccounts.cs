@@ -1,4 +1,4 @@
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// Which account and container a blob is put into, and which one an id belongs to. Blobs of accounts that are not here

@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using System.Text;
 using Ambry.Protocol;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// A chunk that this API stored, as its uploader hands it back for stitching: only ids that were signed here are put

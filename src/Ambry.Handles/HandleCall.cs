@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>One request on its way through the handle API. One thread at a time.</summary>
 internal sealed class HandleCall(HttpContext http, string requestId)

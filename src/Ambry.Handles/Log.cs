@@ -1,9 +1,9 @@
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host;
+namespace Ambry.Handles;
 
-/// <content>Messages of the handle API, ids 8500 to 8599.</content>
+/// <summary>Messages of the handle API, ids 8500 to 8599.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

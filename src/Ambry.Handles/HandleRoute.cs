@@ -1,6 +1,6 @@
 using Ambry.Protocol;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>What a request wants.</summary>
 internal enum HandleOperation

@@ -1,4 +1,4 @@
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// A request's body that is as long as was announced and no longer than is allowed; what breaks that throws in the

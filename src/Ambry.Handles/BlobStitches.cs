@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// POST /stitch: makes one blob of chunks that were uploaded here, without copying them. Until it is whole everything
@@ -11,7 +11,7 @@ namespace Ambry.Host.Handles;
 /// asked, chunks first. Thread safe.
 /// </summary>
 internal sealed class BlobStitches(
-    IBlobRouter router, UploadHeads heads, HandleKeys keys, HandleOptions options, TimeProvider time)
+    IBlobRouter router, UploadHeads heads, HandleKeys keys, HandleApiOptions options, TimeProvider time)
 {
     public async Task HandleAsync(HandleCall call)
     {

@@ -1,4 +1,4 @@
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>The names that the handle API speaks, as the original spells them.</summary>
 internal static class HandleHeaders

@@ -1,9 +1,9 @@
 using Ambry.Router;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>Reads what the fields of an upload say of the blob to be. Thread safe.</summary>
-internal sealed class UploadHeads(HandleOptions options, HandleAccounts accounts, TimeProvider time)
+internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accounts, TimeProvider time)
 {
     private const int TextLengthMax = 256;
     private const int FilenameLengthMax = 1024;

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// The secrets of the handle API: for each configured key one for each purpose, so that nothing signed for one purpose
@@ -17,7 +17,7 @@ internal sealed class HandleKeys
     public const int SignatureBytes = SHA256.HashSizeInBytes;
 
     private readonly IReadOnlyList<string> _configured;
-    private readonly SecretFile? _file;
+    private readonly ISecretSource? _file;
     private IReadOnlyList<string> _ofFile = [];
     private volatile KeySet[] _sets;
 
@@ -29,7 +29,7 @@ internal sealed class HandleKeys
 
     /// <param name="keys">With those of the file none: then as without a key.</param>
     /// <param name="file">More keys, which may change.</param>
-    public HandleKeys(IReadOnlyList<string> keys, SecretFile? file)
+    public HandleKeys(IReadOnlyList<string> keys, ISecretSource? file)
     {
         _configured = keys;
         _file = file;
@@ -37,7 +37,7 @@ internal sealed class HandleKeys
         AsksForBearer = keys.Count > 0 || file is not null;
         _sets = AsksForBearer
             ? Derive()
-            : [new KeySet(RandomNumberGenerator.GetBytes(HandleOptionsRules.KeyBytesMin))];
+            : [new KeySet(RandomNumberGenerator.GetBytes(SignatureBytes))];
     }
 
     public bool AsksForBearer { get; }

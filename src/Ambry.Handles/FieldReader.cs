@@ -1,7 +1,7 @@
 using System.Globalization;
 using Ambry.Protocol;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>Reads fields as what they mean; what cannot be read is the client's fault. Stateless.</summary>
 internal static class FieldReader

@@ -2,7 +2,7 @@ using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.AspNetCore.Http;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>DELETE, PUT /updateTtl and PUT /undelete. Thread safe.</summary>
 internal sealed class BlobChanges(IBlobRouter router, BlobLookup lookup, TimeProvider time)

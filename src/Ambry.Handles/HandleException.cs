@@ -1,6 +1,6 @@
-using Ambry.Host.Connections;
+using Ambry.Gateway;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// A request that cannot be answered as it was wished, with what its sender is told. Thrown by the handle API only,

@@ -1,13 +1,13 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 
-namespace Ambry.Host.Connections;
+namespace Ambry.Gateway;
 
 /// <summary>
 /// Whom a listener without a proof may answer: it listens at a loopback address, and the request names the loopback as
 /// its host. A web page that had its own name point to this machine names itself there. Stateless.
 /// </summary>
-internal static class LocalCaller
+public static class LocalCaller
 {
     /// <summary>Whether the Host header is localhost or a loopback address, with any port: a tunnel has another.
     /// </summary>

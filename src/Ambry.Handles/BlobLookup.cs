@@ -2,7 +2,7 @@ using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>Finds what an id names, as far as a request may see it. Thread safe.</summary>
 internal sealed class BlobLookup(

@@ -3,10 +3,10 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>What an answer says of a blob in its headers. Thread safe.</summary>
-internal sealed class BlobHeaders(HandleOptions options, TimeProvider time)
+internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
 {
     /// <summary>Types that a browser would run as a page of this server's origin.</summary>
     private static readonly HashSet<string> ActiveTypes =

@@ -6,7 +6,7 @@ using Ambry.S3.Conditions;
 using Ambry.S3.Names;
 using Microsoft.AspNetCore.Http;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// GET and HEAD of a blob and of what is known of it. The first block is there before 200 is said; after that a

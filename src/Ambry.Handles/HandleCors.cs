@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>Lets pages of the configured origins use the API. Immutable.</summary>
 internal sealed class HandleCors(IReadOnlyList<string> origins)

@@ -1,9 +1,8 @@
 using System.Buffers.Text;
 using Ambry.Access;
 using Ambry.Gateway;
-using Ambry.Host.Connections;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// Lets a request in that shows a configured key or carries a signed URL, and says which fields count. Without a key it

@@ -1,10 +1,11 @@
-using Ambry.Host.Connections;
+using System.Net;
+using Ambry.Gateway;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// The original's REST over blob ids: answers every request it is given, as the last middleware. The steps of a request
@@ -18,7 +19,7 @@ internal sealed class HandleApi
     private readonly ILogger _logger;
     private readonly HandleMetrics _metrics;
     private readonly Func<string?> _fault;
-    private readonly RefusalLog _refusals;
+    private readonly Action<IPAddress?, Refusal> _onRefused;
     private readonly HandleKeys _keys;
     private readonly HandleCors _cors;
     private readonly HandleErrors _errors;
@@ -30,14 +31,14 @@ internal sealed class HandleApi
     private readonly SignedUrls _signedUrls;
 
     public HandleApi(
-        HandleOptions options, HandleApiParts parts, TimeProvider time, IIdSource ids, ILogger<HandleApi> logger)
+        HandleApiOptions options, HandleApiParts parts, TimeProvider time, IIdSource ids, ILogger<HandleApi> logger)
     {
         _time = time;
         _ids = ids;
         _logger = logger;
         _metrics = parts.Metrics;
         _fault = parts.Fault;
-        _refusals = parts.Refusals;
+        _onRefused = parts.OnRefused;
         (IBlobRouter router, HandleKeys keys) = (parts.Router, parts.Keys);
         _keys = keys;
         _cors = new HandleCors(options.CorsOrigins);
@@ -158,7 +159,7 @@ internal sealed class HandleApi
 
         if (fault.Refusal is { } reason)
         {
-            _refusals.Note(call.Http.Connection.RemoteIpAddress, reason);
+            _onRefused(call.Http.Connection.RemoteIpAddress, reason);
         }
 
         try
@@ -175,4 +176,8 @@ internal sealed class HandleApi
 /// <summary>What the handle API stands on. Immutable.</summary>
 /// <param name="Fault">Why requests should go elsewhere; null when they should come.</param>
 internal sealed record HandleApiParts(
-    IBlobRouter Router, HandleKeys Keys, HandleMetrics Metrics, RefusalLog Refusals, Func<string?> Fault);
+    IBlobRouter Router,
+    HandleKeys Keys,
+    HandleMetrics Metrics,
+    Action<IPAddress?, Refusal> OnRefused,
+    Func<string?> Fault);

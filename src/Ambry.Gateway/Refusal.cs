@@ -1,7 +1,7 @@
-namespace Ambry.Host.Connections;
+namespace Ambry.Gateway;
 
 /// <summary>Why a request was not answered to who sent it.</summary>
-internal enum Refusal
+public enum Refusal
 {
     /// <summary>It showed nothing.</summary>
     NoProof,

@@ -3,10 +3,10 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>Tells a client's faults from our own, and says them. Thread safe.</summary>
-internal sealed class HandleErrors(HandleOptions options)
+internal sealed class HandleErrors(HandleApiOptions options)
 {
     /// <summary>Whether nobody is left to answer.</summary>
     public static bool IsClientGone(Exception fault, HttpContext http) => fault switch

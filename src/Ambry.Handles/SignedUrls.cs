@@ -2,12 +2,12 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 
-namespace Ambry.Host.Handles;
+namespace Ambry.Handles;
 
 /// <summary>
 /// GET /signedUrl: gives away, for a time, the right to one upload, or to read or delete one blob. Thread safe.
 /// </summary>
-internal sealed class SignedUrls(HandleOptions options, HandleKeys keys, UploadHeads heads, TimeProvider time)
+internal sealed class SignedUrls(HandleApiOptions options, HandleKeys keys, UploadHeads heads, TimeProvider time)
 {
     /// <summary>What every client, proxy and this server itself takes as a request line.</summary>
     private const int UrlLengthMax = 8 * 1024;
