@@ -107,7 +107,7 @@ public sealed class MetadataMetrics
 
     private Measurement<long>[] Memory() =>
     [
-        new(Of(MetadataGauge.OverlayBytes).Sum(), new KeyValuePair<string, object?>("use", "overlay")),
+        new(Of(MetadataGauge.MemtableBytes).Sum(), new KeyValuePair<string, object?>("use", "overlay")),
         new(Of(MetadataGauge.CacheBytes).Sum(), new KeyValuePair<string, object?>("use", "cache")),
     ];
 
@@ -122,7 +122,7 @@ public sealed class MetadataMetrics
 /// <summary>What can be watched while it is open.</summary>
 internal enum MetadataGauge
 {
-    OverlayBytes,
+    MemtableBytes,
     CacheBytes,
 
     /// <summary>1 for a shard that is led here.</summary>

@@ -15,13 +15,13 @@ internal sealed record NewLeaf(LeafRef Leaf, byte[] Payload, LeafRef? Replaces);
 /// run again from its start.
 /// </summary>
 internal sealed class FoldRun(
-    LeafStore store, LeafPins pins, Overlay generation, long index, ShardEngineOptions options)
+    LeafStore store, LeafPins pins, Memtable generation, long index, ShardEngineOptions options)
 {
     /// <summary>Leaves dropped that no snapshot needs any more: a few milliseconds each time.</summary>
     private const int DropsPerTransaction = 64;
     private const int DropsPerFold = 8192;
 
-    private readonly OverlayEntry[] _changes = generation.ToArray();
+    private readonly MemtableEntry[] _changes = generation.ToArray();
     private int _next;
     private int _dropped;
 

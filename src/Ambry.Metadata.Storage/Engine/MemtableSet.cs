@@ -13,7 +13,7 @@ internal sealed class MemtableSet(
     // Guards all fields. _view, _failure and _flushedIndex may be read without it.
     private readonly object _gate = new();
     private readonly List<Waiter> _flushWaiters = [];
-    private ShardView _view = new(Overlay.Empty, Overlay.Empty, initial, initialIndex, initialIndex);
+    private ShardView _view = new(Memtable.Empty, Memtable.Empty, initial, initialIndex, initialIndex);
     private TaskCompletionSource _room = NewSignal();
     private ShardFailedException? _failure;
     private long _flushedIndex = initialIndex;
@@ -177,7 +177,7 @@ internal sealed class MemtableSet(
     {
         lock (_gate)
         {
-            if (_view.FrozenIndex <= _flushedIndex)
+            if (_view.ImmutableIndex <= _flushedIndex)
             {
                 var due = _flushRequested || _view.Active.Count >= options.FoldEntries
                     || _view.Active.MemoryBytes >= options.FoldBytes;
@@ -190,9 +190,9 @@ internal sealed class MemtableSet(
                 _flushRequested = false;
                 Volatile.Write(ref _view, _view with
                 {
-                    Active = Overlay.Empty,
-                    Frozen = _view.Active,
-                    FrozenIndex = _view.AppliedIndex,
+                    Active = Memtable.Empty,
+                    Immutable = _view.Active,
+                    ImmutableIndex = _view.AppliedIndex,
                 });
             }
 
@@ -247,7 +247,7 @@ internal sealed class MemtableSet(
         lock (_gate)
         {
             Interlocked.Exchange(ref _flushedIndex, index);
-            Volatile.Write(ref _view, _view with { Frozen = Overlay.Empty });
+            Volatile.Write(ref _view, _view with { Immutable = Memtable.Empty });
             _merged = 0;
             flushed = _flushWaiters.FindAll(waiter => waiter.Index <= index);
             _flushWaiters.RemoveAll(waiter => waiter.Index <= index);
@@ -311,12 +311,12 @@ internal sealed class MemtableSet(
 
     private bool HasRoomLocked()
     {
-        var frozen = _view.Frozen;
-        long mergedBytes = frozen.Count == 0 ? 0 : frozen.MemoryBytes * _merged / frozen.Count;
-        return _view.OverlayCount < options.OverlayEntriesMax
-            && _view.OverlayBytes < options.OverlayBytesMax
-            && _view.OverlayCount - _merged < (options.OverlayEntriesMax + 1) / 2
-            && _view.OverlayBytes - mergedBytes < (options.OverlayBytesMax + 1) / 2;
+        var immutable = _view.Immutable;
+        long mergedBytes = immutable.Count == 0 ? 0 : immutable.MemoryBytes * _merged / immutable.Count;
+        return _view.MemtableCount < options.MemtableEntriesMax
+            && _view.MemtableBytes < options.MemtableBytesMax
+            && _view.MemtableCount - _merged < (options.MemtableEntriesMax + 1) / 2
+            && _view.MemtableBytes - mergedBytes < (options.MemtableBytesMax + 1) / 2;
     }
 
     private readonly record struct Waiter(long Index, TaskCompletionSource Signal);

@@ -54,7 +54,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         _snapshots = new EngineSnapshots(files.Name, _memtables, _leaves, _flusher, queue, thread);
         _gauges =
         [
-            options.Metrics.Watch(MetadataGauge.OverlayBytes, () => _memtables.View.OverlayBytes),
+            options.Metrics.Watch(MetadataGauge.MemtableBytes, () => _memtables.View.MemtableBytes),
             options.Metrics.Watch(MetadataGauge.CacheBytes, () => _leaves.CacheBytes),
         ];
     }
@@ -80,7 +80,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     public long LeavesRead => _leaves.Store.LeavesRead;
 
     /// <summary>Changes waiting to become leaves.</summary>
-    public int OverlayCount => _memtables.View.OverlayCount;
+    public int MemtableCount => _memtables.View.MemtableCount;
 
     public int LeafCount => _memtables.View.Directory.LeafCount;
 

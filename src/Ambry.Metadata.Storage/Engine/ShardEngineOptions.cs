@@ -4,8 +4,8 @@ namespace Ambry.Metadata.Storage.Engine;
 /// </summary>
 internal sealed record ShardEngineOptions
 {
-    private const long ProcessOverlayBytes = 96 << 20;
-    private const int ProcessOverlayEntries = 180_000;
+    private const long ProcessMemtableBytes = 96 << 20;
+    private const int ProcessMemtableEntries = 180_000;
     private const long ProcessCheckpointLogBytes = 12 << 20;
 
     /// <summary>
@@ -25,9 +25,9 @@ internal sealed record ShardEngineOptions
     /// Above it <see cref="IShardState.WaitForRoomAsync"/> waits; above half of it too, not counting what the fold
     /// under way has merged, so that writers are slowed to the pace of folding rather than stopped until its end.
     /// </summary>
-    public int OverlayEntriesMax { get; init; } = 200_000;
+    public int MemtableEntriesMax { get; init; } = 200_000;
 
-    public long OverlayBytesMax { get; init; } = 64 << 20;
+    public long MemtableBytesMax { get; init; } = 64 << 20;
 
     /// <summary>
     /// 16 leaves of 16 KB are a transaction of some 2 milliseconds, which is what a fetched read waits for.
@@ -59,13 +59,13 @@ internal sealed record ShardEngineOptions
     /// </summary>
     public static ShardEngineOptions For(int shards, MetadataOptions options)
     {
-        int entries = Math.Clamp(ProcessOverlayEntries / shards, 12_000, 60_000);
-        long bytes = Math.Max(ProcessOverlayBytes / shards, 6 << 20);
+        int entries = Math.Clamp(ProcessMemtableEntries / shards, 12_000, 60_000);
+        long bytes = Math.Max(ProcessMemtableBytes / shards, 6 << 20);
         return new ShardEngineOptions
         {
             CacheBytes = Math.Max(options.CacheBytes / shards, 2 << 20),
-            OverlayEntriesMax = entries,
-            OverlayBytesMax = bytes,
+            MemtableEntriesMax = entries,
+            MemtableBytesMax = bytes,
             FoldEntries = entries / 3,
             FoldBytes = bytes / 3,
             CheckpointLogBytes = Math.Clamp(ProcessCheckpointLogBytes / shards, 512 << 10, 2 << 20),

@@ -37,7 +37,7 @@ internal sealed class ShardFlusher(
     public bool IsClosed { get; private set; }
 
     /// <summary>Whether no flush is running or interrupted, so the leaves are the state at the flushed index.</summary>
-    public bool IsIdle => _flush is null && _commit is null && memtables.View.FrozenIndex <= memtables.FlushedIndex;
+    public bool IsIdle => _flush is null && _commit is null && memtables.View.ImmutableIndex <= memtables.FlushedIndex;
 
     /// <summary>Runs one step of a flush or commit. Returns whether another step should follow soon.</summary>
     public bool BackgroundStep()
@@ -157,7 +157,7 @@ internal sealed class ShardFlusher(
     }
 
     private FoldRun? StartIfDue() => memtables.FreezeIfDue() is { } view
-        ? new FoldRun(leaves.Store, leaves.Pins, view.Frozen, view.FrozenIndex, options)
+        ? new FoldRun(leaves.Store, leaves.Pins, view.Immutable, view.ImmutableIndex, options)
         : null;
 
     /// <summary>Commits on another thread. Meanwhile the engine thread serves reads and stages nothing.</summary>
@@ -195,7 +195,7 @@ internal sealed class ShardFlusher(
 
         leaves.Pages.FinishCommit();
         _reopened = false;
-        EngineLog.Folded(logger, files.Name, _flush!.Index, memtables.View.Frozen.Count);
+        EngineLog.Folded(logger, files.Name, _flush!.Index, memtables.View.Immutable.Count);
         options.Metrics.Folded(_flush.BegunAt);
         long index = _flush.Index;
         memtables.FinishFlush(index, onResumed: () => EngineLog.FoldResumed(logger, files.Name, index));

@@ -14,7 +14,7 @@ internal static class ShardReader
     public static bool TryGet(
         ShardView view, ReadOnlyMemory<byte> key, LeafSource source, out ReadOnlyMemory<byte>? value)
     {
-        if (view.Active.TryGet(key, out value) || view.Frozen.TryGet(key, out value))
+        if (view.Active.TryGet(key, out value) || view.Immutable.TryGet(key, out value))
         {
             return true;
         }
@@ -39,8 +39,8 @@ internal static class ShardReader
     {
         page = default;
         List<ShardItem> items = [];
-        var active = new OverlayCursor(view.Active, range);
-        var frozen = new OverlayCursor(view.Frozen, range);
+        var active = new MemtableCursor(view.Active, range);
+        var immutable = new MemtableCursor(view.Immutable, range);
         var leaves = new LeafCursor(
             view.Directory, range, range.Projection is { } projection ? LeafSummary.Over(source, projection) : source);
         long bytes = 0;
@@ -53,7 +53,7 @@ internal static class ShardReader
             }
 
             int count = items.Count;
-            hasMore = Step(ref active, ref frozen, ref leaves, items);
+            hasMore = Step(ref active, ref immutable, ref leaves, items);
             bytes += items.Count > count ? items[^1].Key.Length + items[^1].Value.Length : 0;
         }
 
@@ -70,14 +70,14 @@ internal static class ShardReader
             return false;
         }
 
-        var active = new OverlayCursor(view.Active, range);
-        var frozen = new OverlayCursor(view.Frozen, range);
-        while (Least(Least(active.Key, frozen.Key), leaf?.Key) is { } key)
+        var active = new MemtableCursor(view.Active, range);
+        var immutable = new MemtableCursor(view.Immutable, range);
+        while (Least(Least(active.Key, immutable.Key), leaf?.Key) is { } key)
         {
             var inActive = IsAt(active.Key, key);
-            var inFrozen = IsAt(frozen.Key, key);
+            var inImmutable = IsAt(immutable.Key, key);
             var inLeaf = IsAt(leaf?.Key, key);
-            var value = inActive ? active.Value : inFrozen ? frozen.Value : leaf?.Value;
+            var value = inActive ? active.Value : inImmutable ? immutable.Value : leaf?.Value;
             if (value is { } present)
             {
                 item = new ShardItem(key, present);
@@ -91,7 +91,7 @@ internal static class ShardReader
             }
 
             active.Advance(inActive);
-            frozen.Advance(inFrozen);
+            immutable.Advance(inImmutable);
         }
 
         return true;
@@ -139,25 +139,25 @@ internal static class ShardReader
 
     /// <summary>Emits the least key of the three; the newest source wins a tie and the others pass over it.</summary>
     private static bool Step(
-        ref OverlayCursor active, ref OverlayCursor frozen, ref LeafCursor leaves, List<ShardItem> items)
+        ref MemtableCursor active, ref MemtableCursor immutable, ref LeafCursor leaves, List<ShardItem> items)
     {
-        var least = Least(Least(active.Key, frozen.Key), leaves.Key);
+        var least = Least(Least(active.Key, immutable.Key), leaves.Key);
         if (least is not { } key)
         {
             return false;
         }
 
         var inActive = IsAt(active.Key, key);
-        var inFrozen = IsAt(frozen.Key, key);
+        var inImmutable = IsAt(immutable.Key, key);
         var inLeaf = IsAt(leaves.Key, key);
-        var value = inActive ? active.Value : inFrozen ? frozen.Value : leaves.Value;
+        var value = inActive ? active.Value : inImmutable ? immutable.Value : leaves.Value;
         if (value is { } present)
         {
             items.Add(new ShardItem(key, present));
         }
 
         active.Advance(inActive);
-        frozen.Advance(inFrozen);
+        immutable.Advance(inImmutable);
         leaves.Advance(inLeaf);
         return true;
     }
@@ -168,17 +168,17 @@ internal static class ShardReader
     private static bool IsAt(ReadOnlyMemory<byte>? cursor, ReadOnlyMemory<byte> key) =>
         cursor is { } present && present.Span.SequenceEqual(key.Span);
 
-    private struct OverlayCursor
+    private struct MemtableCursor
     {
-        private readonly Overlay _overlay;
+        private readonly Memtable _memtable;
         private readonly ScanRange _range;
         private int _index;
 
-        public OverlayCursor(Overlay overlay, ScanRange range)
+        public MemtableCursor(Memtable memtable, ScanRange range)
         {
-            _overlay = overlay;
+            _memtable = memtable;
             _range = range;
-            _index = overlay.Count == 0 ? 0 : overlay.Seek(range.From);
+            _index = memtable.Count == 0 ? 0 : memtable.Seek(range.From);
             Load();
         }
 
@@ -199,7 +199,7 @@ internal static class ShardReader
         {
             Key = null;
             Value = null;
-            if (_index < _overlay.Count && _overlay[_index] is var entry && _range.IsBelowEnd(entry.Key))
+            if (_index < _memtable.Count && _memtable[_index] is var entry && _range.IsBelowEnd(entry.Key))
             {
                 Key = entry.Key;
                 Value = entry.Value;

@@ -4,12 +4,12 @@ namespace Ambry.Metadata.Storage.Engine;
 /// All of a shard at one moment: newest changes, the generation being folded, and the leaves below both. Immutable;
 /// a reader takes one reference and has a consistent state at <see cref="AppliedIndex"/>.
 /// </summary>
-/// <param name="FrozenIndex">The state of <paramref name="Frozen"/> over the folded leaves is the state at this
+/// <param name="ImmutableIndex">The state of <paramref name="Immutable"/> over the folded leaves is the state at this
 /// index.</param>
 internal sealed record ShardView(
-    Overlay Active, Overlay Frozen, LeafDirectory Directory, long AppliedIndex, long FrozenIndex)
+    Memtable Active, Memtable Immutable, LeafDirectory Directory, long AppliedIndex, long ImmutableIndex)
 {
-    public int OverlayCount => Active.Count + Frozen.Count;
+    public int MemtableCount => Active.Count + Immutable.Count;
 
-    public long OverlayBytes => Active.MemoryBytes + Frozen.MemoryBytes;
+    public long MemtableBytes => Active.MemoryBytes + Immutable.MemoryBytes;
 }

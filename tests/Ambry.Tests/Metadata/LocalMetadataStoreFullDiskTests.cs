@@ -117,7 +117,7 @@ public sealed class LocalMetadataStoreFullDiskTests : IAsyncLifetime
     private async Task OpenSmallAsync(IDisk disk)
     {
         var time = new FakeTimeProvider();
-        var limits = new ShardEngineOptions { FoldEntries = 20, OverlayEntriesMax = 60 };
+        var limits = new ShardEngineOptions { FoldEntries = 20, MemtableEntriesMax = 60 };
         _store = await LocalMetadataStore.OpenAsync(
             disk,
             "meta",

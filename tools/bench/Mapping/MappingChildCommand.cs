@@ -64,7 +64,7 @@ internal static class MappingChildCommand
         await using var member = await SingleMember.OpenAsync(dir, shards, time, token);
         var elapsed = time.GetElapsedTime(start);
         var processor = Environment.CpuUsage.TotalTime;
-        int replayed = member.Local.Shards.Sum(shard => ((ShardEngine)shard.State).OverlayCount);
+        int replayed = member.Local.Shards.Sum(shard => ((ShardEngine)shard.State).MemtableCount);
         Console.WriteLine(
             $"{Opened} {(long)elapsed.TotalMicroseconds} {replayed} {GC.GetTotalMemory(forceFullCollection: true)} "
             + $"{(long)processor.TotalMicroseconds}");

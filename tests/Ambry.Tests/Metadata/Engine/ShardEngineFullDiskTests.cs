@@ -91,7 +91,7 @@ public sealed class ShardEngineFullDiskTests
         var disk = new EngineDisk();
         var model = new EngineModel(disk, new Random(23))
         {
-            Options = new ShardEngineOptions { FoldEntries = 10, OverlayEntriesMax = 50 },
+            Options = new ShardEngineOptions { FoldEntries = 10, MemtableEntriesMax = 50 },
         };
         await using var engine = await model.OpenAsync();
         Fill(disk, "write", "s0/shard.redo");

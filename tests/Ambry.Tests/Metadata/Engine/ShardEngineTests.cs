@@ -27,7 +27,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             {
                 case 0:
                     await engine.FoldAsync(None);
-                    engine.OverlayCount.ShouldBe(0);
+                    engine.MemtableCount.ShouldBe(0);
                     break;
                 case 1:
                     await engine.DisposeAsync();
@@ -220,13 +220,13 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         var disk = new EngineDisk { SyncGate = new SemaphoreSlim(1) };
         var model = new EngineModel(disk, NewRandom(14))
         {
-            Options = new ShardEngineOptions { FoldEntries = 30, OverlayEntriesMax = 80, LeavesPerTransaction = 1 },
+            Options = new ShardEngineOptions { FoldEntries = 30, MemtableEntriesMax = 80, LeavesPerTransaction = 1 },
         };
         await using var engine = await model.OpenAsync();
         await disk.SyncGate.WaitAsync();
         model.Apply(engine, [.. Enumerable.Range(0, 40).Select(i => EngineModel.Set($"{i}", "v"))]);
         await engine.WaitForRoomAsync(None);
-        engine.OverlayCount.ShouldBe(40);
+        engine.MemtableCount.ShouldBe(40);
         model.Apply(engine, [.. Enumerable.Range(0, 40).Select(i => EngineModel.Set($"{i}", "w"))]);
         var room = engine.WaitForRoomAsync(None).AsTask();
         room.IsCompleted.ShouldBeFalse();
@@ -241,7 +241,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         var disk = new EngineDisk { SyncGate = new SemaphoreSlim(1) };
         var model = new EngineModel(disk, NewRandom(9))
         {
-            Options = new ShardEngineOptions { FoldEntries = 10, OverlayEntriesMax = 50 },
+            Options = new ShardEngineOptions { FoldEntries = 10, MemtableEntriesMax = 50 },
         };
         await using var engine = await model.OpenAsync();
         await disk.SyncGate.WaitAsync();
@@ -254,7 +254,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         room.IsCompleted.ShouldBeFalse();
         disk.SyncGate.Release();
         await room;
-        engine.OverlayCount.ShouldBeLessThan(50);
+        engine.MemtableCount.ShouldBeLessThan(50);
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>One changed key; a null value is a removal, and hides what the leaves say.</summary>
-internal sealed record OverlayEntry(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte>? Value)
+internal sealed record MemtableEntry(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte>? Value)
 {
     /// <summary>Key, value, and about what the tree node, the record and two arrays take.</summary>
     public int MemoryBytes => Key.Length + (Value?.Length ?? 0) + 200;
@@ -13,13 +13,14 @@ internal sealed record OverlayEntry(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byt
 /// Applied changes that are not in leaves yet, in key order. Immutable: each log entry makes a new one that shares most
 /// of its nodes, so a reader keeps a consistent picture without a lock.
 /// </summary>
-internal sealed class Overlay
+internal sealed class Memtable
 {
-    public static readonly Overlay Empty = new(ImmutableSortedSet<OverlayEntry>.Empty.WithComparer(new KeyOrder()), 0);
+    public static readonly Memtable Empty = new(
+        ImmutableSortedSet<MemtableEntry>.Empty.WithComparer(new KeyOrder()), 0);
 
-    private readonly ImmutableSortedSet<OverlayEntry> _entries;
+    private readonly ImmutableSortedSet<MemtableEntry> _entries;
 
-    private Overlay(ImmutableSortedSet<OverlayEntry> entries, long bytes)
+    private Memtable(ImmutableSortedSet<MemtableEntry> entries, long bytes)
     {
         _entries = entries;
         MemoryBytes = bytes;
@@ -29,12 +30,12 @@ internal sealed class Overlay
 
     public long MemoryBytes { get; }
 
-    public OverlayEntry this[int index] => _entries[index];
+    public MemtableEntry this[int index] => _entries[index];
 
     /// <summary>
     /// With the changes on top; keys and values are copied, because the caller's may be a pooled buffer.
     /// </summary>
-    public Overlay With(IReadOnlyList<ShardChange> changes)
+    public Memtable With(IReadOnlyList<ShardChange> changes)
     {
         var builder = _entries.ToBuilder();
         var bytes = MemoryBytes;
@@ -43,7 +44,7 @@ internal sealed class Overlay
             ReadOnlyMemory<byte>? value = change.Value is { } given
                 ? given.ToArray()
                 : default(ReadOnlyMemory<byte>?);
-            var entry = new OverlayEntry(change.Key.ToArray(), value);
+            var entry = new MemtableEntry(change.Key.ToArray(), value);
             if (!builder.Add(entry))
             {
                 builder.TryGetValue(entry, out var displaced);
@@ -55,12 +56,12 @@ internal sealed class Overlay
             bytes += entry.MemoryBytes;
         }
 
-        return new Overlay(builder.ToImmutable(), bytes);
+        return new Memtable(builder.ToImmutable(), bytes);
     }
 
     public bool TryGet(ReadOnlyMemory<byte> key, out ReadOnlyMemory<byte>? value)
     {
-        if (_entries.Count > 0 && _entries.TryGetValue(new OverlayEntry(key, null), out var entry))
+        if (_entries.Count > 0 && _entries.TryGetValue(new MemtableEntry(key, null), out var entry))
         {
             value = entry.Value;
             return true;
@@ -73,14 +74,14 @@ internal sealed class Overlay
     /// <summary>The index of the first entry at or above the key.</summary>
     public int Seek(ReadOnlyMemory<byte> key)
     {
-        var index = _entries.IndexOf(new OverlayEntry(key, null));
+        var index = _entries.IndexOf(new MemtableEntry(key, null));
         return index < 0 ? ~index : index;
     }
 
-    public OverlayEntry[] ToArray() => [.. _entries];
+    public MemtableEntry[] ToArray() => [.. _entries];
 
-    private sealed class KeyOrder : IComparer<OverlayEntry>
+    private sealed class KeyOrder : IComparer<MemtableEntry>
     {
-        public int Compare(OverlayEntry? left, OverlayEntry? right) => ByteOrder.Compare(left!.Key, right!.Key);
+        public int Compare(MemtableEntry? left, MemtableEntry? right) => ByteOrder.Compare(left!.Key, right!.Key);
     }
 }
