@@ -182,7 +182,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     /// </summary>
     private long NeededFrom(RaftShard shard)
     {
-        long needed = shard.State.FoldedIndex;
+        long needed = shard.State.FlushedIndex;
         if (shard.Group.LacksState && shard.Leader is { } leader && leader != Self)
         {
             // The leader's copy is whole and has all that is committed: it is fetched from there, not from the log.

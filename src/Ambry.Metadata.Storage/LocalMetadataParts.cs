@@ -82,18 +82,18 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
     /// </summary>
     private void RequireLogReaches(NodeLog log, string folder)
     {
-        var newest = Shards.MaxBy(shard => shard.State.FoldedIndex)!;
-        if (newest.State.FoldedIndex > log.DurableIndex)
+        var newest = Shards.MaxBy(shard => shard.State.FlushedIndex)!;
+        if (newest.State.FlushedIndex > log.DurableIndex)
         {
             throw new MappingLostException(
                 $"The node log in {folder}/log ends at index {log.DurableIndex}, but shard {newest.Number} holds index "
-                + $"{newest.State.FoldedIndex}: the log was lost or is an older one. Restore it.");
+                + $"{newest.State.FlushedIndex}: the log was lost or is an older one. Restore it.");
         }
     }
 
     private async ValueTask ReplayAsync(NodeLog log, CancellationToken token)
     {
-        long from = Shards.Min(shard => shard.State.FoldedIndex) + 1;
+        long from = Shards.Min(shard => shard.State.FlushedIndex) + 1;
         if (from < log.FirstIndex)
         {
             throw new CorruptRecordException(

@@ -14,7 +14,7 @@ namespace Ambry.Metadata.Storage;
 public sealed class LocalMetadataStore : ShardedMetadataStore, IMappingBackup
 {
     /// <summary>A fold replaces a leaf, the next one drops those that a backup held until then.</summary>
-    private const int FoldsToForget = 2;
+    private const int FlushesToForget = 2;
 
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(50);
 
@@ -138,7 +138,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMappingBackup
     public async ValueTask ForgetAsync(CancellationToken token)
     {
         await NodeLog.SealTailAsync(token);
-        for (int fold = 0; fold < FoldsToForget; fold++)
+        for (int flush = 0; flush < FlushesToForget; flush++)
         {
             foreach (var shard in Shards.Where(shard => shard.IsOpen))
             {

@@ -34,7 +34,7 @@ internal sealed class ShardReplay(NodeLog log, IReadOnlyList<Shard> shards)
         {
             await foreach (var entry in log.ReadFromAsync(from, failed.Token))
             {
-                if (entry.Index > shards[entry.Shard].State.FoldedIndex)
+                if (entry.Index > shards[entry.Shard].State.FlushedIndex)
                 {
                     // The log's memory is its own again at the next step.
                     await queues[entry.Shard].Writer.WriteAsync(

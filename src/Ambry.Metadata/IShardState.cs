@@ -16,7 +16,7 @@ internal interface IShardState : IAsyncDisposable
     /// <summary>
     /// The newest index that is durable in this state itself: the log may be cut below it, and replay starts behind it.
     /// </summary>
-    long FoldedIndex { get; }
+    long FlushedIndex { get; }
 
     ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token);
 

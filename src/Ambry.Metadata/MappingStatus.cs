@@ -17,7 +17,7 @@ public sealed record MappingStatus(DataNodeId Self, IReadOnlyList<MappingShardSt
 
 /// <summary>One shard as one member sees it. Immutable.</summary>
 /// <param name="Leader">Null when none is known.</param>
-/// <param name="FoldedIndex">What the state keeps by itself, without the log.</param>
+/// <param name="FlushedIndex">What the state keeps by itself, without the log.</param>
 /// <param name="LogBaseIndex">Entries up to here are gone from the log.</param>
 /// <param name="Members">As this member has it: a change shows here when it is committed and known.</param>
 public sealed record MappingShardStatus(
@@ -28,7 +28,7 @@ public sealed record MappingShardStatus(
     long LastIndex,
     long CommittedIndex,
     long AppliedIndex,
-    long FoldedIndex,
+    long FlushedIndex,
     long LogBaseIndex,
     IReadOnlyList<DataNodeId> Members)
 {

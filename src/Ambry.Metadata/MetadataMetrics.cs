@@ -18,9 +18,9 @@ public sealed class MetadataMetrics
     private readonly TimeProvider _time;
     private readonly Histogram<double> _commandDuration;
     private readonly Histogram<long> _entryCommands;
-    private readonly Histogram<double> _foldDuration;
+    private readonly Histogram<double> _flushDuration;
     private readonly Histogram<double> _stallDuration;
-    private readonly Counter<long> _foldsPutOff;
+    private readonly Counter<long> _flushesDeferred;
     private readonly Counter<long> _leafReads;
     private readonly Counter<long> _leaderChanges;
 
@@ -37,11 +37,11 @@ public sealed class MetadataMetrics
             "Time of a change where its shard is led, from its arrival until it is durable and applied");
         _entryCommands = meter.CreateHistogram<long>(
             "ambry.metadata.entry.commands", "{command}", "Changes that went into the log as one entry");
-        _foldDuration = meter.CreateHistogram<double>(
+        _flushDuration = meter.CreateHistogram<double>(
             "ambry.metadata.fold.duration", "s", "Time of a fold of changes into a shard's file, until it was durable");
         _stallDuration = meter.CreateHistogram<double>(
             "ambry.metadata.stall.duration", "s", "Time that changes waited because too many were not folded yet");
-        _foldsPutOff = meter.CreateCounter<long>(
+        _flushesDeferred = meter.CreateCounter<long>(
             "ambry.metadata.fold.put_off", "{fold}", "Folds that found no room on the disk, or a damaged leaf");
         _leafReads = meter.CreateCounter<long>(
             "ambry.metadata.leaf.reads", "{leaf}", "Leaves that were not in memory and were read from a shard's file");
@@ -74,11 +74,11 @@ public sealed class MetadataMetrics
 
     internal void Entered(int commands) => _entryCommands.Record(commands);
 
-    internal void Folded(long begun) => _foldDuration.Record(SecondsSince(begun));
+    internal void Flushed(long begun) => _flushDuration.Record(SecondsSince(begun));
 
     internal void Stalled(long begun) => _stallDuration.Record(SecondsSince(begun));
 
-    internal void FoldPutOff() => _foldsPutOff.Add(1);
+    internal void FlushDeferred() => _flushesDeferred.Add(1);
 
     internal void LeafRead() => _leafReads.Add(1);
 

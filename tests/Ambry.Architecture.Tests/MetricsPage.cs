@@ -125,9 +125,9 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
     {
         metrics.Answered(metrics.Now, MetadataError.None);
         metrics.Entered(1);
-        metrics.Folded(metrics.Now);
+        metrics.Flushed(metrics.Now);
         metrics.Stalled(metrics.Now);
-        metrics.FoldPutOff();
+        metrics.FlushDeferred();
         metrics.LeafRead();
         metrics.LeaderChanged();
         metrics.Watch(MetadataGauge.Shards, () => 1);

@@ -32,7 +32,7 @@ public class MappingBenchmarks
             _bucket!, MappingKeys.Of(number), MappingKeys.Entry(number), default, CancellationToken.None)));
         foreach (var shard in _store.Shards)
         {
-            await ((ShardEngine)shard.State).FoldAsync(CancellationToken.None);
+            await ((ShardEngine)shard.State).FlushAsync(CancellationToken.None);
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
             RequireAlone();
             isAdopting = true;
             await CloseLogAsync().ConfigureAwait(false);
-            await FoldSingleMemberAsync(token).ConfigureAwait(false);
+            await FlushSingleMemberAsync(token).ConfigureAwait(false);
             await OpenLogAsync(token).ConfigureAwait(false);
         }
 
@@ -119,7 +119,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
 
     /// <summary>Brings the shards of a single member to where its log ends; its own upkeep may still write to
     /// it.</summary>
-    private async ValueTask FoldSingleMemberAsync(CancellationToken token)
+    private async ValueTask FlushSingleMemberAsync(CancellationToken token)
     {
         var store = await LocalMetadataStore.OpenAsync(
             _disk, _folder, setup.Options, setup.Time, logger, OpenSingleAsync, token).ConfigureAwait(false);
@@ -131,7 +131,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
     /// <summary>Every group begins behind what its shard holds by itself, which must be all that there is.</summary>
     private async ValueTask AdoptAsync(CancellationToken token)
     {
-        long[] ends = [.. States.Select(state => state.FoldedIndex)];
+        long[] ends = [.. States.Select(state => state.FlushedIndex)];
         for (int i = 0; i < ends.Length; i++)
         {
             if (ends[i] < Logs.LastBatches[i])

@@ -79,7 +79,7 @@ internal sealed class RaftShard : IShard
         _group.State.LastEntryIndex,
         _group.State.LastCommittedEntryIndex,
         State.AppliedIndex,
-        State.FoldedIndex,
+        State.FlushedIndex,
         _parts.Log.BaseIndex,
         Members);
 

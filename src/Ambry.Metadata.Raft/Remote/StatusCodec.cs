@@ -43,7 +43,7 @@ internal static class StatusCodec
         writer.Number(shard.LastIndex);
         writer.Number(shard.CommittedIndex);
         writer.Number(shard.AppliedIndex);
-        writer.Number(shard.FoldedIndex);
+        writer.Number(shard.FlushedIndex);
         writer.Number(shard.LogBaseIndex);
         NodeCodec.WriteMany(writer, shard.Members);
     }

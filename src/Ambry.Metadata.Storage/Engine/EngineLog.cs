@@ -18,7 +18,7 @@ internal static partial class EngineLog
     public static partial void Failed(ILogger logger, string shard, Exception fault);
 
     [LoggerMessage(5004, LogLevel.Debug, "Shard {Shard}: folded to index {Index}, {Changes} changes.")]
-    public static partial void Folded(ILogger logger, string shard, long index, int changes);
+    public static partial void Flushed(ILogger logger, string shard, long index, int changes);
 
     [LoggerMessage(5005, LogLevel.Warning, "Shard {Shard}: closing LiteDB reported a fault.")]
     public static partial void CloseFault(ILogger logger, string shard, Exception fault);
@@ -27,10 +27,10 @@ internal static partial class EngineLog
         5007,
         LogLevel.Error,
         "Shard {Shard}: cannot fold for now; changes stay in memory and in the log, and it is tried again.")]
-    public static partial void FoldPutOff(ILogger logger, string shard, Exception fault);
+    public static partial void FlushDeferred(ILogger logger, string shard, Exception fault);
 
     [LoggerMessage(5008, LogLevel.Information, "Shard {Shard}: folding again, up to index {Index}.")]
-    public static partial void FoldResumed(ILogger logger, string shard, long index);
+    public static partial void FlushResumed(ILogger logger, string shard, long index);
 
     [LoggerMessage(
         5009,
@@ -40,5 +40,5 @@ internal static partial class EngineLog
     public static partial void OpenedDamaged(ILogger logger, string shard, long oldestIndex);
 
     [LoggerMessage(5006, LogLevel.Warning, "Shard {Shard}: could not fold before closing; the log will be replayed.")]
-    public static partial void CloseWithoutFolding(ILogger logger, string shard, Exception fault);
+    public static partial void CloseWithoutFlushing(ILogger logger, string shard, Exception fault);
 }

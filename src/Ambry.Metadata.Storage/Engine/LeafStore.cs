@@ -42,7 +42,7 @@ internal sealed class LeafStore : IDisposable
     }
 
     /// <summary>The index of the log entry the documents are the state at.</summary>
-    public long FoldedIndex { get; private set; }
+    public long FlushedIndex { get; private set; }
 
     public int NextLeafId { get; private set; } = 1;
 
@@ -116,14 +116,14 @@ internal sealed class LeafStore : IDisposable
     }
 
     /// <summary>Says which log entry the documents are the state at; the last write of a generation.</summary>
-    public void WriteRoot(long foldedIndex)
+    public void WriteRoot(long flushedIndex)
     {
         var value = new byte[RootBytes];
-        BinaryPrimitives.WriteInt64LittleEndian(value, foldedIndex);
+        BinaryPrimitives.WriteInt64LittleEndian(value, flushedIndex);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(8), NextLeafId);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(12), NextDirectoryId);
         Write(Root, RootId, PackedRunWriter.Encode(RunKind.Root, RootId, [new ShardItem(default, value)]));
-        FoldedIndex = foldedIndex;
+        FlushedIndex = flushedIndex;
     }
 
     /// <summary>
@@ -161,7 +161,7 @@ internal sealed class LeafStore : IDisposable
         var root = PackedRun.Decode(Read(Root, RootId), RunKind.Root, RootId);
         var value = root.Count == 1 ? root.ValueAt(0).Span : default;
         Require(value.Length == RootBytes, "The root document has another layout.");
-        FoldedIndex = BinaryPrimitives.ReadInt64LittleEndian(value);
+        FlushedIndex = BinaryPrimitives.ReadInt64LittleEndian(value);
         NextLeafId = BinaryPrimitives.ReadInt32LittleEndian(value[8..]);
         NextDirectoryId = BinaryPrimitives.ReadInt32LittleEndian(value[12..]);
 

@@ -35,7 +35,7 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
     }
 
     /// <summary>Replaces the cached leaves that a flush step has rewritten.</summary>
-    public void UpdateCache(FoldStep step)
+    public void UpdateCache(FlushStep step)
     {
         var wasCached = step.Replaced.Where(_cache.Replace).ToHashSet();
         foreach (var written in step.Written)

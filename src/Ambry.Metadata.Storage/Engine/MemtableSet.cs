@@ -60,7 +60,7 @@ internal sealed class MemtableSet(
 
             var active = changes.Count == 0 ? _view.Active : _view.Active.With(changes);
             Volatile.Write(ref _view, _view with { Active = active, AppliedIndex = index });
-            full = active.Count >= options.FoldEntries || active.MemoryBytes >= options.FoldBytes;
+            full = active.Count >= options.FlushEntries || active.MemoryBytes >= options.FlushBytes;
         }
 
         if (full)
@@ -179,8 +179,8 @@ internal sealed class MemtableSet(
         {
             if (_view.ImmutableIndex <= _flushedIndex)
             {
-                var due = _flushRequested || _view.Active.Count >= options.FoldEntries
-                    || _view.Active.MemoryBytes >= options.FoldBytes;
+                var due = _flushRequested || _view.Active.Count >= options.FlushEntries
+                    || _view.Active.MemoryBytes >= options.FlushBytes;
                 if (!due || _view.AppliedIndex <= _flushedIndex)
                 {
                     _flushRequested = false;

@@ -11,14 +11,10 @@ namespace Ambry.Metadata.Storage.Engine;
 /// Otherwise it runs on the engine thread, over the newest view.
 /// </summary>
 /// <remarks>
-/// <para>
-/// The files always hold the state at exactly <see cref="FoldedIndex"/>. Conditional commands that were replayed over a
-/// partly newer state would have other outcomes. <see cref="ShardFlusher"/> states the durability order.
-/// </para>
-/// <para>
-/// Locks: the gates of <see cref="MemtableSet"/> and <see cref="EngineThread"/> are never held together or during I/O.
-/// The flusher, the leaf tree and the snapshot queue are confined to the engine thread.
-/// </para>
+/// <para> The files always hold the state at exactly <see cref="FlushedIndex"/>. Conditional commands that were
+/// replayed over a partly newer state would have other outcomes. <see cref="ShardFlusher"/> states the durability
+/// order. </para> <para> Locks: the gates of <see cref="MemtableSet"/> and <see cref="EngineThread"/> are never held
+/// together or during I/O. The flusher, the leaf tree and the snapshot queue are confined to the engine thread. </para>
 /// </remarks>
 internal sealed class ShardEngine : IShardState, IShardSnapshots
 {
@@ -47,7 +43,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         _thread = thread;
         WasRebuilt = opened.WasRebuilt;
         IsDamaged = opened.IsDamaged;
-        _memtables = new MemtableSet(options, thread, opened.Directory, opened.Store.FoldedIndex, IsDamaged);
+        _memtables = new MemtableSet(options, thread, opened.Directory, opened.Store.FlushedIndex, IsDamaged);
         _leaves = new LeafTree(files.Name, opened.Pages, opened.Store, options, logger);
         var queue = new SnapshotQueue(_memtables, _leaves.Pins);
         _flusher = new ShardFlusher(files, log, _memtables, _leaves, queue, thread, IsDamaged, options, time, logger);
@@ -74,7 +70,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
 
     public long AppliedIndex => _memtables.View.AppliedIndex;
 
-    public long FoldedIndex => _memtables.FlushedIndex;
+    public long FlushedIndex => _memtables.FlushedIndex;
 
     /// <summary>Leaves fetched from LiteDB since it was opened last.</summary>
     public long LeavesRead => _leaves.Store.LeavesRead;
@@ -107,7 +103,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         {
             var opened = await ShardOpener.OpenOrRebuildAsync(files, thread, log.OldestIndex, logger, token)
                 .ConfigureAwait(false);
-            EngineLog.Opened(logger, files.Name, opened.Store.FoldedIndex, opened.Directory.LeafCount);
+            EngineLog.Opened(logger, files.Name, opened.Store.FlushedIndex, opened.Directory.LeafCount);
             engine = new ShardEngine(files, opened, thread, log, options, time, logger);
             return engine;
         }
@@ -150,7 +146,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     /// <summary>Makes all applied changes durable in the shard's files. It ends a back-off pause early.</summary>
     /// <exception cref="DiskFullException">The disk is full. The flush is retried later.</exception>
     /// <exception cref="CorruptRecordException">The flush needs a damaged leaf.</exception>
-    public ValueTask FoldAsync(CancellationToken token) => _memtables.FlushAsync(token);
+    public ValueTask FlushAsync(CancellationToken token) => _memtables.FlushAsync(token);
 
     /// <exception cref="ShardFailedException">The shard has stopped.</exception>
     /// <exception cref="DiskFullException">The memtables cannot be flushed now.</exception>
@@ -161,7 +157,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     /// <exception cref="DiskFullException">There is no room.</exception>
     public async ValueTask<bool> TryForgetAsync(CancellationToken token)
     {
-        await FoldAsync(token).ConfigureAwait(false);
+        await FlushAsync(token).ConfigureAwait(false);
         return await _thread.RunAsync(_flusher.TryEraseRemains, token).ConfigureAwait(false);
     }
 
@@ -172,12 +168,12 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         {
             if (!_flusher.IsClosed)
             {
-                await FoldAsync(CancellationToken.None).ConfigureAwait(false);
+                await FlushAsync(CancellationToken.None).ConfigureAwait(false);
             }
         }
         catch (Exception fault) when (fault is ShardFailedException or DiskFullException or CorruptRecordException)
         {
-            EngineLog.CloseWithoutFolding(_logger, _files.Name, fault);
+            EngineLog.CloseWithoutFlushing(_logger, _files.Name, fault);
         }
 
         await CloseAsync().ConfigureAwait(false);

@@ -11,15 +11,15 @@ internal sealed record ShardEngineOptions
     /// <summary>
     /// Fold when this many changes wait: enough that several meet in one leaf, few enough for a short replay.
     /// </summary>
-    public int FoldEntries { get; init; } = 20_000;
+    public int FlushEntries { get; init; } = 20_000;
 
-    public long FoldBytes { get; init; } = 16 << 20;
+    public long FlushBytes { get; init; } = 16 << 20;
 
     /// <summary>Fold at least this often when anything was applied, so that the log can be cut.</summary>
-    public TimeSpan FoldAgeMax { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan FlushAgeMax { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>After this pause a fold that found the disk full is tried again.</summary>
-    public TimeSpan FoldRetryPause { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan FlushRetryPause { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Above it <see cref="IShardState.WaitForRoomAsync"/> waits; above half of it too, not counting what the fold
@@ -66,8 +66,8 @@ internal sealed record ShardEngineOptions
             CacheBytes = Math.Max(options.CacheBytes / shards, 2 << 20),
             MemtableEntriesMax = entries,
             MemtableBytesMax = bytes,
-            FoldEntries = entries / 3,
-            FoldBytes = bytes / 3,
+            FlushEntries = entries / 3,
+            FlushBytes = bytes / 3,
             CheckpointLogBytes = Math.Clamp(ProcessCheckpointLogBytes / shards, 512 << 10, 2 << 20),
             Metrics = options.Metrics,
         };

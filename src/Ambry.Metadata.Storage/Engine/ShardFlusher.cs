@@ -28,9 +28,9 @@ internal sealed class ShardFlusher(
         _ => memtables.EndPause(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     private readonly ITimer _ageTimer = time.CreateTimer(
-        _ => memtables.FlushIfDirty(), null, options.FoldAgeMax, options.FoldAgeMax);
+        _ => memtables.FlushIfDirty(), null, options.FlushAgeMax, options.FlushAgeMax);
 
-    private FoldRun? _flush;
+    private FlushRun? _flush;
     private Task? _commit;
     private bool _reopened;
 
@@ -156,8 +156,8 @@ internal sealed class ShardFlusher(
         return false;
     }
 
-    private FoldRun? StartIfDue() => memtables.FreezeIfDue() is { } view
-        ? new FoldRun(leaves.Store, leaves.Pins, view.Immutable, view.ImmutableIndex, options)
+    private FlushRun? StartIfDue() => memtables.FreezeIfDue() is { } view
+        ? new FlushRun(leaves.Store, leaves.Pins, view.Immutable, view.ImmutableIndex, options)
         : null;
 
     /// <summary>Commits on another thread. Meanwhile the engine thread serves reads and stages nothing.</summary>
@@ -195,10 +195,10 @@ internal sealed class ShardFlusher(
 
         leaves.Pages.FinishCommit();
         _reopened = false;
-        EngineLog.Folded(logger, files.Name, _flush!.Index, memtables.View.Immutable.Count);
-        options.Metrics.Folded(_flush.BegunAt);
+        EngineLog.Flushed(logger, files.Name, _flush!.Index, memtables.View.Immutable.Count);
+        options.Metrics.Flushed(_flush.BegunAt);
         long index = _flush.Index;
-        memtables.FinishFlush(index, onResumed: () => EngineLog.FoldResumed(logger, files.Name, index));
+        memtables.FinishFlush(index, onResumed: () => EngineLog.FlushResumed(logger, files.Name, index));
         _flush = null;
         snapshots.Serve();
         return true;
@@ -239,11 +239,11 @@ internal sealed class ShardFlusher(
         {
             if (isNew)
             {
-                EngineLog.FoldPutOff(logger, files.Name, fault);
+                EngineLog.FlushDeferred(logger, files.Name, fault);
             }
 
-            options.Metrics.FoldPutOff();
-            _retryTimer.Change(isFull ? options.FoldRetryPause : options.FoldAgeMax, Timeout.InfiniteTimeSpan);
+            options.Metrics.FlushDeferred();
+            _retryTimer.Change(isFull ? options.FlushRetryPause : options.FlushAgeMax, Timeout.InfiniteTimeSpan);
         });
         snapshots.FailAll(answer);
     }

@@ -62,7 +62,7 @@ internal static class ShardOpener
 
         try
         {
-            RequireReplayable(files, opened.Store.FoldedIndex, oldestReplayableIndex, damage);
+            RequireReplayable(files, opened.Store.FlushedIndex, oldestReplayableIndex, damage);
             return opened;
         }
         catch

@@ -52,7 +52,7 @@ internal sealed class RestoredShards : IAsyncDisposable
         foreach (var state in _states)
         {
             state.Apply(Holders.Index, []);
-            await state.FoldAsync(token).ConfigureAwait(false);
+            await state.FlushAsync(token).ConfigureAwait(false);
         }
     }
 

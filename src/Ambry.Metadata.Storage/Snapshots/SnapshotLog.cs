@@ -16,7 +16,7 @@ internal static partial class SnapshotLog
     public static partial void Swapped(ILogger logger, string folder, long index);
 
     [LoggerMessage(5311, LogLevel.Warning, "Shard {Folder}: readers did not leave in time; its state is kept for now.")]
-    public static partial void SwapPutOff(ILogger logger, string folder);
+    public static partial void SwapDeferred(ILogger logger, string folder);
 
     [LoggerMessage(5312, LogLevel.Error, "Shard {Folder}: replacing its state failed; it has stopped.")]
     public static partial void SwapFailed(ILogger logger, string folder, Exception fault);

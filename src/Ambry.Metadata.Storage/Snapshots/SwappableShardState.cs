@@ -27,7 +27,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
     private volatile TaskCompletionSource _drained = NewSignal();
     private int _users;
     private long _lastApplied;
-    private long _lastFolded;
+    private long _lastFlushed;
     private bool _isDisposed;
 
     private SwappableShardState(
@@ -50,7 +50,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
 
     public long AppliedIndex => _engine?.AppliedIndex ?? Interlocked.Read(ref _lastApplied);
 
-    public long FoldedIndex => _engine?.FoldedIndex ?? Interlocked.Read(ref _lastFolded);
+    public long FlushedIndex => _engine?.FlushedIndex ?? Interlocked.Read(ref _lastFlushed);
 
     public bool HasFailed => _failure is not null || (_engine?.HasFailed ?? false);
 
@@ -117,7 +117,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         var old = await TryDrainAsync(token).ConfigureAwait(false);
         if (old is null && _failure is null)
         {
-            SnapshotLog.SwapPutOff(_logger, _folder);
+            SnapshotLog.SwapDeferred(_logger, _folder);
             return false;
         }
 
@@ -237,12 +237,12 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
     }
 
     /// <summary>Makes everything applied so far durable in the state.</summary>
-    public async ValueTask FoldAsync(CancellationToken token)
+    public async ValueTask FlushAsync(CancellationToken token)
     {
         var engine = await EnterAsync(token).ConfigureAwait(false);
         try
         {
-            await engine.FoldAsync(token).ConfigureAwait(false);
+            await engine.FlushAsync(token).ConfigureAwait(false);
         }
         finally
         {
@@ -318,7 +318,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         }
 
         Interlocked.Exchange(ref _lastApplied, engine.AppliedIndex);
-        Interlocked.Exchange(ref _lastFolded, engine.FoldedIndex);
+        Interlocked.Exchange(ref _lastFlushed, engine.FlushedIndex);
         _ready = NewSignal();
         _drained = NewSignal();
         _engine = null;

@@ -113,7 +113,8 @@ internal sealed class Shard : IShard
     }
 
     /// <summary>Tells the log what the state keeps by itself.</summary>
-    public ValueTask TruncateLogAsync(CancellationToken token) => _log.TruncateBelowAsync(State.FoldedIndex + 1, token);
+    public ValueTask TruncateLogAsync(CancellationToken token) =>
+        _log.TruncateBelowAsync(State.FlushedIndex + 1, token);
 
     /// <summary>Answers what is queued, then stops the loop and closes the state.</summary>
     public async ValueTask DisposeAsync()

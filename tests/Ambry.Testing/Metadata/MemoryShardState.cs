@@ -13,7 +13,7 @@ internal sealed class MemoryShardState(bool isDurable) : IShardState
 
     public long AppliedIndex => Volatile.Read(ref _appliedIndex);
 
-    public long FoldedIndex => isDurable ? AppliedIndex : 0;
+    public long FlushedIndex => isDurable ? AppliedIndex : 0;
 
     /// <summary>Items handed out by scans, to tell what a listing costs.</summary>
     public long ScannedItems { get; private set; }

@@ -102,7 +102,7 @@ internal sealed class SimWorld
         ValueTask<IShardState> OpenState(string folder, ReplayLog log)
         {
             int shard = int.Parse(folder[^4..], System.Globalization.CultureInfo.InvariantCulture);
-            return ValueTask.FromResult<IShardState>(new FoldingShardState(durables.Images[shard], random));
+            return ValueTask.FromResult<IShardState>(new FlushingShardState(durables.Images[shard], random));
         }
     }
 

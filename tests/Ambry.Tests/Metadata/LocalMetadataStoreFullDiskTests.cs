@@ -84,7 +84,7 @@ public sealed class LocalMetadataStoreFullDiskTests : IAsyncLifetime
         killed.WriteFault = null;
         foreach (var shard in Store.Shards)
         {
-            await FoldWithRoomAsync((ShardEngine)shard.State);
+            await FlushWithRoomAsync((ShardEngine)shard.State);
         }
 
         (await CommitAsync(bucket, $"k{kept}")).Error.ShouldBe(MetadataError.None);
@@ -98,10 +98,10 @@ public sealed class LocalMetadataStoreFullDiskTests : IAsyncLifetime
         _disk.WriteFault = path => path.Contains("shard.") ? new IOException("broken") : null;
         foreach (var shard in Store.Shards)
         {
-            if (shard.State.AppliedIndex > shard.State.FoldedIndex)
+            if (shard.State.AppliedIndex > shard.State.FlushedIndex)
             {
                 await Should.ThrowAsync<ShardFailedException>(
-                    async () => await ((ShardEngine)shard.State).FoldAsync(Token));
+                    async () => await ((ShardEngine)shard.State).FlushAsync(Token));
             }
         }
 
@@ -117,7 +117,7 @@ public sealed class LocalMetadataStoreFullDiskTests : IAsyncLifetime
     private async Task OpenSmallAsync(IDisk disk)
     {
         var time = new FakeTimeProvider();
-        var limits = new ShardEngineOptions { FoldEntries = 20, MemtableEntriesMax = 60 };
+        var limits = new ShardEngineOptions { FlushEntries = 20, MemtableEntriesMax = 60 };
         _store = await LocalMetadataStore.OpenAsync(
             disk,
             "meta",
@@ -167,15 +167,15 @@ public sealed class LocalMetadataStoreFullDiskTests : IAsyncLifetime
         (await Store.FindObjectAsync(bucket, MetadataSamples.Key(key), Token)).Error;
 
     /// <summary>A fold that was begun while the disk was full may answer for the first one asked for here.</summary>
-    private static async Task FoldWithRoomAsync(ShardEngine engine)
+    private static async Task FlushWithRoomAsync(ShardEngine engine)
     {
         try
         {
-            await engine.FoldAsync(Token);
+            await engine.FlushAsync(Token);
         }
         catch (DiskFullException)
         {
-            await engine.FoldAsync(Token);
+            await engine.FlushAsync(Token);
         }
     }
 }

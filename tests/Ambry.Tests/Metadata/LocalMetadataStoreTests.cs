@@ -43,7 +43,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         {
             foreach (var shard in _store!.Shards)
             {
-                await ((ShardEngine)shard.State).FoldAsync(Token);
+                await ((ShardEngine)shard.State).FlushAsync(Token);
             }
 
             kept["late"] = await CommitAsync("late");
@@ -107,7 +107,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         await _store.RunMaintenanceOnceAsync(Token);
         foreach (var shard in _store.Shards)
         {
-            await ((ShardEngine)shard.State).FoldAsync(Token);
+            await ((ShardEngine)shard.State).FlushAsync(Token);
         }
 
         await _store.RunMaintenanceOnceAsync(Token);
@@ -154,7 +154,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
 
         foreach (var shard in _store.Shards)
         {
-            await ((ShardEngine)shard.State).FoldAsync(Token);
+            await ((ShardEngine)shard.State).FlushAsync(Token);
         }
 
         var crashed = _disk.Crash(seed);
@@ -176,7 +176,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
     {
         await FillAsync();
         await _store!.DisposeAsync();
-        long folded = _store.Shards.Max(shard => shard.State.FoldedIndex);
+        long flushed = _store.Shards.Max(shard => shard.State.FlushedIndex);
         var before = _disk.Copy();
         foreach (string name in _disk.ListFiles("meta/log"))
         {
@@ -186,7 +186,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         var lost = await Should.ThrowAsync<IOException>(async () => await ReopenAsync(_disk));
 
         lost.Message.ShouldContain("ends at index 0");
-        lost.Message.ShouldContain($"{folded}");
+        lost.Message.ShouldContain($"{flushed}");
         await ReopenAsync(before);
     }
 

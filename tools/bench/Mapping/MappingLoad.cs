@@ -74,14 +74,14 @@ internal static class MappingLoad
             await HandOverAsync(store, shard, waiting[shard], token);
         }
 
-        await FoldAsync(store, token);
+        await FlushAsync(store, token);
     }
 
-    public static async Task FoldAsync(LocalMetadataStore store, CancellationToken token)
+    public static async Task FlushAsync(LocalMetadataStore store, CancellationToken token)
     {
         foreach (var shard in store.Shards)
         {
-            await ((ShardEngine)shard.State).FoldAsync(token);
+            await ((ShardEngine)shard.State).FlushAsync(token);
         }
     }
 

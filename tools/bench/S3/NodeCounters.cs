@@ -17,7 +17,7 @@ internal sealed class NodeCounters
 
     public double AllocatedBytes => Of("dotnet_gc_heap_total_allocated_bytes_total");
 
-    public double Folds => Of("ambry_metadata_fold_duration_seconds_count");
+    public double Flushes => Of("ambry_metadata_fold_duration_seconds_count");
 
     /// <param name="text">As Prometheus reads it.</param>
     public static NodeCounters Parse(string text)

@@ -34,7 +34,7 @@ internal sealed class EngineModel(EngineDisk disk, Random random)
     {
         var engine = await ShardEngine.OpenAsync(
             disk, "s0", Options, LogFrom(oldestReplayableIndex), Time, NullLogger.Instance, CancellationToken.None);
-        engine.AppliedIndex.ShouldBe(engine.FoldedIndex);
+        engine.AppliedIndex.ShouldBe(engine.FlushedIndex);
         return engine;
     }
 
@@ -43,7 +43,7 @@ internal sealed class EngineModel(EngineDisk disk, Random random)
     /// <summary>What a node does after a stop: everything behind the folded index is applied again.</summary>
     public void Replay(ShardEngine engine)
     {
-        for (var index = engine.FoldedIndex + 1; index <= _log.Count; index++)
+        for (var index = engine.FlushedIndex + 1; index <= _log.Count; index++)
         {
             engine.Apply(index, _log[(int)index - 1]);
         }

@@ -19,7 +19,7 @@ public sealed class ShardEngineConcurrencyTests
     {
         var model = new EngineModel(new EngineDisk(), new Random(1))
         {
-            Options = new ShardEngineOptions { FoldEntries = 30, LeavesPerTransaction = 1, CacheBytes = 20_000 },
+            Options = new ShardEngineOptions { FlushEntries = 30, LeavesPerTransaction = 1, CacheBytes = 20_000 },
         };
         await using var engine = await model.OpenAsync();
         model.Apply(engine, EngineModel.Set("a", "0"), EngineModel.Set("z", "0"));
@@ -41,7 +41,7 @@ public sealed class ShardEngineConcurrencyTests
                 EngineModel.Set("z", $"{i}"));
             if (i % 25 == 0)
             {
-                await engine.FoldAsync(None);
+                await engine.FlushAsync(None);
             }
         }
 

@@ -47,7 +47,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
 
             disk.PowerCycle(random);
             var engine = await model.OpenAsync();
-            engine.FoldedIndex.ShouldBe(model.NextIndex - 1);
+            engine.FlushedIndex.ShouldBe(model.NextIndex - 1);
             await model.ShouldMatchAsync(engine);
             await engine.CloseAsync();
         }
@@ -62,13 +62,13 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
             var model = new EngineModel(disk, new Random(stop));
             var engine = await model.OpenAsync();
             model.ApplyRandom(engine, 400, 900);
-            await engine.FoldAsync(None);
+            await engine.FlushAsync(None);
             model.ApplyRandom(engine, 400, 900);
             // The first sync keeps the slots, the second the header.
             var syncs = 0;
             disk.Fault = (call, path) =>
                 call == "sync" && path == RedoFile && ++syncs == 2 ? new IOException("lost") : null;
-            await Should.ThrowAsync<ShardFailedException>(async () => await engine.FoldAsync(None));
+            await Should.ThrowAsync<ShardFailedException>(async () => await engine.FlushAsync(None));
             await engine.CloseAsync();
             disk.Fault = null;
 
@@ -86,7 +86,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
             disk.PowerCycle(new Random(stop));
             engine = await model.OpenAsync();
             engine.WasRebuilt.ShouldBeFalse();
-            await model.ShouldMatchAsync(engine, model.StateAt(engine.FoldedIndex));
+            await model.ShouldMatchAsync(engine, model.StateAt(engine.FlushedIndex));
             model.Replay(engine);
             await model.ShouldMatchAsync(engine);
             await engine.DisposeAsync();
@@ -103,13 +103,13 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         var model = new EngineModel(disk, new Random(8));
         var engine = await model.OpenAsync();
         model.ApplyRandom(engine, 400, 900);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         model.ApplyRandom(engine, 400, 900);
         var calls = 0;
         disk.Fault = (call, path) =>
             call == failing && path == file && ++calls == time ? new InvalidOperationException("none left") : null;
 
-        await Should.ThrowAsync<ShardFailedException>(async () => await engine.FoldAsync(None));
+        await Should.ThrowAsync<ShardFailedException>(async () => await engine.FlushAsync(None));
 
         calls.ShouldBe(time);
         disk.FileExists("s0/shard.bad").ShouldBeFalse();
@@ -117,7 +117,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         disk.Fault = null;
         engine = await model.OpenAsync();
         engine.WasRebuilt.ShouldBeFalse();
-        engine.FoldedIndex.ShouldBe(model.NextIndex - 1);
+        engine.FlushedIndex.ShouldBe(model.NextIndex - 1);
         await model.ShouldMatchAsync(engine);
         await engine.DisposeAsync();
     }
@@ -126,7 +126,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
     public async Task A_damaged_leaf_is_found_and_the_shard_rebuilt_from_the_log()
     {
         var disk = new EngineDisk();
-        var model = await FoldedAsync(disk, "damage-me");
+        var model = await FlushedAsync(disk, "damage-me");
         Damage(disk, "damage-me");
 
         var engine = await model.OpenAsync();
@@ -137,7 +137,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
 
         engine = await model.OpenAsync();
         engine.WasRebuilt.ShouldBeTrue();
-        engine.FoldedIndex.ShouldBe(0);
+        engine.FlushedIndex.ShouldBe(0);
         model.Replay(engine);
         await model.ShouldMatchAsync(engine);
         await engine.DisposeAsync();
@@ -159,7 +159,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
             model.Apply(engine, EngineModel.Set($"key/{i:d4}", $"value-{i:d4}"));
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.LeafCount.ShouldBeGreaterThan(2);
         await engine.DisposeAsync();
         Damage(disk, "value-0007");
@@ -181,10 +181,10 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
 
         (await engine.WaitForRoomAsync(None)).ShouldBe(Ambry.Metadata.MetadataError.Unavailable);
         model.Apply(engine, EngineModel.Set("key/0900", "replayed"));
-        await engine.FoldAsync(None);
-        engine.FoldedIndex.ShouldBe(1001);
+        await engine.FlushAsync(None);
+        engine.FlushedIndex.ShouldBe(1001);
         model.Apply(engine, EngineModel.Set("key/0007", "replayed"));
-        await Should.ThrowAsync<CorruptRecordException>(async () => await engine.FoldAsync(None));
+        await Should.ThrowAsync<CorruptRecordException>(async () => await engine.FlushAsync(None));
         engine.HasFailed.ShouldBeFalse();
         (await engine.GetAsync(EngineModel.Bytes("key/0900"), None))!.Value.ToArray()
             .ShouldBe(EngineModel.Bytes("replayed"));
@@ -211,12 +211,12 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         }
         else
         {
-            await engine.FoldAsync(None);
+            await engine.FlushAsync(None);
         }
 
         disk.BadReads.ShouldBe(0);
         await model.ShouldMatchAsync(engine);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         await engine.CloseAsync();
         engine = await model.OpenAsync();
         await model.ShouldMatchAsync(engine);
@@ -227,7 +227,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
     public async Task A_damaged_shard_whose_log_was_cut_is_refused_and_kept()
     {
         var disk = new EngineDisk();
-        var model = await FoldedAsync(disk, "value");
+        var model = await FlushedAsync(disk, "value");
         disk.Flip(DataFile, 0);
         disk.Flip(DataFile, 40);
         var before = disk.Bytes(DataFile);
@@ -239,7 +239,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
     public async Task A_missing_file_is_refused_when_the_log_was_cut()
     {
         var disk = new EngineDisk();
-        var model = await FoldedAsync(disk, "value");
+        var model = await FlushedAsync(disk, "value");
         disk.Delete(DataFile);
         await Should.ThrowAsync<MappingLostException>(async () => await model.OpenAsync(oldestReplayableIndex: 2));
         var rebuilt = await model.OpenAsync(oldestReplayableIndex: 1);
@@ -307,11 +307,11 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         try
         {
             engine = await model.OpenAsync();
-            for (var fold = 0; fold < 2; fold++)
+            for (var flush = 0; flush < 2; flush++)
             {
                 model.ApplyRandom(engine, 100, 400);
-                await engine.FoldAsync(None);
-                durable = engine.FoldedIndex;
+                await engine.FlushAsync(None);
+                durable = engine.FlushedIndex;
             }
         }
         catch (Exception fault) when (fault is IOException or ShardFailedException)
@@ -327,9 +327,9 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         var calls = disk.Calls;
         disk.PowerCycle(new Random(cutSeed));
         await using var reopened = await model.OpenAsync();
-        reopened.FoldedIndex.ShouldBeGreaterThanOrEqualTo(durable);
+        reopened.FlushedIndex.ShouldBeGreaterThanOrEqualTo(durable);
         reopened.WasRebuilt.ShouldBeFalse();
-        await model.ShouldMatchAsync(reopened, model.StateAt(reopened.FoldedIndex));
+        await model.ShouldMatchAsync(reopened, model.StateAt(reopened.FlushedIndex));
         model.Replay(reopened);
         await model.ShouldMatchAsync(reopened);
         return calls;
@@ -345,7 +345,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
             await StopInsideCommitAsync(disk, model, stop);
             disk.PowerCycle(new Random(1));
             var engine = await model.OpenAsync();
-            var complete = engine.FoldedIndex > 0;
+            var complete = engine.FlushedIndex > 0;
             await engine.CloseAsync();
             if (complete)
             {
@@ -375,7 +375,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task<EngineModel> FoldedAsync(EngineDisk disk, string value)
+    private static async Task<EngineModel> FlushedAsync(EngineDisk disk, string value)
     {
         var model = new EngineModel(disk, new Random(2));
         var engine = await model.OpenAsync();

@@ -27,19 +27,19 @@ public sealed class ShardEngineFullDiskTests
         await using var engine = await FilledAsync(model);
         Fill(disk, call, path);
         model.ApplyRandom(engine, 500, 4000);
-        long folded = engine.FoldedIndex;
+        long flushed = engine.FlushedIndex;
 
-        await Should.ThrowAsync<DiskFullException>(async () => await engine.FoldAsync(None));
+        await Should.ThrowAsync<DiskFullException>(async () => await engine.FlushAsync(None));
 
         engine.HasFailed.ShouldBeFalse();
-        engine.FoldedIndex.ShouldBe(folded);
+        engine.FlushedIndex.ShouldBe(flushed);
         await model.ShouldMatchAsync(engine);
         model.ApplyRandom(engine, 50, 4000);
         await model.ShouldMatchAsync(engine);
 
         disk.Fault = null;
-        await engine.FoldAsync(None);
-        engine.FoldedIndex.ShouldBe(model.NextIndex - 1);
+        await engine.FlushAsync(None);
+        engine.FlushedIndex.ShouldBe(model.NextIndex - 1);
         await model.ShouldMatchAsync(engine);
     }
 
@@ -54,14 +54,14 @@ public sealed class ShardEngineFullDiskTests
             var engine = await FilledAsync(model);
             Fill(disk, call, path);
             model.ApplyRandom(engine, 300, 4000);
-            await Should.ThrowAsync<DiskFullException>(async () => await engine.FoldAsync(None));
+            await Should.ThrowAsync<DiskFullException>(async () => await engine.FlushAsync(None));
             await engine.CloseAsync();
             disk.PowerCycle(new Random(seed));
             disk.Fault = null;
 
             engine = await model.OpenAsync();
             engine.WasRebuilt.ShouldBeFalse();
-            await model.ShouldMatchAsync(engine, model.StateAt(engine.FoldedIndex));
+            await model.ShouldMatchAsync(engine, model.StateAt(engine.FlushedIndex));
             model.Replay(engine);
             await model.ShouldMatchAsync(engine);
             await engine.DisposeAsync();
@@ -76,11 +76,11 @@ public sealed class ShardEngineFullDiskTests
         await using var engine = await FilledAsync(model);
         Fill(disk, "write", "s0/shard.redo");
         model.ApplyRandom(engine, 300, 4000);
-        await Should.ThrowAsync<DiskFullException>(async () => await engine.FoldAsync(None));
+        await Should.ThrowAsync<DiskFullException>(async () => await engine.FlushAsync(None));
         disk.Fault = null;
         disk.SyncGate = new SemaphoreSlim(1);
 
-        model.Time.Advance(model.Options.FoldRetryPause);
+        model.Time.Advance(model.Options.FlushRetryPause);
 
         await disk.SyncReached.Task.WaitAsync(TimeSpan.FromSeconds(30));
     }
@@ -91,7 +91,7 @@ public sealed class ShardEngineFullDiskTests
         var disk = new EngineDisk();
         var model = new EngineModel(disk, new Random(23))
         {
-            Options = new ShardEngineOptions { FoldEntries = 10, MemtableEntriesMax = 50 },
+            Options = new ShardEngineOptions { FlushEntries = 10, MemtableEntriesMax = 50 },
         };
         await using var engine = await model.OpenAsync();
         Fill(disk, "write", "s0/shard.redo");
@@ -104,7 +104,7 @@ public sealed class ShardEngineFullDiskTests
         (await engine.WaitForRoomAsync(None)).ShouldBe(MetadataError.Full);
 
         disk.Fault = null;
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         (await engine.WaitForRoomAsync(None)).ShouldBe(MetadataError.None);
         await model.ShouldMatchAsync(engine);
     }
@@ -120,7 +120,7 @@ public sealed class ShardEngineFullDiskTests
         await engine.DisposeAsync();
 
         engine = await model.OpenAsync();
-        engine.FoldedIndex.ShouldBeLessThan(model.NextIndex - 1);
+        engine.FlushedIndex.ShouldBeLessThan(model.NextIndex - 1);
         model.Replay(engine);
         await model.ShouldMatchAsync(engine);
         disk.Fault = null;
@@ -131,7 +131,7 @@ public sealed class ShardEngineFullDiskTests
     {
         var engine = await model.OpenAsync();
         model.ApplyRandom(engine, 300, 4000);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         return engine;
     }
 

@@ -26,19 +26,19 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             switch (random.Next(4))
             {
                 case 0:
-                    await engine.FoldAsync(None);
+                    await engine.FlushAsync(None);
                     engine.MemtableCount.ShouldBe(0);
                     break;
                 case 1:
                     await engine.DisposeAsync();
                     engine = await model.OpenAsync();
-                    engine.FoldedIndex.ShouldBe(model.NextIndex - 1);
+                    engine.FlushedIndex.ShouldBe(model.NextIndex - 1);
                     break;
                 case 2:
                     await engine.CloseAsync();
                     disk.PowerCycle(random);
                     engine = await model.OpenAsync();
-                    await model.ShouldMatchAsync(engine, model.StateAt(engine.FoldedIndex));
+                    await model.ShouldMatchAsync(engine, model.StateAt(engine.FlushedIndex));
                     model.Replay(engine);
                     break;
                 default:
@@ -59,7 +59,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         model.Apply(engine, EngineModel.Set("a", "1"));
         engine.Apply(1, [EngineModel.Set("a", "2")]);
         await model.ShouldMatchAsync(engine);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.Apply(1, [EngineModel.Set("a", "2")]);
         await model.ShouldMatchAsync(engine);
     }
@@ -92,7 +92,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
 
             if (random.Next(3) > 0)
             {
-                await engine.FoldAsync(None);
+                await engine.FlushAsync(None);
                 most = Math.Max(most, engine.LeafCount);
             }
 
@@ -101,14 +101,14 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
                 await engine.CloseAsync();
                 disk.PowerCycle(random);
                 engine = await model.OpenAsync();
-                await model.ShouldMatchAsync(engine, model.StateAt(engine.FoldedIndex));
+                await model.ShouldMatchAsync(engine, model.StateAt(engine.FlushedIndex));
                 model.Replay(engine);
             }
 
             await model.ShouldMatchAsync(engine);
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.LeafCount.ShouldBeLessThan(most);
         await model.ShouldMatchAsync(engine);
         await engine.DisposeAsync();
@@ -126,7 +126,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             model.Apply(engine, [.. Enumerable.Range(0, 10).Select(j => LongKey((first + j) * 31 % 2000))]);
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.LeafCount.ShouldBeGreaterThan(15);
         await model.ShouldMatchAsync(engine);
         await engine.DisposeAsync();
@@ -147,7 +147,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             model.Apply(engine, EngineModel.Set($"{i * 7 % 5000:d5}", model.Value()));
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.LeafCount.ShouldBeInRange(5000 / 128, 5000 / 48);
         for (var i = 0; i < 5000; i++)
         {
@@ -157,7 +157,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             }
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         await model.ShouldMatchAsync(engine);
         engine.LeafCount.ShouldBeLessThan(10);
     }
@@ -174,7 +174,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             model.Apply(engine, [.. Entry(i).Select(key => EngineModel.Set(key, "v"))]);
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.LeafCount.ShouldBeGreaterThan(LeafLimits.DirectoryEntriesMax);
         await engine.DisposeAsync();
         engine = await model.OpenAsync();
@@ -220,7 +220,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         var disk = new EngineDisk { SyncGate = new SemaphoreSlim(1) };
         var model = new EngineModel(disk, NewRandom(14))
         {
-            Options = new ShardEngineOptions { FoldEntries = 30, MemtableEntriesMax = 80, LeavesPerTransaction = 1 },
+            Options = new ShardEngineOptions { FlushEntries = 30, MemtableEntriesMax = 80, LeavesPerTransaction = 1 },
         };
         await using var engine = await model.OpenAsync();
         await disk.SyncGate.WaitAsync();
@@ -241,7 +241,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         var disk = new EngineDisk { SyncGate = new SemaphoreSlim(1) };
         var model = new EngineModel(disk, NewRandom(9))
         {
-            Options = new ShardEngineOptions { FoldEntries = 10, MemtableEntriesMax = 50 },
+            Options = new ShardEngineOptions { FlushEntries = 10, MemtableEntriesMax = 50 },
         };
         await using var engine = await model.OpenAsync();
         await disk.SyncGate.WaitAsync();
@@ -264,8 +264,8 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         var model = new EngineModel(disk, NewRandom(10));
         await using var engine = await model.OpenAsync();
         model.Apply(engine, EngineModel.Set("a", "1"));
-        engine.FoldedIndex.ShouldBe(0);
-        model.Time.Advance(model.Options.FoldAgeMax);
+        engine.FlushedIndex.ShouldBe(0);
+        model.Time.Advance(model.Options.FlushAgeMax);
 
         // Nobody asked for a fold, and the redo file is being synced.
         await disk.SyncReached.Task;
@@ -278,19 +278,19 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         var model = new EngineModel(disk, NewRandom(11));
         await using var engine = await model.OpenAsync();
         model.Apply(engine, EngineModel.Set("a", "1"));
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         await engine.GetAsync(EngineModel.Bytes("a"), None);
 
         disk.SyncGate = new SemaphoreSlim(0);
         model.Apply(engine, EngineModel.Set("b", "2"));
-        var fold = engine.FoldAsync(None).AsTask();
+        var flush = engine.FlushAsync(None).AsTask();
         await disk.SyncReached.Task;
         var cached = engine.GetAsync(EngineModel.Bytes("a"), None);
         cached.IsCompletedSuccessfully.ShouldBeTrue();
         (await cached).ShouldNotBeNull();
-        fold.IsCompleted.ShouldBeFalse();
+        flush.IsCompleted.ShouldBeFalse();
         disk.SyncGate.Release();
-        await fold;
+        await flush;
     }
 
     [Fact]
@@ -304,7 +304,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             model.Apply(engine, EngineModel.Set($"{i:d5}", "value"));
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         var before = engine.LeavesRead;
         for (var i = 0; i < 1000; i++)
         {
@@ -325,7 +325,7 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
             model.Apply(engine, EngineModel.Set($"folder-{i / 200:d3}/{i % 200:d3}", "value"));
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         var before = engine.LeavesRead;
         for (var i = 0; i < 20; i++)
         {

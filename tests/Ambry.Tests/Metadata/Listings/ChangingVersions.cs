@@ -30,7 +30,7 @@ internal sealed class ChangingVersions(Random random) : IShard, IShardState
 
     public long AppliedIndex => _state.AppliedIndex;
 
-    public long FoldedIndex => _state.FoldedIndex;
+    public long FlushedIndex => _state.FlushedIndex;
 
     public bool HasFailed => false;
 

@@ -53,7 +53,7 @@ public sealed class ListingCostTests
             _model.Apply(engine, Change(key, isLive ? Live : random.Next(2) == 0 ? Marker : null));
             if (random.Next(8) == 0)
             {
-                await engine.FoldAsync(default);
+                await engine.FlushAsync(default);
             }
 
             (await ListAsync(engine)).Select(entry => (int)entry.Version).ShouldBe(live);
@@ -108,7 +108,7 @@ public sealed class ListingCostTests
     {
         var engine = await _model.OpenAsync();
         _model.Apply(engine, [.. Enumerable.Range(0, keys).Select(key => Change(key, entryOf(key)))]);
-        await engine.FoldAsync(default);
+        await engine.FlushAsync(default);
         return engine;
     }
 }

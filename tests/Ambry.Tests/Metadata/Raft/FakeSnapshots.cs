@@ -65,7 +65,7 @@ internal sealed class FakeSnapshots
 
         public long AppliedIndex => _inner.AppliedIndex;
 
-        public long FoldedIndex => _inner.FoldedIndex;
+        public long FlushedIndex => _inner.FlushedIndex;
 
         public bool HasFailed => false;
 

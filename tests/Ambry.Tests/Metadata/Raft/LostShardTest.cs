@@ -33,7 +33,7 @@ public abstract class LostShardTest
         LogOptions = new GroupLogOptions { RetainBytes = 0 },
         Engine = new ShardEngineOptions
         {
-            FoldAgeMax = TimeSpan.FromMilliseconds(200),
+            FlushAgeMax = TimeSpan.FromMilliseconds(200),
             RedoPreallocateBytes = 64 * 1024,
         },
     };

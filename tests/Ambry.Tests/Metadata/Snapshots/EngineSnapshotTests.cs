@@ -36,7 +36,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
                     model.ApplyRandom(engine, random.Next(1, 120), 1500, random.Next(4) * 0.25);
                     break;
                 case 4 or 5:
-                    await engine.FoldAsync(None);
+                    await engine.FlushAsync(None);
                     break;
                 case 6 when held.Count < 4:
                     long applied = engine.AppliedIndex;
@@ -80,7 +80,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         await using var engine = await model.OpenAsync();
         await using var snapshot = await engine.TakeAsync(None);
         model.ApplyRandom(engine, 300, 900);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
 
         snapshot.Index.ShouldBe(0);
         (await snapshot.ReadAsync(default, 1 << 20, None)).ShouldBeEmpty();
@@ -117,7 +117,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         model.ApplyRandom(engine, 2000, 4000, removes: 0);
         await using var snapshot = await engine.TakeAsync(None);
         model.ApplyRandom(engine, 2000, 4000);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.KeptLeaves.Held.ShouldBeGreaterThan(20);
         await engine.CloseAsync();
         disk.PowerCycle(random);
@@ -142,7 +142,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         for (int i = 0; i < 20; i++)
         {
             model.Apply(engine, EngineModel.Set("a", $"{i}"));
-            await engine.FoldAsync(None);
+            await engine.FlushAsync(None);
         }
 
         engine.KeptLeaves.ShouldBe((1, 0));
@@ -163,10 +163,10 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
 
         model.ApplyRandom(engine, 2000, 4000);
         disk.Fault = (call, _) => call == "reserve" ? new DiskFullException("full", null) : null;
-        await Should.ThrowAsync<DiskFullException>(async () => await engine.FoldAsync(None));
+        await Should.ThrowAsync<DiskFullException>(async () => await engine.FlushAsync(None));
         disk.Fault = null;
         await ShouldBeTheStateAsync(second, model, new Random(5));
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         await ShouldBeTheStateAsync(second, model, new Random(5));
         await second.DisposeAsync();
         await ShouldLeaveNoLeavesAsync(engine, model);
@@ -196,7 +196,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
             model.Apply(engine, EngineModel.Set($"key/{i:d4}", $"value-{i:d4}"));
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         await engine.DisposeAsync();
         disk.Flip("s0/shard.db", disk.Bytes("s0/shard.db").AsSpan().IndexOf("value-0500"u8));
         engine = await model.OpenAsync(oldestReplayableIndex: 900);
@@ -238,7 +238,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         await stop.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(taking);
         disk.SyncGate.Release();
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         model.ApplyRandom(engine, 300, 900);
         await ShouldLeaveNoLeavesAsync(engine, model);
         await engine.DisposeAsync();
@@ -250,7 +250,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         var model = new EngineModel(new EngineDisk(), new Random(9));
         await using var engine = await model.OpenAsync();
         model.ApplyRandom(engine, 300, 900);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         for (int i = 0; i < 3000; i++)
         {
             using var stop = new CancellationTokenSource();
@@ -277,7 +277,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
     private static async ValueTask ShouldLeaveNoLeavesAsync(ShardEngine engine, EngineModel model)
     {
         model.Apply(engine, EngineModel.Set("last", model.NextIndex.ToString()));
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         engine.KeptLeaves.ShouldBe((0, 0));
     }
 
@@ -288,7 +288,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         var model = new EngineModel(disk, random);
         var engine = await model.OpenAsync();
         model.ApplyRandom(engine, 300, 900, removes: 0);
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         long before = disk.Calls;
         disk.StopAfter(stopAfter);
         try
@@ -297,12 +297,12 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
             for (int i = 0; i < 3; i++)
             {
                 model.ApplyRandom(engine, 100, 900);
-                await engine.FoldAsync(None);
+                await engine.FlushAsync(None);
             }
 
             await snapshot.DisposeAsync();
             model.ApplyRandom(engine, 10, 900);
-            await engine.FoldAsync(None);
+            await engine.FlushAsync(None);
         }
         catch (IOException) when (stopAfter < long.MaxValue)
         {
@@ -313,7 +313,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         await engine.CloseAsync();
         disk.PowerCycle(new Random(seed));
         engine = await model.OpenAsync();
-        await model.ShouldMatchAsync(engine, model.StateAt(engine.FoldedIndex));
+        await model.ShouldMatchAsync(engine, model.StateAt(engine.FlushedIndex));
         model.Replay(engine);
         await model.ShouldMatchAsync(engine);
         await ShouldLeaveNoLeavesAsync(engine, model);

@@ -144,7 +144,7 @@ public sealed class GroupSnapshotsTests
         {
             Items = ShardImportTests.RandomState(new Random(1), count);
             _from.Apply(index, [.. Items.Select(item => new ShardChange(item.Key, item.Value))]);
-            await _from.FoldAsync(None);
+            await _from.FlushAsync(None);
         }
 
         /// <summary>Asks as a leader does, until the state is there.</summary>

@@ -36,7 +36,7 @@ public sealed class ShardImportTests(ITestOutputHelper output)
         disk = disk.Crash(seed);
 
         var engine = await OpenAsync(disk, oldestIndex: 70_002);
-        engine.FoldedIndex.ShouldBe(70_001);
+        engine.FlushedIndex.ShouldBe(70_001);
         engine.WasRebuilt.ShouldBeFalse();
         (await engine.ScanAsync(default, default, int.MaxValue, None)).ShouldBe(state);
 
@@ -47,7 +47,7 @@ public sealed class ShardImportTests(ITestOutputHelper output)
             engine.Apply(70_002 + i, [new ShardChange(key, state[key])]);
         }
 
-        await engine.FoldAsync(None);
+        await engine.FlushAsync(None);
         (await engine.ScanAsync(default, default, int.MaxValue, None)).ShouldBe(state);
         await engine.DisposeAsync();
     }
@@ -119,7 +119,7 @@ public sealed class ShardImportTests(ITestOutputHelper output)
             {
                 wholes++;
                 var engine = await OpenAsync(disk, oldestIndex: 78);
-                engine.FoldedIndex.ShouldBe(77);
+                engine.FlushedIndex.ShouldBe(77);
                 (await engine.ScanAsync(default, default, int.MaxValue, None)).ShouldBe(state);
                 await engine.CloseAsync();
                 continue;

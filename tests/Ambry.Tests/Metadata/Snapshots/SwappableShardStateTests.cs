@@ -32,7 +32,7 @@ public sealed class SwappableShardStateTests
         (await state.TrySwapAsync(Made, None)).ShouldBeTrue();
 
         state.AppliedIndex.ShouldBe(500);
-        state.FoldedIndex.ShouldBe(500);
+        state.FlushedIndex.ShouldBe(500);
         (await state.ScanAsync(default, default, int.MaxValue, None)).ShouldBe(next);
         disk.ListFiles(Folder).ShouldBe(["current"]);
         state.Apply(501, [new ShardChange(EngineModel.Bytes("zz"), EngineModel.Bytes("1"))]);
@@ -40,7 +40,7 @@ public sealed class SwappableShardStateTests
 
         state = await OpenAsync(disk.Crash(3), 502);
         state.Installed.ShouldBe(Made);
-        state.FoldedIndex.ShouldBe(501);
+        state.FlushedIndex.ShouldBe(501);
         next[EngineModel.Bytes("zz")] = EngineModel.Bytes("1");
         (await state.ScanAsync(default, default, int.MaxValue, None)).ShouldBe(next);
         await state.DisposeAsync();
@@ -109,7 +109,7 @@ public sealed class SwappableShardStateTests
             {
                 nexts++;
                 installed.ShouldBe(Made);
-                state.FoldedIndex.ShouldBe(500);
+                state.FlushedIndex.ShouldBe(500);
                 all.ShouldBe(next);
                 disk.ListDirectories(Folder).ShouldBe(["state-00000001"]);
                 disk.ListFiles(Folder).ShouldBe(["current"]);
@@ -247,7 +247,7 @@ public sealed class SwappableShardStateTests
     internal static async ValueTask FillAsync(SwappableShardState state, SortedDictionary<byte[], byte[]> items)
     {
         state.Apply(1, [.. items.Select(item => new ShardChange(item.Key, item.Value))]);
-        await state.FoldAsync(None);
+        await state.FlushAsync(None);
     }
 
     private static async ValueTask StageAsync(

@@ -18,15 +18,15 @@ internal sealed class ShardImage
 /// The model of a folding state for the simulator: everything in memory, and now and then, as the seed says, all of it
 /// becomes the durable image. A new state begins with the image; what came after it is replayed from the log.
 /// </summary>
-internal sealed class FoldingShardState : IShardState
+internal sealed class FlushingShardState : IShardState
 {
-    private const int AppliesPerFold = 12;
+    private const int AppliesPerFlush = 12;
 
     private readonly MemoryShardState _state = new(isDurable: false);
     private readonly ShardImage _image;
     private readonly Random _random;
 
-    public FoldingShardState(ShardImage image, Random random)
+    public FlushingShardState(ShardImage image, Random random)
     {
         _image = image;
         _random = random;
@@ -39,7 +39,7 @@ internal sealed class FoldingShardState : IShardState
 
     public long AppliedIndex => _state.AppliedIndex;
 
-    public long FoldedIndex => _image.Index;
+    public long FlushedIndex => _image.Index;
 
     public bool HasFailed => false;
 
@@ -61,7 +61,7 @@ internal sealed class FoldingShardState : IShardState
     public void Apply(long index, IReadOnlyList<ShardChange> changes)
     {
         _state.Apply(index, changes);
-        if (_image.Owner == this && _random.Next(AppliesPerFold) == 0)
+        if (_image.Owner == this && _random.Next(AppliesPerFlush) == 0)
         {
             _image.Items = _state.Items();
             _image.Index = _state.AppliedIndex;

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>What one fold transaction changed, to be shown to readers at once after it.</summary>
-internal sealed record FoldStep(LeafDirectory Directory, List<LeafRef> Replaced, List<NewLeaf> Written);
+internal sealed record FlushStep(LeafDirectory Directory, List<LeafRef> Replaced, List<NewLeaf> Written);
 
 /// <summary>A leaf as written. <paramref name="Replaces"/> is null for the later parts of a split.</summary>
 internal sealed record NewLeaf(LeafRef Leaf, byte[] Payload, LeafRef? Replaces);
@@ -14,12 +14,12 @@ internal sealed record NewLeaf(LeafRef Leaf, byte[] Payload, LeafRef? Replaces);
 /// of it is durable. Engine's thread only; after an exception the LiteDB file must be reopened and the generation
 /// run again from its start.
 /// </summary>
-internal sealed class FoldRun(
+internal sealed class FlushRun(
     LeafStore store, LeafPins pins, Memtable generation, long index, ShardEngineOptions options)
 {
     /// <summary>Leaves dropped that no snapshot needs any more: a few milliseconds each time.</summary>
     private const int DropsPerTransaction = 64;
-    private const int DropsPerFold = 8192;
+    private const int DropsPerFlush = 8192;
 
     private readonly MemtableEntry[] _changes = generation.ToArray();
     private int _next;
@@ -36,17 +36,17 @@ internal sealed class FoldRun(
     /// <summary>All changes and the root are in LiteDB, though not durable yet.</summary>
     public bool IsMerged { get; private set; }
 
-    public FoldStep Step(LeafDirectory directory)
+    public FlushStep Step(LeafDirectory directory)
     {
         var transaction = new Transaction(store, pins, directory, Index);
         store.Begin();
         while (_next < _changes.Length && transaction.Written.Count < options.LeavesPerTransaction
             && transaction.Bytes < options.BytesPerTransaction)
         {
-            FoldLeaf(transaction);
+            FlushLeaf(transaction);
         }
 
-        var result = new FoldStep(transaction.Editor.Finish(), transaction.Replaced, transaction.Written);
+        var result = new FlushStep(transaction.Editor.Finish(), transaction.Replaced, transaction.Written);
         bool isClean = DropSome();
         if (_next == _changes.Length && isClean)
         {
@@ -61,7 +61,7 @@ internal sealed class FoldRun(
     /// <summary>Whether there is nothing left to drop in this fold.</summary>
     private bool DropSome()
     {
-        for (int i = 0; i < DropsPerTransaction && _dropped < DropsPerFold; i++)
+        for (int i = 0; i < DropsPerTransaction && _dropped < DropsPerFlush; i++)
         {
             if (!pins.TryTakeGarbage(out int? id))
             {
@@ -72,10 +72,10 @@ internal sealed class FoldRun(
             _dropped++;
         }
 
-        return _dropped >= DropsPerFold || pins.GarbageCount == 0;
+        return _dropped >= DropsPerFlush || pins.GarbageCount == 0;
     }
 
-    private void FoldLeaf(Transaction transaction)
+    private void FlushLeaf(Transaction transaction)
     {
         var editor = transaction.Editor;
         var place = editor.Find(_changes[_next].Key.Span);
