@@ -46,7 +46,7 @@ internal sealed class EngineSnapshot(EngineSnapshots source, LeafDirectory direc
     }
 
     /// <summary>Where to go on; the empty key is before all others.</summary>
-    private static int FirstBehind(PackedRun run, ReadOnlyMemory<byte> after)
+    private static int FirstBehind(SortedBlock run, ReadOnlyMemory<byte> after)
     {
         if (after.IsEmpty)
         {

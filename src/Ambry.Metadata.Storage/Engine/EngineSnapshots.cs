@@ -35,7 +35,7 @@ internal sealed class EngineSnapshots(
 
     /// <summary>Reads a leaf of a snapshot in one short job, without adding it to the cache.</summary>
     /// <exception cref="CorruptRecordException">The leaf is damaged. The shard keeps running.</exception>
-    public async Task<PackedRun> ReadPinnedAsync(LeafRef leaf, CancellationToken token)
+    public async Task<SortedBlock> ReadPinnedAsync(LeafRef leaf, CancellationToken token)
     {
         memtables.ThrowIfFailed();
         if (leaf.Cached is { } cached)
@@ -69,7 +69,7 @@ internal sealed class EngineSnapshots(
     }
 
     /// <summary>Returns damage as a value: the leaf may be a replaced one, and only live leaves fail a shard.</summary>
-    private (PackedRun? Run, string? Damage) LoadPinned(LeafRef leaf)
+    private (SortedBlock? Run, string? Damage) LoadPinned(LeafRef leaf)
     {
         ObjectDisposedException.ThrowIf(flusher.IsClosed, typeof(ShardEngine));
         try

@@ -15,7 +15,7 @@ internal sealed record NewLeaf(LeafRef Leaf, byte[] Payload, LeafRef? Replaces);
 /// run again from its start.
 /// </summary>
 internal sealed class FlushRun(
-    LeafStore store, LeafPins pins, Memtable generation, long index, ShardEngineOptions options)
+    LeafStore store, SnapshotPins pins, Memtable generation, long index, ShardEngineOptions options)
 {
     /// <summary>Leaves dropped that no snapshot needs any more: a few milliseconds each time.</summary>
     private const int DropsPerTransaction = 64;
@@ -99,7 +99,7 @@ internal sealed class FlushRun(
     }
 
     /// <summary>Takes the leaf's share of the changes, up to a bound, over its entries.</summary>
-    private List<ShardItem> Merge(PackedRun old, ReadOnlyMemory<byte>? upper, out bool changed)
+    private List<ShardItem> Merge(SortedBlock old, ReadOnlyMemory<byte>? upper, out bool changed)
     {
         var merged = new List<ShardItem>(old.Count + 16);
         var position = 0;
@@ -166,11 +166,11 @@ internal sealed class FlushRun(
     /// <summary>
     /// A leaf written earlier in this transaction has no cached run, and LiteDB answers with what was written.
     /// </summary>
-    private PackedRun Load(LeafRef leaf) => leaf.Cached ?? store.LoadLeaf(leaf.Id);
+    private SortedBlock Load(LeafRef leaf) => leaf.Cached ?? store.LoadLeaf(leaf.Id);
 
     private static int Size(ShardItem item) => LeafSplit.Size(item);
 
-    private sealed class Transaction(LeafStore store, LeafPins pins, LeafDirectory directory, long index)
+    private sealed class Transaction(LeafStore store, SnapshotPins pins, LeafDirectory directory, long index)
     {
         public DirectoryEditor Editor { get; } = new(directory, store);
 
@@ -197,9 +197,9 @@ internal sealed class FlushRun(
                         WrittenAt = index,
                     };
                 var items = CollectionsMarshal.AsSpan(parts[i]);
-                var payload = PackedRunWriter.Encode(RunKind.Leaf, part.Id, items);
+                var payload = SortedBlockWriter.Encode(BlockKind.Leaf, part.Id, items);
                 part.Filter = LeafFilter.Of(parts[i]);
-                part.Steps = LeafSteps.Of(parts[i]);
+                part.Steps = FenceKeys.Of(parts[i]);
                 store.WriteLeaf(part.Id, payload);
                 Bytes += payload.Length;
                 Written.Add(new NewLeaf(part, payload, i == 0 ? leaf : null));

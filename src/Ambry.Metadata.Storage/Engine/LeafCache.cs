@@ -13,7 +13,7 @@ internal sealed class LeafCache(long bytesMax)
     /// <summary>From any thread.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    public void Add(LeafRef leaf, PackedRun run)
+    public void Add(LeafRef leaf, SortedBlock run)
     {
         if (leaf.CacheSlot >= 0)
         {

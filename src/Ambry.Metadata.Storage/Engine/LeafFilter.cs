@@ -16,7 +16,7 @@ internal sealed class LeafFilter
 
     private LeafFilter(int keys) => _bits = new ulong[((keys * BitsPerKey) + 63) / 64];
 
-    public static LeafFilter Of(PackedRun run)
+    public static LeafFilter Of(SortedBlock run)
     {
         var filter = new LeafFilter(run.Count);
         for (var i = 0; i < run.Count; i++)

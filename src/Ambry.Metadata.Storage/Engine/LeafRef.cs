@@ -7,9 +7,9 @@ namespace Ambry.Metadata.Storage.Engine;
 /// </summary>
 internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
 {
-    private PackedRun? _cached;
+    private SortedBlock? _cached;
     private LeafFilter? _filter;
-    private LeafSteps? _steps;
+    private FenceKeys? _steps;
     private LeafSummary? _summary;
 
     public int Id { get; } = id;
@@ -26,7 +26,7 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
     /// <summary>Place in the cache's ring; engine's thread only.</summary>
     public int CacheSlot { get; set; } = -1;
 
-    public PackedRun? Cached
+    public SortedBlock? Cached
     {
         get
         {
@@ -48,7 +48,7 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
     }
 
     /// <summary>As <see cref="Filter"/>.</summary>
-    public LeafSteps? Steps
+    public FenceKeys? Steps
     {
         get => Volatile.Read(ref _steps);
         set => Volatile.Write(ref _steps, value);
@@ -61,5 +61,5 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
         set => Volatile.Write(ref _summary, value);
     }
 
-    public void SetCached(PackedRun? run) => Volatile.Write(ref _cached, run);
+    public void SetCached(SortedBlock? run) => Volatile.Write(ref _cached, run);
 }

@@ -76,10 +76,10 @@ internal sealed class LeafStore : IDisposable
     public int TakeDirectoryId() => NextDirectoryId++;
 
     /// <exception cref="CorruptRecordException">Missing or damaged.</exception>
-    public PackedRun LoadLeaf(int id)
+    public SortedBlock LoadLeaf(int id)
     {
         LeavesRead++;
-        return PackedRun.Decode(Read(Leaves, id), RunKind.Leaf, id);
+        return SortedBlock.Decode(Read(Leaves, id), BlockKind.Leaf, id);
     }
 
     public void Begin() => Invariant.Check(_lite.BeginTrans());
@@ -112,7 +112,7 @@ internal sealed class LeafStore : IDisposable
             items[i] = new ShardItem(page.Leaves[i].LowerBound, id);
         }
 
-        Write(Directory, page.Id, PackedRunWriter.Encode(RunKind.Directory, page.Id, items));
+        Write(Directory, page.Id, SortedBlockWriter.Encode(BlockKind.Directory, page.Id, items));
     }
 
     /// <summary>Says which log entry the documents are the state at; the last write of a generation.</summary>
@@ -122,7 +122,7 @@ internal sealed class LeafStore : IDisposable
         BinaryPrimitives.WriteInt64LittleEndian(value, flushedIndex);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(8), NextLeafId);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(12), NextDirectoryId);
-        Write(Root, RootId, PackedRunWriter.Encode(RunKind.Root, RootId, [new ShardItem(default, value)]));
+        Write(Root, RootId, SortedBlockWriter.Encode(BlockKind.Root, RootId, [new ShardItem(default, value)]));
         FlushedIndex = flushedIndex;
     }
 
@@ -149,7 +149,7 @@ internal sealed class LeafStore : IDisposable
         var leaf = new LeafRef(TakeLeafId(), default);
         var page = new DirectoryPage(TakeDirectoryId(), [leaf]);
         Begin();
-        WriteLeaf(leaf.Id, PackedRunWriter.Encode(RunKind.Leaf, leaf.Id, []));
+        WriteLeaf(leaf.Id, SortedBlockWriter.Encode(BlockKind.Leaf, leaf.Id, []));
         WriteDirectoryPage(page);
         WriteRoot(0);
         Commit();
@@ -158,7 +158,7 @@ internal sealed class LeafStore : IDisposable
 
     private LeafDirectory Load()
     {
-        var root = PackedRun.Decode(Read(Root, RootId), RunKind.Root, RootId);
+        var root = SortedBlock.Decode(Read(Root, RootId), BlockKind.Root, RootId);
         var value = root.Count == 1 ? root.ValueAt(0).Span : default;
         Require(value.Length == RootBytes, "The root document has another layout.");
         FlushedIndex = BinaryPrimitives.ReadInt64LittleEndian(value);
@@ -195,7 +195,7 @@ internal sealed class LeafStore : IDisposable
     private static DirectoryPage DecodeDirectoryPage(BsonDocument document)
     {
         var id = document["_id"].AsInt32;
-        var run = PackedRun.Decode(document[Payload].AsBinary, RunKind.Directory, id);
+        var run = SortedBlock.Decode(document[Payload].AsBinary, BlockKind.Directory, id);
         var leaves = new LeafRef[run.Count];
         for (var i = 0; i < leaves.Length; i++)
         {

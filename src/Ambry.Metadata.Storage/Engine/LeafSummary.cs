@@ -5,13 +5,13 @@ namespace Ambry.Metadata.Storage.Engine;
 /// versions or lists of parts. Later scans read the summary, also after the cache has dropped the leaf. A changed leaf
 /// is a new <see cref="LeafRef"/>, so a summary is never stale. Immutable.
 /// </summary>
-internal sealed record LeafSummary(IScanProjection Projection, PackedRun Run)
+internal sealed record LeafSummary(IScanProjection Projection, SortedBlock Run)
 {
     /// <summary>Summaries are outside the cache's budget, so each stays near the size of a leaf's other notes.
     /// </summary>
     private const int BytesMax = 1024;
 
-    private static readonly PackedRun Empty = Pack([]);
+    private static readonly SortedBlock Empty = Pack([]);
 
     /// <summary>
     /// Reads summaries where they exist and makes the missing ones. The first scan gets the whole leaf, which counts
@@ -33,7 +33,7 @@ internal sealed record LeafSummary(IScanProjection Projection, PackedRun Run)
         return run;
     };
 
-    private static PackedRun? Summarize(PackedRun run, IScanProjection projection)
+    private static SortedBlock? Summarize(SortedBlock run, IScanProjection projection)
     {
         var kept = new List<ShardItem>();
         int bytes = 0;
@@ -49,6 +49,6 @@ internal sealed record LeafSummary(IScanProjection Projection, PackedRun Run)
         return bytes > BytesMax ? null : kept.Count == 0 ? Empty : Pack([.. kept]);
     }
 
-    private static PackedRun Pack(ReadOnlySpan<ShardItem> items) =>
-        PackedRun.Decode(PackedRunWriter.Encode(RunKind.Leaf, id: 0, items), RunKind.Leaf, id: 0);
+    private static SortedBlock Pack(ReadOnlySpan<ShardItem> items) =>
+        SortedBlock.Decode(SortedBlockWriter.Encode(BlockKind.Leaf, id: 0, items), BlockKind.Leaf, id: 0);
 }

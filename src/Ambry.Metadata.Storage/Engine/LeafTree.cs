@@ -15,11 +15,11 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
     /// <summary>The open store. <see cref="Reopen"/> replaces it.</summary>
     public LeafStore Store { get; private set; } = store;
 
-    public LeafPins Pins { get; } = new(store.HeldAtOpening);
+    public SnapshotPins Pins { get; } = new(store.HeldAtOpening);
 
     public long CacheBytes => _cache.Bytes;
 
-    public PackedRun Fetch(LeafRef leaf)
+    public SortedBlock Fetch(LeafRef leaf)
     {
         if (leaf.Cached is { } cached)
         {
@@ -29,7 +29,7 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
         options.Metrics.LeafRead();
         var run = Store.LoadLeaf(leaf.Id);
         leaf.Filter ??= LeafFilter.Of(run);
-        leaf.Steps ??= LeafSteps.Of(run);
+        leaf.Steps ??= FenceKeys.Of(run);
         _cache.Add(leaf, run);
         return run;
     }
@@ -42,7 +42,7 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
         {
             if (written.Replaces is { } old && wasCached.Contains(old))
             {
-                _cache.Add(written.Leaf, PackedRun.Decode(written.Payload, RunKind.Leaf, written.Leaf.Id));
+                _cache.Add(written.Leaf, SortedBlock.Decode(written.Payload, BlockKind.Leaf, written.Leaf.Id));
             }
         }
 

@@ -17,7 +17,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long redoPreallocate
 
     public string Name => $"{disk.Name}/{folder}";
 
-    public bool IsCondemned => disk.FileExists(_bad);
+    public bool IsMarkedCorrupt => disk.FileExists(_bad);
 
     public bool Exists => disk.FileExists(_data);
 
@@ -57,7 +57,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long redoPreallocate
     /// <summary>The shard's files, and nothing else that is in the folder.</summary>
     public async ValueTask RemoveFilesAsync(CancellationToken token)
     {
-        if (Exists || IsHalfMade || IsCondemned || disk.FileExists(_redo))
+        if (Exists || IsHalfMade || IsMarkedCorrupt || disk.FileExists(_redo))
         {
             await DropAsync(token).ConfigureAwait(false);
         }
@@ -83,7 +83,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long redoPreallocate
         }
     }
 
-    public async ValueTask CondemnAsync(CancellationToken token)
+    public async ValueTask MarkCorruptAsync(CancellationToken token)
     {
         await MarkAsync(_bad, token).ConfigureAwait(false);
     }

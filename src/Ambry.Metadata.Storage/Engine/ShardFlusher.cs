@@ -315,7 +315,7 @@ internal sealed class ShardFlusher(
     {
         try
         {
-            BlockingIo.Wait(files.CondemnAsync(CancellationToken.None));
+            BlockingIo.Wait(files.MarkCorruptAsync(CancellationToken.None));
         }
         catch (IOException fault)
         {

@@ -30,7 +30,7 @@ internal static class ShardOpener
     {
         OpenedShard? opened = null;
         Exception? damage = null;
-        bool isMarkedCorrupt = files.IsCondemned;
+        bool isMarkedCorrupt = files.IsMarkedCorrupt;
         bool isReplayable = IsReplayable(0, oldestReplayableIndex);
         if (!isMarkedCorrupt || !isReplayable)
         {

@@ -3,7 +3,7 @@ namespace Ambry.Metadata.Storage.Engine;
 /// <summary>
 /// How a read gets a leaf's run: from memory only (null when it is not there), or from LiteDB on its thread.
 /// </summary>
-internal delegate PackedRun? LeafSource(LeafRef leaf);
+internal delegate SortedBlock? LeafSource(LeafRef leaf);
 
 /// <summary>
 /// Reads over one view. Pure but for the leaf source; false means a leaf was not to be had from it. Absence is written
@@ -210,7 +210,7 @@ internal static class ShardReader
     private struct LeafCursor(LeafDirectory directory, ScanRange range, LeafSource source)
     {
         private LeafPlace? _next = directory.Find(range.From.Span);
-        private PackedRun? _run;
+        private SortedBlock? _run;
         private int _index;
 
         public readonly ReadOnlyMemory<byte>? Key =>

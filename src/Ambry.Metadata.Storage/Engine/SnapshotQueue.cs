@@ -8,7 +8,7 @@ internal sealed class SnapshotRequest(long index)
 }
 
 /// <summary>The snapshot requests that wait for a flush. Only the engine thread uses it.</summary>
-internal sealed class SnapshotQueue(MemtableSet memtables, LeafPins pins)
+internal sealed class SnapshotQueue(MemtableSet memtables, SnapshotPins pins)
 {
     private readonly List<SnapshotRequest> _requests = [];
 

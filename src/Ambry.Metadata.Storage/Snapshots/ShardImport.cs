@@ -203,7 +203,7 @@ internal sealed class ShardImport : IShardImport
             // What the store begins with is written over.
             int id = _directoryPage.Count == 0 && _pagesWritten == 0 ? FirstId : _store.TakeLeafId();
             var items = CollectionsMarshal.AsSpan(ready.Items);
-            _store.WriteLeaf(id, PackedRunWriter.Encode(RunKind.Leaf, id, items));
+            _store.WriteLeaf(id, SortedBlockWriter.Encode(BlockKind.Leaf, id, items));
             _directoryPage.Add(new LeafRef(id, ready.LowerBound));
             if (_directoryPage.Count == LeavesPerDirectoryPage)
             {

@@ -265,7 +265,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         for (var at = 0; at < bytes.Length - 16; at++)
         {
             // Version, kind and, behind the count, the id of the first directory document.
-            if (bytes[at] == PackedRun.FormatVersion && bytes[at + 1] == (byte)RunKind.Directory
+            if (bytes[at] == SortedBlock.FormatVersion && bytes[at + 1] == (byte)BlockKind.Directory
                 && bytes.AsSpan(at + 4, 4).SequenceEqual((byte[])[1, 0, 0, 0]))
             {
                 disk.Flip(DataFile, at + 14);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Ambry.Tests.Metadata.Engine;
 
-public sealed class PackedRunTests
+public sealed class SortedBlockTests
 {
     [Theory]
     [InlineData(0)]
@@ -15,7 +15,7 @@ public sealed class PackedRunTests
     public void Items_come_back_as_written(int count)
     {
         var items = Items(count, new Random(count));
-        var run = PackedRun.Decode(PackedRunWriter.Encode(RunKind.Leaf, 7, items), RunKind.Leaf, 7);
+        var run = SortedBlock.Decode(SortedBlockWriter.Encode(BlockKind.Leaf, 7, items), BlockKind.Leaf, 7);
         run.Count.ShouldBe(count);
         for (var i = 0; i < count; i++)
         {
@@ -29,32 +29,32 @@ public sealed class PackedRunTests
     [Fact]
     public void Every_single_byte_change_is_found()
     {
-        var payload = PackedRunWriter.Encode(RunKind.Leaf, 7, Items(5, new Random(3)));
+        var payload = SortedBlockWriter.Encode(BlockKind.Leaf, 7, Items(5, new Random(3)));
         for (var i = 0; i < payload.Length; i++)
         {
             var changed = payload.ToArray();
             changed[i] ^= 0x10;
-            Should.Throw<CorruptRecordException>(() => PackedRun.Decode(changed, RunKind.Leaf, 7));
+            Should.Throw<CorruptRecordException>(() => SortedBlock.Decode(changed, BlockKind.Leaf, 7));
         }
     }
 
     [Fact]
     public void Every_prefix_is_refused()
     {
-        var payload = PackedRunWriter.Encode(RunKind.Leaf, 7, Items(5, new Random(4)));
+        var payload = SortedBlockWriter.Encode(BlockKind.Leaf, 7, Items(5, new Random(4)));
         for (var i = 0; i < payload.Length; i++)
         {
             var cut = payload[..i];
-            Should.Throw<CorruptRecordException>(() => PackedRun.Decode(cut, RunKind.Leaf, 7));
+            Should.Throw<CorruptRecordException>(() => SortedBlock.Decode(cut, BlockKind.Leaf, 7));
         }
     }
 
     [Fact]
     public void Another_document_is_refused()
     {
-        var payload = PackedRunWriter.Encode(RunKind.Leaf, 7, Items(5, new Random(5)));
-        Should.Throw<CorruptRecordException>(() => PackedRun.Decode(payload, RunKind.Leaf, 8));
-        Should.Throw<CorruptRecordException>(() => PackedRun.Decode(payload, RunKind.Directory, 7));
+        var payload = SortedBlockWriter.Encode(BlockKind.Leaf, 7, Items(5, new Random(5)));
+        Should.Throw<CorruptRecordException>(() => SortedBlock.Decode(payload, BlockKind.Leaf, 8));
+        Should.Throw<CorruptRecordException>(() => SortedBlock.Decode(payload, BlockKind.Directory, 7));
     }
 
     [Fact]
@@ -62,8 +62,8 @@ public sealed class PackedRunTests
     {
         var payload = Convert.FromHexString(
             "000000000101020007000000060000000003026162637631" + "0201007A").ToArray();
-        var written = PackedRunWriter.Encode(
-            RunKind.Leaf,
+        var written = SortedBlockWriter.Encode(
+            BlockKind.Leaf,
             7,
             [new ShardItem("abc"u8.ToArray(), "v1"u8.ToArray()), new ShardItem("abz"u8.ToArray(), default)]);
         written[4..].ShouldBe(payload[4..]);

@@ -9,14 +9,14 @@ namespace Ambry.Metadata.Storage.Engine;
 /// in the transaction that replaces it, so that what a stop leaves behind is found again at opening. Takes memory only
 /// for the leaves held. Engine's thread only.
 /// </summary>
-internal sealed class LeafPins
+internal sealed class SnapshotPins
 {
     private readonly List<long> _snapshots = [];
     private readonly Dictionary<int, Lifetime> _held = [];
     private readonly Queue<int> _garbage;
 
     /// <param name="left">Leaves held by an earlier run: nobody needs them any more.</param>
-    public LeafPins(IEnumerable<int> left) => _garbage = new Queue<int>(left);
+    public SnapshotPins(IEnumerable<int> left) => _garbage = new Queue<int>(left);
 
     public bool HasSnapshots => _snapshots.Count > 0;
 

@@ -5,23 +5,23 @@ namespace Ambry.Metadata.Storage.Engine;
 /// common; kept while the leaf itself may be forgotten. A listing that steps from folder to folder asks for the first
 /// key behind each folder, which is such a place; this spares that question LiteDB. About 400 bytes. Immutable.
 /// </summary>
-internal sealed class LeafSteps
+internal sealed class FenceKeys
 {
     private const int First = 0;
     private const int Last = 2;
     private const int Places = 3;
     private const int PartsOfPlace = 3;
 
-    private static readonly LeafSteps Empty = new([], []);
+    private static readonly FenceKeys Empty = new([], []);
 
     private readonly byte[] _bytes;
     private readonly int[] _ends;
 
-    private LeafSteps(byte[] bytes, int[] ends) => (_bytes, _ends) = (bytes, ends);
+    private FenceKeys(byte[] bytes, int[] ends) => (_bytes, _ends) = (bytes, ends);
 
-    public static LeafSteps Of(PackedRun run) => Of(run.Count, i => run[i]);
+    public static FenceKeys Of(SortedBlock run) => Of(run.Count, i => run[i]);
 
-    public static LeafSteps Of(List<ShardItem> items) => Of(items.Count, i => items[i]);
+    public static FenceKeys Of(List<ShardItem> items) => Of(items.Count, i => items[i]);
 
     /// <summary>
     /// The first item of the leaf at or above a key, its value cut short; null when there is none. False when that is
@@ -53,7 +53,7 @@ internal sealed class LeafSteps
         return false;
     }
 
-    private static LeafSteps Of(int count, Func<int, ShardItem> at)
+    private static FenceKeys Of(int count, Func<int, ShardItem> at)
     {
         if (count == 0)
         {
@@ -76,7 +76,7 @@ internal sealed class LeafSteps
             ends[i] = end;
         }
 
-        return new LeafSteps(bytes, ends);
+        return new FenceKeys(bytes, ends);
     }
 
     /// <summary>The two entries that have the least in common with the one before them.</summary>

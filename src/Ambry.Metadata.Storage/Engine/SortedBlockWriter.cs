@@ -3,23 +3,23 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>Encodes sorted items as a packed run; the counterpart of <see cref="PackedRun.Decode"/>.</summary>
-internal static class PackedRunWriter
+/// <summary>Encodes sorted items as a packed run; the counterpart of <see cref="SortedBlock.Decode"/>.</summary>
+internal static class SortedBlockWriter
 {
     private const int VarintBytesMax = 4;
 
-    public static byte[] Encode(RunKind kind, int id, ReadOnlySpan<ShardItem> items)
+    public static byte[] Encode(BlockKind kind, int id, ReadOnlySpan<ShardItem> items)
     {
         Invariant.Check(items.Length <= ushort.MaxValue);
         var (bytes, keyBytes) = Measure(items);
         var payload = new byte[bytes];
-        payload[4] = PackedRun.FormatVersion;
+        payload[4] = SortedBlock.FormatVersion;
         payload[5] = (byte)kind;
         BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(6), (ushort)items.Length);
         BinaryPrimitives.WriteInt32LittleEndian(payload.AsSpan(8), id);
         BinaryPrimitives.WriteInt32LittleEndian(payload.AsSpan(12), keyBytes);
 
-        var rest = payload.AsSpan(PackedRun.HeaderBytes);
+        var rest = payload.AsSpan(SortedBlock.HeaderBytes);
         var previous = default(ReadOnlyMemory<byte>);
         foreach (var item in items)
         {
@@ -41,7 +41,7 @@ internal static class PackedRunWriter
 
     private static (int Bytes, int KeyBytes) Measure(ReadOnlySpan<ShardItem> items)
     {
-        var bytes = PackedRun.HeaderBytes;
+        var bytes = SortedBlock.HeaderBytes;
         var keyBytes = 0;
         var previous = default(ReadOnlyMemory<byte>);
         foreach (var item in items)

@@ -5,7 +5,7 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>What a packed run holds.</summary>
-internal enum RunKind : byte
+internal enum BlockKind : byte
 {
     Leaf = 1,
     Directory = 2,
@@ -15,9 +15,9 @@ internal enum RunKind : byte
 /// <summary>
 /// A sorted run of keys and values as one document's bytes, decoded: a leaf's entries, or a directory page's lower
 /// bounds and leaf ids. Immutable, so any thread may read it. Layout in docs/formats.md, "Mapping: leaf document";
-/// written by <see cref="PackedRunWriter"/>.
+/// written by <see cref="SortedBlockWriter"/>.
 /// </summary>
-internal sealed class PackedRun
+internal sealed class SortedBlock
 {
     public const byte FormatVersion = 1;
     public const int HeaderBytes = 16;
@@ -26,7 +26,7 @@ internal sealed class PackedRun
     private readonly byte[] _keys;
     private readonly Slot[] _slots;
 
-    private PackedRun(byte[] payload, byte[] keys, Slot[] slots)
+    private SortedBlock(byte[] payload, byte[] keys, Slot[] slots)
     {
         _payload = payload;
         _keys = keys;
@@ -68,7 +68,7 @@ internal sealed class PackedRun
 
     /// <summary>Decodes and verifies; takes over the array.</summary>
     /// <exception cref="CorruptRecordException">Not the run of this kind and id, or damaged.</exception>
-    public static PackedRun Decode(byte[] payload, RunKind kind, int id)
+    public static SortedBlock Decode(byte[] payload, BlockKind kind, int id)
     {
         Require(payload.Length >= HeaderBytes, kind, id);
         var header = payload.AsSpan(0, HeaderBytes);
@@ -81,7 +81,7 @@ internal sealed class PackedRun
         return DecodeEntries(payload, kind, id, new Slot[count], new byte[keyBytes]);
     }
 
-    private static PackedRun DecodeEntries(byte[] payload, RunKind kind, int id, Slot[] slots, byte[] keys)
+    private static SortedBlock DecodeEntries(byte[] payload, BlockKind kind, int id, Slot[] slots, byte[] keys)
     {
         var reader = new VarintReader(payload, HeaderBytes);
         var end = 0;
@@ -107,12 +107,12 @@ internal sealed class PackedRun
         }
 
         Require(end == keys.Length && reader.Remaining == 0, kind, id);
-        return new PackedRun(payload, keys, slots);
+        return new SortedBlock(payload, keys, slots);
     }
 
     private static ReadOnlySpan<byte> KeyOf(byte[] keys, Slot slot) => keys.AsSpan(slot.KeyStart, slot.KeyLength);
 
-    private static void Require(bool condition, RunKind kind, int id)
+    private static void Require(bool condition, BlockKind kind, int id)
     {
         if (!condition)
         {
