@@ -13,15 +13,15 @@ namespace Ambry.Metadata.Storage.Engine;
 /// </summary>
 internal sealed class PageFile : IDisposable
 {
-    public const int PageBytes = RedoFormat.PageBytes;
+    public const int PageBytes = DoubleWriteFormat.PageBytes;
 
     /// <summary>New slots gather to 1 MiB before they are written: LiteDB hands out single pages.</summary>
     private const int TailPages = 128;
 
     private readonly IDiskFile _data;
-    private readonly IDiskFile _redo;
+    private readonly IDiskFile _journal;
     private readonly Dictionary<long, int> _slotOfPage = [];
-    private readonly List<RedoSlot> _slots = [];
+    private readonly List<JournalSlot> _slots = [];
     private byte[]? _tail;
     private int _tailStart;
     private long _committedPages;
@@ -30,12 +30,12 @@ internal sealed class PageFile : IDisposable
 
     // The last commit's pages, while the data file has no room for them: read from the redo file until the next write.
     private Dictionary<long, int> _unapplied = [];
-    private List<RedoSlot> _unappliedSlots;
+    private List<JournalSlot> _unappliedSlots;
 
-    private PageFile(IDiskFile data, IDiskFile redo, List<RedoSlot> unapplied)
+    private PageFile(IDiskFile data, IDiskFile journal, List<JournalSlot> unapplied)
     {
         _data = data;
-        _redo = redo;
+        _journal = journal;
         _unappliedSlots = unapplied;
         _committedPages = data.LengthBytes / PageBytes;
         for (var slot = 0; slot < unapplied.Count; slot++)
@@ -80,30 +80,30 @@ internal sealed class PageFile : IDisposable
     /// </summary>
     /// <exception cref="CorruptRecordException">The redo file was sealed and has been damaged since.</exception>
     public static async ValueTask<PageFile> OpenAsync(
-        IDiskFile data, IDiskFile redo, long redoPreallocateBytes, CancellationToken token)
+        IDiskFile data, IDiskFile journal, long journalPreallocateBytes, CancellationToken token)
     {
         // A convenience: without the room now, the fold that needs it asks again.
-        _ = TryReserve(redo, redoPreallocateBytes);
+        _ = TryReserve(journal, journalPreallocateBytes);
         if (data.LengthBytes > 0)
         {
             // A copy of the folder may share its blocks with the original: overwriting them would take room later.
             _ = TryReserve(data, data.LengthBytes);
         }
 
-        var slots = await RedoFormat.ReadSealedAsync(redo, token).ConfigureAwait(false);
+        var slots = await DoubleWriteFormat.ReadSealedAsync(journal, token).ConfigureAwait(false);
         if (slots is null)
         {
-            return new PageFile(data, redo, []);
+            return new PageFile(data, journal, []);
         }
 
         try
         {
-            await ApplyAsync(data, redo, slots, token).ConfigureAwait(false);
-            return new PageFile(data, redo, []);
+            await ApplyAsync(data, journal, slots, token).ConfigureAwait(false);
+            return new PageFile(data, journal, []);
         }
         catch (DiskFullException full) when (!full.IsOfSync)
         {
-            return new PageFile(data, redo, slots);
+            return new PageFile(data, journal, slots);
         }
     }
 
@@ -121,13 +121,13 @@ internal sealed class PageFile : IDisposable
                 return;
             }
 
-            source = _redo;
-            offset = RedoFormat.SlotOffset(slot);
+            source = _journal;
+            offset = DoubleWriteFormat.SlotOffset(slot);
         }
         else if (_unapplied.TryGetValue(page, out var unapplied))
         {
-            source = _redo;
-            offset = RedoFormat.SlotOffset(unapplied);
+            source = _journal;
+            offset = DoubleWriteFormat.SlotOffset(unapplied);
         }
 
         var read = BlockingIo.Wait(source.ReadAsync(offset, destination[..PageBytes], CancellationToken.None));
@@ -144,17 +144,17 @@ internal sealed class PageFile : IDisposable
         if (_unappliedSlots.Count > 0)
         {
             // Its slots are needed for what comes now.
-            BlockingIo.Wait(new ValueTask(ApplyAsync(_data, _redo, _unappliedSlots, CancellationToken.None)));
+            BlockingIo.Wait(new ValueTask(ApplyAsync(_data, _journal, _unappliedSlots, CancellationToken.None)));
             (_unapplied, _unappliedSlots) = ([], []);
         }
 
-        var checksum = RedoFormat.ChecksumOf(page, content);
+        var checksum = DoubleWriteFormat.ChecksumOf(page, content);
         if (_slotOfPage.TryGetValue(page, out var slot))
         {
-            _slots[slot] = new RedoSlot(page, checksum);
+            _slots[slot] = new JournalSlot(page, checksum);
             if (slot < _tailStart)
             {
-                WriteRedo(RedoFormat.SlotOffset(slot), content.ToArray());
+                WriteJournal(DoubleWriteFormat.SlotOffset(slot), content.ToArray());
                 return;
             }
         }
@@ -193,13 +193,13 @@ internal sealed class PageFile : IDisposable
         }
 
         byte[] zeros = new byte[TailPages * PageBytes];
-        for (long offset = 0; offset < _redo.LengthBytes; offset += zeros.Length)
+        for (long offset = 0; offset < _journal.LengthBytes; offset += zeros.Length)
         {
-            int count = (int)Math.Min(zeros.Length, _redo.LengthBytes - offset);
-            WriteRedo(offset, zeros.AsMemory(0, count));
+            int count = (int)Math.Min(zeros.Length, _journal.LengthBytes - offset);
+            WriteJournal(offset, zeros.AsMemory(0, count));
         }
 
-        BlockingIo.Wait(_redo.SyncAsync(CancellationToken.None));
+        BlockingIo.Wait(_journal.SyncAsync(CancellationToken.None));
     }
 
     /// <summary>
@@ -220,13 +220,13 @@ internal sealed class PageFile : IDisposable
         {
             var header = await ReserveAsync(token).ConfigureAwait(false);
             _phase = Phase.Sealing;
-            await RedoFormat.SealAsync(_redo, header, token).ConfigureAwait(false);
+            await DoubleWriteFormat.SealAsync(_journal, header, token).ConfigureAwait(false);
             _phase = Phase.Sealed;
         }
 
-        await CopyInPlaceAsync(_data, _redo, _slots, token).ConfigureAwait(false);
+        await CopyInPlaceAsync(_data, _journal, _slots, token).ConfigureAwait(false);
         await _data.SyncAsync(token).ConfigureAwait(false);
-        await RedoFormat.EraseHeaderAsync(_redo, token).ConfigureAwait(false);
+        await DoubleWriteFormat.EraseHeaderAsync(_journal, token).ConfigureAwait(false);
         _phase = Phase.Staging;
     }
 
@@ -240,17 +240,17 @@ internal sealed class PageFile : IDisposable
     {
         Discard();
         _data.Dispose();
-        _redo.Dispose();
+        _journal.Dispose();
     }
 
     private static async Task ApplyAsync(
-        IDiskFile data, IDiskFile redo, List<RedoSlot> slots, CancellationToken token)
+        IDiskFile data, IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
     {
         // It may be readable only because the process ended and not the machine: a sync of it may have failed.
-        await RedoFormat.RewriteAsync(redo, slots, token).ConfigureAwait(false);
-        await CopyInPlaceAsync(data, redo, slots, token).ConfigureAwait(false);
+        await DoubleWriteFormat.RewriteAsync(journal, slots, token).ConfigureAwait(false);
+        await CopyInPlaceAsync(data, journal, slots, token).ConfigureAwait(false);
         await data.SyncAsync(token).ConfigureAwait(false);
-        await RedoFormat.EraseHeaderAsync(redo, token).ConfigureAwait(false);
+        await DoubleWriteFormat.EraseHeaderAsync(journal, token).ConfigureAwait(false);
     }
 
     private static bool TryReserve(IDiskFile file, long bytes)
@@ -277,12 +277,12 @@ internal sealed class PageFile : IDisposable
         }
 
         var tail = _tail.AsMemory(0, (_slots.Count - _tailStart) * PageBytes);
-        await _redo.WriteAsync(RedoFormat.SlotOffset(_tailStart), [tail], token).ConfigureAwait(false);
-        return await RedoFormat.WriteTableAsync(_redo, _slots, token).ConfigureAwait(false);
+        await _journal.WriteAsync(DoubleWriteFormat.SlotOffset(_tailStart), [tail], token).ConfigureAwait(false);
+        return await DoubleWriteFormat.WriteTableAsync(_journal, _slots, token).ConfigureAwait(false);
     }
 
     private static async ValueTask CopyInPlaceAsync(
-        IDiskFile data, IDiskFile redo, List<RedoSlot> slots, CancellationToken token)
+        IDiskFile data, IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
     {
         var order = Enumerable.Range(0, slots.Count).OrderBy(slot => slots[slot].Page).ToArray();
         using var owner = MemoryPool<byte>.Shared.Rent(TailPages * PageBytes);
@@ -293,7 +293,7 @@ internal sealed class PageFile : IDisposable
             for (var i = 0; i < run; i++)
             {
                 var page = buffer.Slice(i * PageBytes, PageBytes);
-                await RedoFormat.ReadSlotAsync(redo, order[done + i], slots[order[done + i]], page, token)
+                await DoubleWriteFormat.ReadSlotAsync(journal, order[done + i], slots[order[done + i]], page, token)
                     .ConfigureAwait(false);
             }
 
@@ -304,7 +304,7 @@ internal sealed class PageFile : IDisposable
     }
 
     /// <summary>How many pages from here on lie next to each other in the data file.</summary>
-    private static int RunLength(List<RedoSlot> slots, int[] order, int start)
+    private static int RunLength(List<JournalSlot> slots, int[] order, int start)
     {
         var length = 1;
         while (length < TailPages && start + length < order.Length
@@ -321,19 +321,19 @@ internal sealed class PageFile : IDisposable
         _tail ??= ArrayPool<byte>.Shared.Rent(TailPages * PageBytes);
         if (_slots.Count - _tailStart == TailPages)
         {
-            WriteRedo(RedoFormat.SlotOffset(_tailStart), _tail.AsMemory(0, TailPages * PageBytes));
+            WriteJournal(DoubleWriteFormat.SlotOffset(_tailStart), _tail.AsMemory(0, TailPages * PageBytes));
             _tailStart = _slots.Count;
         }
 
         var slot = _slots.Count;
-        _slots.Add(new RedoSlot(page, checksum));
+        _slots.Add(new JournalSlot(page, checksum));
         _slotOfPage.Add(page, slot);
         _pages = Math.Max(_pages, page + 1);
         return slot;
     }
 
-    private void WriteRedo(long offset, ReadOnlyMemory<byte> content) =>
-        BlockingIo.Wait(_redo.WriteAsync(offset, [content], CancellationToken.None));
+    private void WriteJournal(long offset, ReadOnlyMemory<byte> content) =>
+        BlockingIo.Wait(_journal.WriteAsync(offset, [content], CancellationToken.None));
 
     private Memory<byte> TailPage(int slot) => _tail.AsMemory((slot - _tailStart) * PageBytes, PageBytes);
 }

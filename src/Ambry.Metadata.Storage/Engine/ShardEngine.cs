@@ -95,7 +95,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         ILogger logger,
         CancellationToken token)
     {
-        var files = new ShardFiles(disk, folder, options.RedoPreallocateBytes);
+        var files = new ShardFiles(disk, folder, options.JournalPreallocateBytes);
         ShardEngine? engine = null;
         var thread = new EngineThread(
             $"shard {folder}", options.QueueMax, () => Volatile.Read(ref engine)?._flusher.BackgroundStep() ?? false);

@@ -44,7 +44,7 @@ internal sealed record ShardEngineOptions
     /// <summary>Reads waiting for the engine's thread; the next one waits for a place.</summary>
     public int QueueMax { get; init; } = 1024;
 
-    public long RedoPreallocateBytes { get; init; } = 16 << 20;
+    public long JournalPreallocateBytes { get; init; } = 16 << 20;
 
     /// <summary>A key longer than this, or a value, is a fault of the caller.</summary>
     public int KeyBytesMax { get; init; } = 1_200;

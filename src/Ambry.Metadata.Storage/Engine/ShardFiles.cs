@@ -4,14 +4,14 @@ using Ambry.Log;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The files of one shard: <c>shard.db</c> (LiteDB's pages), <c>shard.redo</c>, <c>shard.bad</c>, a mark that
+/// The files of one shard: <c>shard.db</c> (LiteDB's pages), <c>shard.journal</c>, <c>shard.bad</c>, a mark that
 /// the first was found damaged while open, so that the next opening does not believe it again, and <c>shard.half</c>, a
 /// mark that an import is making the first and has not come to its end.
 /// </summary>
-internal sealed class ShardFiles(IDisk disk, string folder, long redoPreallocateBytes)
+internal sealed class ShardFiles(IDisk disk, string folder, long journalPreallocateBytes)
 {
     private readonly string _data = $"{folder}/shard.db";
-    private readonly string _redo = $"{folder}/shard.redo";
+    private readonly string _journal = $"{folder}/shard.redo";
     private readonly string _bad = $"{folder}/shard.bad";
     private readonly string _half = $"{folder}/shard.half";
 
@@ -57,7 +57,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long redoPreallocate
     /// <summary>The shard's files, and nothing else that is in the folder.</summary>
     public async ValueTask RemoveFilesAsync(CancellationToken token)
     {
-        if (Exists || IsHalfMade || IsMarkedCorrupt || disk.FileExists(_redo))
+        if (Exists || IsHalfMade || IsMarkedCorrupt || disk.FileExists(_journal))
         {
             await DropAsync(token).ConfigureAwait(false);
         }
@@ -67,17 +67,17 @@ internal sealed class ShardFiles(IDisk disk, string folder, long redoPreallocate
     {
         disk.CreateDirectory(folder);
         var data = disk.Open(_data, create: true);
-        IDiskFile? redo = null;
+        IDiskFile? journal = null;
         try
         {
-            redo = disk.Open(_redo, create: true);
+            journal = disk.Open(_journal, create: true);
             // Both names must outlive a power cut before anything in the files may count as durable.
             await SyncFolderAsync(token).ConfigureAwait(false);
-            return await PageFile.OpenAsync(data, redo, redoPreallocateBytes, token).ConfigureAwait(false);
+            return await PageFile.OpenAsync(data, journal, journalPreallocateBytes, token).ConfigureAwait(false);
         }
         catch
         {
-            redo?.Dispose();
+            journal?.Dispose();
             data.Dispose();
             throw;
         }
@@ -92,7 +92,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long redoPreallocate
     public async ValueTask DropAsync(CancellationToken token)
     {
         disk.Delete(_data);
-        disk.Delete(_redo);
+        disk.Delete(_journal);
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
         disk.Delete(_bad);
         disk.Delete(_half);

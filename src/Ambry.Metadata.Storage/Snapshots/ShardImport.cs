@@ -66,7 +66,7 @@ internal sealed class ShardImport : IShardImport
     public static async ValueTask<ShardImport> BeginAsync(
         IDisk disk, string folder, ShardEngineOptions options, ILogger logger, CancellationToken token)
     {
-        var files = new ShardFiles(disk, folder, options.RedoPreallocateBytes);
+        var files = new ShardFiles(disk, folder, options.JournalPreallocateBytes);
         if (files.Exists && !files.IsHalfMade)
         {
             throw new InvalidOperationException($"There is a shard in {folder}.");

@@ -9,7 +9,7 @@ namespace Ambry.Tests.Metadata.Engine;
 public sealed class ShardEngineCrashTests(ITestOutputHelper output)
 {
     private const string DataFile = "s0/shard.db";
-    private const string RedoFile = "s0/shard.redo";
+    private const string JournalFile = "s0/shard.redo";
 
     private static CancellationToken None => CancellationToken.None;
 
@@ -67,7 +67,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
             // The first sync keeps the slots, the second the header.
             var syncs = 0;
             disk.Fault = (call, path) =>
-                call == "sync" && path == RedoFile && ++syncs == 2 ? new IOException("lost") : null;
+                call == "sync" && path == JournalFile && ++syncs == 2 ? new IOException("lost") : null;
             await Should.ThrowAsync<ShardFailedException>(async () => await engine.FlushAsync(None));
             await engine.CloseAsync();
             disk.Fault = null;
@@ -95,7 +95,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData("write", DataFile, 1)]
-    [InlineData("sync", RedoFile, 2)]
+    [InlineData("sync", JournalFile, 2)]
     public async Task A_commit_that_fails_half_way_is_never_read_over_whatever_made_it_fail(
         string failing, string file, int time)
     {
@@ -286,7 +286,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         var model = new EngineModel(disk, new Random(4));
         await StopInsideCommitAsync(disk, model, await CallsUntilSealedAsync());
         disk.PowerCycle(new Random(4));
-        disk.Flip(RedoFile, PageFile.PageBytes + 100);
+        disk.Flip(JournalFile, PageFile.PageBytes + 100);
         var engine = await model.OpenAsync();
         engine.WasRebuilt.ShouldBeTrue();
         model.Replay(engine);

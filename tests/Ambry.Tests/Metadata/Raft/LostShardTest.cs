@@ -34,7 +34,7 @@ public abstract class LostShardTest
         Engine = new ShardEngineOptions
         {
             FlushAgeMax = TimeSpan.FromMilliseconds(200),
-            RedoPreallocateBytes = 64 * 1024,
+            JournalPreallocateBytes = 64 * 1024,
         },
     };
 

@@ -92,7 +92,7 @@ public sealed class MetadataNodeTests
         {
             Options = new MetadataOptions { ShardCount = 1, LogSegmentBytes = 64 * 1024 },
             LogOptions = new GroupLogOptions { RetainBytes = 0, CopyBytesMax = 0 },
-            Engine = new ShardEngineOptions { FlushEntries = 40, RedoPreallocateBytes = 0 },
+            Engine = new ShardEngineOptions { FlushEntries = 40, JournalPreallocateBytes = 0 },
         };
         var random = new Random(seed);
         await cluster.OpenAllAsync(3);

@@ -237,7 +237,7 @@ public sealed class SwappableShardStateTests
         SwappableShardState.OpenAsync(
             disk,
             folder,
-            new ShardEngineOptions { RedoPreallocateBytes = 0 },
+            new ShardEngineOptions { JournalPreallocateBytes = 0 },
             new ReplayLog(oldestIndex, _ => ValueTask.CompletedTask),
             new FakeTimeProvider(),
             NullLogger.Instance,

@@ -6,12 +6,12 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>One staged page: where it belongs and what it must check to.</summary>
-internal readonly record struct RedoSlot(long Page, uint Checksum);
+internal readonly record struct JournalSlot(long Page, uint Checksum);
 
 /// <summary>
 /// The bytes of a redo file: header, slots, table. Drawn in docs/formats.md, "Mapping: leaf document".
 /// </summary>
-internal static class RedoFormat
+internal static class DoubleWriteFormat
 {
     public const int PageBytes = 8192;
 
@@ -26,27 +26,27 @@ internal static class RedoFormat
     /// Makes the table durable with the slots; returns the header that vouches for both. Takes the header's room too.
     /// </summary>
     public static async ValueTask<byte[]> WriteTableAsync(
-        IDiskFile redo, List<RedoSlot> slots, CancellationToken token)
+        IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
     {
         var table = Table(slots);
-        await redo.WriteAsync(SlotOffset(slots.Count), [table], token).ConfigureAwait(false);
-        await redo.WriteAsync(0, [new byte[HeaderBytes]], token).ConfigureAwait(false);
-        await redo.SyncAsync(token).ConfigureAwait(false);
+        await journal.WriteAsync(SlotOffset(slots.Count), [table], token).ConfigureAwait(false);
+        await journal.WriteAsync(0, [new byte[HeaderBytes]], token).ConfigureAwait(false);
+        await journal.SyncAsync(token).ConfigureAwait(false);
         return Header(slots.Count, table);
     }
 
     /// <summary>Writes the header; the redo file counts from here on.</summary>
-    public static async ValueTask SealAsync(IDiskFile redo, byte[] header, CancellationToken token)
+    public static async ValueTask SealAsync(IDiskFile journal, byte[] header, CancellationToken token)
     {
-        await redo.WriteAsync(0, [header], token).ConfigureAwait(false);
-        await redo.SyncAsync(token).ConfigureAwait(false);
+        await journal.WriteAsync(0, [header], token).ConfigureAwait(false);
+        await journal.SyncAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Writes a sealed redo file over itself and syncs it, so that what could be read is durable: a sync that fails
     /// may leave pages that are readable, count as written and are not on the disk.
     /// </summary>
-    public static async ValueTask RewriteAsync(IDiskFile redo, List<RedoSlot> slots, CancellationToken token)
+    public static async ValueTask RewriteAsync(IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
     {
         var buffer = new byte[Math.Min(slots.Count, RewritePages) * PageBytes];
         for (var done = 0; done < slots.Count; done += RewritePages)
@@ -55,29 +55,29 @@ internal static class RedoFormat
             for (var i = 0; i < run.Length / PageBytes; i++)
             {
                 var page = run.Slice(i * PageBytes, PageBytes);
-                await ReadSlotAsync(redo, done + i, slots[done + i], page, token).ConfigureAwait(false);
+                await ReadSlotAsync(journal, done + i, slots[done + i], page, token).ConfigureAwait(false);
             }
 
-            await redo.WriteAsync(SlotOffset(done), [run], token).ConfigureAwait(false);
+            await journal.WriteAsync(SlotOffset(done), [run], token).ConfigureAwait(false);
         }
 
         var table = Table(slots);
-        await redo.WriteAsync(SlotOffset(slots.Count), [table], token).ConfigureAwait(false);
-        await SealAsync(redo, Header(slots.Count, table), token).ConfigureAwait(false);
+        await journal.WriteAsync(SlotOffset(slots.Count), [table], token).ConfigureAwait(false);
+        await SealAsync(journal, Header(slots.Count, table), token).ConfigureAwait(false);
     }
 
-    public static async ValueTask EraseHeaderAsync(IDiskFile redo, CancellationToken token)
+    public static async ValueTask EraseHeaderAsync(IDiskFile journal, CancellationToken token)
     {
-        await redo.WriteAsync(0, [new byte[HeaderBytes]], token).ConfigureAwait(false);
-        await redo.SyncAsync(token).ConfigureAwait(false);
+        await journal.WriteAsync(0, [new byte[HeaderBytes]], token).ConfigureAwait(false);
+        await journal.SyncAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>The slots of a sealed redo file, every one verified; null when there is no whole header.</summary>
     /// <exception cref="CorruptRecordException">There is a header and what it vouches for is damaged.</exception>
-    public static async ValueTask<List<RedoSlot>?> ReadSealedAsync(IDiskFile redo, CancellationToken token)
+    public static async ValueTask<List<JournalSlot>?> ReadSealedAsync(IDiskFile journal, CancellationToken token)
     {
         var header = new byte[HeaderBytes];
-        var read = await redo.ReadAsync(0, header, token).ConfigureAwait(false);
+        var read = await journal.ReadAsync(0, header, token).ConfigureAwait(false);
         if (read < HeaderBytes || BinaryPrimitives.ReadUInt64LittleEndian(header) != Magic
             || BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(20)) != Crc32C.Compute(header.AsSpan(0, 20)))
         {
@@ -91,20 +91,20 @@ internal static class RedoFormat
         }
 
         var tableChecksum = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(16));
-        var slots = await ReadTableAsync(redo, (int)count, tableChecksum, token).ConfigureAwait(false);
+        var slots = await ReadTableAsync(journal, (int)count, tableChecksum, token).ConfigureAwait(false);
         var page = new byte[PageBytes];
         for (var i = 0; i < slots.Count; i++)
         {
-            await ReadSlotAsync(redo, i, slots[i], page, token).ConfigureAwait(false);
+            await ReadSlotAsync(journal, i, slots[i], page, token).ConfigureAwait(false);
         }
 
         return slots;
     }
 
     public static async ValueTask ReadSlotAsync(
-        IDiskFile redo, int slot, RedoSlot expected, Memory<byte> destination, CancellationToken token)
+        IDiskFile journal, int slot, JournalSlot expected, Memory<byte> destination, CancellationToken token)
     {
-        var read = await redo.ReadAsync(SlotOffset(slot), destination, token).ConfigureAwait(false);
+        var read = await journal.ReadAsync(SlotOffset(slot), destination, token).ConfigureAwait(false);
         if (read != PageBytes || ChecksumOf(expected.Page, destination.Span) != expected.Checksum)
         {
             throw new CorruptRecordException($"Slot {slot} of the redo file fails its checksum.");
@@ -119,7 +119,7 @@ internal static class RedoFormat
         return Crc32C.Append(Crc32C.Compute(number), content);
     }
 
-    private static byte[] Table(List<RedoSlot> slots)
+    private static byte[] Table(List<JournalSlot> slots)
     {
         var table = new byte[slots.Count * TableRowBytes];
         for (var i = 0; i < slots.Count; i++)
@@ -141,21 +141,21 @@ internal static class RedoFormat
         return header;
     }
 
-    private static async ValueTask<List<RedoSlot>> ReadTableAsync(
-        IDiskFile redo, int count, uint checksum, CancellationToken token)
+    private static async ValueTask<List<JournalSlot>> ReadTableAsync(
+        IDiskFile journal, int count, uint checksum, CancellationToken token)
     {
         var table = new byte[count * TableRowBytes];
-        var read = await redo.ReadAsync(SlotOffset(count), table, token).ConfigureAwait(false);
+        var read = await journal.ReadAsync(SlotOffset(count), table, token).ConfigureAwait(false);
         if (read != table.Length || Crc32C.Compute(table) != checksum)
         {
             throw new CorruptRecordException("The table of the redo file fails its checksum.");
         }
 
-        var slots = new List<RedoSlot>(count);
+        var slots = new List<JournalSlot>(count);
         for (var i = 0; i < count; i++)
         {
             var row = table.AsSpan(i * TableRowBytes);
-            slots.Add(new RedoSlot(
+            slots.Add(new JournalSlot(
                 BinaryPrimitives.ReadInt64LittleEndian(row), BinaryPrimitives.ReadUInt32LittleEndian(row[8..])));
         }
 
