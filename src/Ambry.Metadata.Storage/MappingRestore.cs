@@ -24,7 +24,8 @@ public sealed record MappingRestoreOptions
 /// <param name="Items">Of the backup.</param>
 /// <param name="NewestIndex">Versions go on rising behind it.</param>
 /// <param name="DeletionsDropped">Blobs that were to be deleted, and are left to the search for orphans.</param>
-/// <param name="HoldersAdded">Those who came to share a blob during the backup, and whom its holder set lacked.</param>
+/// <param name="ReferencesAdded">Those who came to share a blob during the backup, and whom its holder set
+/// lacked.</param>
 public sealed record RestoreSummary(
     DateTimeOffset CreatedAt,
     string? Name,
@@ -33,7 +34,7 @@ public sealed record RestoreSummary(
     long Items,
     long NewestIndex,
     long DeletionsDropped,
-    long HoldersAdded);
+    long ReferencesAdded);
 
 /// <summary>
 /// Makes the folder of a mapping out of a backup, while nothing serves it. One member starts from the folder, alone or

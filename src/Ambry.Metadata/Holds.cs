@@ -15,7 +15,7 @@ public enum HoldKind
     Part,
 
     /// <summary>A holder set: copies elsewhere hold it.</summary>
-    HolderSet,
+    ReferenceSet,
 
     /// <summary>It is queued for deletion.</summary>
     Queued,
@@ -25,7 +25,7 @@ public enum HoldKind
 public readonly record struct HoldResult(MetadataError Error, HoldKind Kind);
 
 /// <param name="Blobs">Each once: of versions, parts of uploads, and holder sets whose home is the name.</param>
-public sealed record HoldersResult(MetadataError Error, IReadOnlyList<BlobId> Blobs);
+public sealed record ReferencesResult(MetadataError Error, IReadOnlyList<BlobId> Blobs);
 
 /// <summary>
 /// Tells one mapping from every other one, and from itself at another time: each process that writes blobs for it has

@@ -169,14 +169,14 @@ public interface IMetadataStore
     /// holds it. Idempotent. NoSuchKey when the source has let go: look it up again.
     /// </summary>
     /// <param name="sourceBucket">Where the source was found.</param>
-    ValueTask<MetadataError> AddHolderAsync(
-        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newHolder, CancellationToken token);
+    ValueTask<MetadataError> AddReferenceAsync(
+        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newReference, CancellationToken token);
 
     /// <summary>
     /// Takes a holder out of a set; the last one out queues the blob for deletion. Idempotent; unknown holders are
     /// ignored.
     /// </summary>
-    ValueTask<MetadataError> ReleaseHolderAsync(HolderRelease release, CancellationToken token);
+    ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token);
 
     /// <summary>
     /// The oldest entries of a shard's reclaim queue behind <paramref name="afterSequence"/>, in order, without taking
@@ -201,7 +201,7 @@ public interface IMetadataStore
     /// holder sets that live there since <see cref="MappingIdentity.BornAt"/>. Busy when the name changes too fast to
     /// be read.
     /// </summary>
-    ValueTask<HoldersResult> ListHoldersAsync(BucketId bucket, ObjectKey key, CancellationToken token);
+    ValueTask<ReferencesResult> ListReferencesAsync(BucketId bucket, ObjectKey key, CancellationToken token);
 
     /// <summary>
     /// The holders of blobs that have had more than one name, as far as a shard keeps them, each once.
@@ -216,8 +216,8 @@ public interface IMetadataStore
     /// <param name="from">Empty at first, then what the page before says.</param>
     ValueTask<ReferencePage> ListNamedAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token);
 
-    /// <summary>As <see cref="ReleaseHolderAsync"/>, for a holder that a shard was found to keep.</summary>
-    ValueTask<MetadataError> ReleaseSharedAsync(int shard, BlobReference reference, CancellationToken token);
+    /// <summary>As <see cref="ReleaseReferenceAsync"/>, for a holder that a shard was found to keep.</summary>
+    ValueTask<MetadataError> ReleaseSharedAsync(int shard, ReferenceKey reference, CancellationToken token);
 
     /// <summary>Notes for good that the names were made out of blobs: before the first one is. Idempotent.</summary>
     ValueTask<MetadataError> MarkRebuiltAsync(CancellationToken token);

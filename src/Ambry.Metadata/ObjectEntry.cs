@@ -22,10 +22,10 @@ public sealed record ObjectEntry
     public bool IsNull { get; init; } = true;
 
     /// <summary>Who holds the blob by this name: unique to this version of this name, made by the caller.</summary>
-    public required Guid HolderId { get; init; }
+    public required Guid ReferenceId { get; init; }
 
     /// <summary>A delete marker has none: there it says nothing.</summary>
-    public required BlobHandle Handle { get; init; }
+    public required BlobReference Handle { get; init; }
 
     public required long SizeBytes { get; init; }
 
@@ -60,13 +60,13 @@ public sealed record ObjectEntry
     public Guid? UploadId { get; init; }
 
     /// <summary>What a delete marker has in place of a handle.</summary>
-    internal static BlobHandle NoHandle { get; } = new(default);
+    internal static BlobReference NoBlob { get; } = new(default);
 
     internal static ObjectEntry Marker(MarkerSeed seed) => new()
     {
         Kind = EntryKind.DeleteMarker,
-        HolderId = seed.HolderId,
-        Handle = NoHandle,
+        ReferenceId = seed.ReferenceId,
+        Handle = NoBlob,
         SizeBytes = 0,
         ETag = "",
         LastModified = seed.Now,

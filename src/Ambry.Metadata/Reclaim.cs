@@ -7,7 +7,7 @@ namespace Ambry.Metadata;
 /// once and then acknowledged. Exactly one of the two fields is set.
 /// </summary>
 /// <param name="DeleteBlob">A blob that nobody holds any more.</param>
-/// <param name="ReleaseHolder">A holder to take out of a holder set that lives in another shard.</param>
-public sealed record ReclaimItem(int Shard, ulong Sequence, BlobId? DeleteBlob, HolderRelease? ReleaseHolder);
+/// <param name="ReleaseReference">A holder to take out of a holder set that lives in another shard.</param>
+public sealed record ReclaimItem(int Shard, ulong Sequence, BlobId? DeleteBlob, ReferenceRelease? ReleaseReference);
 
-public sealed record HolderRelease(BlobId Blob, HandleHome Home, Guid Holder);
+public sealed record ReferenceRelease(BlobId Blob, HandleHome Home, Guid ReferenceId);

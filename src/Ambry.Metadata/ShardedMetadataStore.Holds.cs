@@ -38,7 +38,8 @@ public abstract partial class ShardedMetadataStore
         return new HoldResult(MetadataError.None, HoldKind.Free);
     }
 
-    public async ValueTask<HoldersResult> ListHoldersAsync(BucketId bucket, ObjectKey key, CancellationToken token)
+    public async ValueTask<ReferencesResult> ListReferencesAsync(
+        BucketId bucket, ObjectKey key, CancellationToken token)
     {
         var blobs = new HashSet<BlobId>();
         foreach (var shard in HomesOf(bucket, key))
@@ -46,13 +47,13 @@ public abstract partial class ShardedMetadataStore
             var held = await ReadHoldsAsync(shard, bucket, key, blob: null, token);
             if (held.Error != MetadataError.None)
             {
-                return new HoldersResult(held.Error, []);
+                return new ReferencesResult(held.Error, []);
             }
 
             blobs.UnionWith(held.Rows.Select(row => row.Blob));
         }
 
-        return new HoldersResult(MetadataError.None, [.. blobs]);
+        return new ReferencesResult(MetadataError.None, [.. blobs]);
     }
 
     public async ValueTask<MetadataError> MarkRebuiltAsync(CancellationToken token)

@@ -11,12 +11,12 @@ public abstract partial class ShardedMetadataStore
 
     public async ValueTask<ReferencePage> ListSharedAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token)
     {
-        var page = await ScanTableAsync(shard, StateKeys.HolderTable, from, token);
+        var page = await ScanTableAsync(shard, StateKeys.ReferenceTable, from, token);
         return page.Error != MetadataError.None
             ? new ReferencePage(page.Error, [], default)
             : new ReferencePage(
                 MetadataError.None,
-                [.. page.Rows.Select(row => StateKeys.ReadHolder(row.Key.Span))],
+                [.. page.Rows.Select(row => StateKeys.ReadReference(row.Key.Span))],
                 page.IsTruncated ? (byte[])[.. page.Rows[^1].Key.Span, 0] : default);
     }
 
@@ -44,13 +44,13 @@ public abstract partial class ShardedMetadataStore
             [
                 .. page.Rows.Select(row => StoredValues.Entry(row.Value!.Value))
                     .Where(entry => entry.Kind == EntryKind.Object)
-                    .Select(entry => new BlobReference(entry.Handle.Id, entry.HolderId)),
+                    .Select(entry => new ReferenceKey(entry.Handle.Id, entry.ReferenceId)),
             ],
             next);
     }
 
-    public ValueTask<MetadataError> ReleaseSharedAsync(int shard, BlobReference reference, CancellationToken token) =>
-        ChangeAsync(_shards[shard], new ReleaseHolderCommand(reference.Blob, reference.Holder), token);
+    public ValueTask<MetadataError> ReleaseSharedAsync(int shard, ReferenceKey reference, CancellationToken token) =>
+        ChangeAsync(_shards[shard], new ReleaseReferenceCommand(reference.Blob, reference.ReferenceId), token);
 
     private async ValueTask<ShardPage> ScanTableAsync(
         int shard, byte table, ReadOnlyMemory<byte> from, CancellationToken token) => await _shards[shard].ReadAsync(

@@ -28,5 +28,6 @@ public enum VersioningMode : byte
 }
 
 /// <summary>What a delete marker is made of, should the deletion insert one.</summary>
-/// <param name="HolderId">Unique to this deletion, made by the caller: it recognises the same deletion twice.</param>
-public readonly record struct MarkerSeed(Guid HolderId, DateTimeOffset Now, string Owner);
+/// <param name="ReferenceId">Unique to this deletion, made by the caller: it recognises the same deletion
+/// twice.</param>
+public readonly record struct MarkerSeed(Guid ReferenceId, DateTimeOffset Now, string Owner);

@@ -48,7 +48,7 @@ internal sealed record BlobAnnotation
     public required string Owner { get; init; }
 
     /// <summary>The holder id of the name, or the upload id of a part.</summary>
-    public required Guid Holder { get; init; }
+    public required Guid ReferenceId { get; init; }
 
     /// <summary>0 for a whole object.</summary>
     public int PartNumber { get; init; }
@@ -84,7 +84,7 @@ internal sealed record BlobAnnotation
     public bool IsAppended { get; init; }
 
     /// <summary>Of a loan: the holder that keeps what it lists, to be given back when the loan is over.</summary>
-    public HolderRelease? Loan { get; init; }
+    public ReferenceRelease? Loan { get; init; }
 
     /// <summary>What a chunk carries: enough to look for a holder.</summary>
     public BlobAnnotation ForChunk() => new()
@@ -93,7 +93,7 @@ internal sealed record BlobAnnotation
         BucketName = BucketName,
         Key = Key,
         Owner = "",
-        Holder = Holder,
+        ReferenceId = ReferenceId,
         PartNumber = PartNumber,
         IsChunk = true,
         MappingId = MappingId,
@@ -107,7 +107,7 @@ internal sealed record BlobAnnotation
         head[0] = FormatVersion;
         BinaryPrimitives.WriteUInt32LittleEndian(head[1..], BucketId);
         BinaryPrimitives.WriteInt32LittleEndian(head[5..], PartNumber);
-        Holder.TryWriteBytes(head.Slice(9, 16), bigEndian: true, out _);
+        ReferenceId.TryWriteBytes(head.Slice(9, 16), bigEndian: true, out _);
         MappingId.TryWriteBytes(head.Slice(25, 16), bigEndian: true, out _);
         UploadId.TryWriteBytes(head.Slice(41, 16), bigEndian: true, out _);
         BinaryPrimitives.WriteInt64LittleEndian(head[57..], NamedBefore.ToUnixTimeMilliseconds());
@@ -154,7 +154,7 @@ internal sealed record BlobAnnotation
 
         var span = source.Span;
         int at = FixedLength;
-        HolderRelease? loan = null;
+        ReferenceRelease? loan = null;
         if (!TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[57..]), out var namedBefore)
             || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[65..]), out var modified)
             || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[73..]), out var created)
@@ -170,7 +170,7 @@ internal sealed record BlobAnnotation
         {
             BucketId = BinaryPrimitives.ReadUInt32LittleEndian(span[1..]),
             PartNumber = BinaryPrimitives.ReadInt32LittleEndian(span[5..]),
-            Holder = new Guid(span.Slice(9, 16), bigEndian: true),
+            ReferenceId = new Guid(span.Slice(9, 16), bigEndian: true),
             MappingId = new Guid(span.Slice(25, 16), bigEndian: true),
             UploadId = new Guid(span.Slice(41, 16), bigEndian: true),
             NamedBefore = namedBefore,
@@ -202,7 +202,7 @@ internal sealed record BlobAnnotation
         {
             BucketId = BinaryPrimitives.ReadUInt32LittleEndian(span[1..]),
             PartNumber = BinaryPrimitives.ReadInt32LittleEndian(span[5..]),
-            Holder = new Guid(span.Slice(9, 16), bigEndian: true),
+            ReferenceId = new Guid(span.Slice(9, 16), bigEndian: true),
             Key = key,
             BucketName = bucket,
         };
@@ -211,7 +211,7 @@ internal sealed record BlobAnnotation
     /// <summary>What both versions have in the same order: owner, ETag, headers, user metadata.</summary>
     private static bool TryReadCommon(ReadOnlyMemory<byte> source, ref int at, out BlobAnnotation common)
     {
-        common = new BlobAnnotation { BucketId = 0, BucketName = "", Key = default, Owner = "", Holder = default };
+        common = new BlobAnnotation { BucketId = 0, BucketName = "", Key = default, Owner = "", ReferenceId = default };
         if (!TryReadText(source, ref at, out string owner) || !TryReadText(source, ref at, out string etag)
             || !TryReadItems(source, ref at, out var headers) || !TryReadItems(source, ref at, out var userMetadata))
         {

@@ -27,9 +27,9 @@ internal sealed class BlobLoans(
         }
 
         var key = new ObjectKey(source.Path.Key);
-        var holder = ids.NextId();
-        var home = entry.Handle.Home ?? new HandleHome(bucket, key, entry.HolderId);
-        var release = new HolderRelease(entry.Handle.Id, home, holder);
+        var referenceId = ids.NextId();
+        var home = entry.Handle.Home ?? new HandleHome(bucket, key, entry.ReferenceId);
+        var release = new ReferenceRelease(entry.Handle.Id, home, referenceId);
         var (error, pieces) = await PiecesOfAsync(entry, token);
         if (error != ObjectError.None)
         {
@@ -48,7 +48,7 @@ internal sealed class BlobLoans(
         }
 
         // What is listed is as it was: the source has held it until now, or is refused.
-        var held = await metadata.AddHolderAsync(bucket, key, entry, holder, token);
+        var held = await metadata.AddReferenceAsync(bucket, key, entry, referenceId, token);
         if (held != MetadataError.None)
         {
             await TakeBackAsync(list.Id, release);
@@ -75,7 +75,7 @@ internal sealed class BlobLoans(
     }
 
     /// <summary>Of a loan that nobody took.</summary>
-    public async ValueTask TakeBackAsync(BlobId list, HolderRelease release)
+    public async ValueTask TakeBackAsync(BlobId list, ReferenceRelease release)
     {
         await shared.ReleaseAsync(release);
         await pending.DiscardAsync(list, DeleteScope.MetadataBlobOnly);
@@ -127,9 +127,9 @@ internal sealed class BlobLoans(
         BucketRecord bucket, ObjectKey key, ObjectEntry entry, CancellationToken token)
     {
         var now = await metadata.FindVersionAsync(bucket, key, VersionRef.Of(entry), token);
-        return now.Error == MetadataError.None && now.Entry?.HolderId == entry.HolderId;
+        return now.Error == MetadataError.None && now.Entry?.ReferenceId == entry.ReferenceId;
     }
 
     /// <param name="Release">Null when nothing was lent.</param>
-    public readonly record struct Lent(ObjectError Error, BlobPart List = default, HolderRelease? Release = null);
+    public readonly record struct Lent(ObjectError Error, BlobPart List = default, ReferenceRelease? Release = null);
 }

@@ -14,14 +14,14 @@ internal static class LoanFields
 {
     private const int FixedLength = BlobId.EncodedLength + 48;
 
-    public static void Write(ArrayBufferWriter<byte> output, HolderRelease loan)
+    public static void Write(ArrayBufferWriter<byte> output, ReferenceRelease loan)
     {
         var bucket = loan.Home.Bucket;
         Span<byte> head = output.GetSpan(FixedLength);
         loan.Blob.Write(head);
         head = head[BlobId.EncodedLength..];
-        loan.Holder.TryWriteBytes(head, bigEndian: true, out _);
-        loan.Home.FirstHolder.TryWriteBytes(head[16..], bigEndian: true, out _);
+        loan.ReferenceId.TryWriteBytes(head, bigEndian: true, out _);
+        loan.Home.FirstReference.TryWriteBytes(head[16..], bigEndian: true, out _);
         BinaryPrimitives.WriteUInt32LittleEndian(head[32..], bucket.Id.Value);
         BinaryPrimitives.WriteInt32LittleEndian(head[36..], bucket.Width);
         BinaryPrimitives.WriteInt64LittleEndian(head[40..], bucket.CreatedAt.ToUnixTimeMilliseconds());
@@ -32,7 +32,7 @@ internal static class LoanFields
         WriteText(output, bucket.Region);
     }
 
-    public static bool TryRead(ReadOnlyMemory<byte> source, ref int at, out HolderRelease? loan)
+    public static bool TryRead(ReadOnlyMemory<byte> source, ref int at, out ReferenceRelease? loan)
     {
         loan = null;
         if (source.Length - at < FixedLength || !BlobId.TryRead(source.Span[at..], out var blob))
@@ -53,7 +53,7 @@ internal static class LoanFields
         var id = new BucketId(BinaryPrimitives.ReadUInt32LittleEndian(head[32..]));
         var bucket = new BucketRecord(id, name, created, owner, region, width);
         var home = new HandleHome(bucket, new ObjectKey(key), new Guid(head.Slice(16, 16), bigEndian: true));
-        loan = new HolderRelease(blob, home, new Guid(head[..16], bigEndian: true));
+        loan = new ReferenceRelease(blob, home, new Guid(head[..16], bigEndian: true));
         return true;
     }
 }

@@ -61,7 +61,7 @@ internal sealed class LoanReturns(IMetadataStore metadata, IBlobRouter router, I
             return false;
         }
 
-        var error = await metadata.ReleaseHolderAsync(release, token);
+        var error = await metadata.ReleaseReferenceAsync(release, token);
         if (error != MetadataError.None)
         {
             Log.HolderLeaked(logger, release.Blob, error);

@@ -210,7 +210,7 @@ internal sealed class MultipartUploads(
         }
 
         var entry = DescribeCompleted(located.Upload, request);
-        var begun = await pending.BeginAsync(located.Bucket, located.Upload.Key, entry.Owner, entry.HolderId, token);
+        var begun = await pending.BeginAsync(located.Bucket, located.Upload.Key, entry.Owner, entry.ReferenceId, token);
         var annotation = Complete(begun, located.Upload, entry);
         var parts = request.Parts.Select(part => new BlobPart(part.Record.Blob, part.SizeBytes)).ToList();
         var stitched = await router.StitchAsync(
@@ -220,7 +220,7 @@ internal sealed class MultipartUploads(
             return ObjectErrorMap.From(stitched.Error);
         }
 
-        entry = entry with { Handle = new BlobHandle(stitched.Id) };
+        entry = entry with { Handle = new BlobReference(stitched.Id) };
         var result = await metadata.CompleteUploadAsync(
             located.Bucket,
             located.Upload.Key,
@@ -253,8 +253,8 @@ internal sealed class MultipartUploads(
 
     private ObjectEntry DescribeCompleted(UploadRecord upload, CompleteUploadRequest request) => new()
     {
-        HolderId = ids.NextId(),
-        Handle = new BlobHandle(default),
+        ReferenceId = ids.NextId(),
+        Handle = new BlobReference(default),
         SizeBytes = request.Parts.Sum(part => part.SizeBytes),
         ETag = request.ETag,
         LastModified = clock.Now(),

@@ -138,8 +138,8 @@ internal sealed class ObjectAppends(
         var result = await metadata.ExchangeObjectAsync(
             appending.Bucket,
             appending.Key,
-            appending.Current.Entry.HolderId,
-            entry with { Handle = new BlobHandle(stitched.Id) },
+            appending.Current.Entry.ReferenceId,
+            entry with { Handle = new BlobReference(stitched.Id) },
             absorbs,
             keepsTags: true,
             CancellationToken.None);
@@ -167,7 +167,7 @@ internal sealed class ObjectAppends(
             0, added.SizeBytes, added.Checksums.FirstOrDefault(sum => sum.Algorithm == checksum?.Algorithm)?.Value);
         return appending.Current.Entry with
         {
-            HolderId = appending.Begun.Holder,
+            ReferenceId = appending.Begun.ReferenceId,
             SizeBytes = appending.Current.SizeBytes + added.SizeBytes,
             ETag = digest.ETag,
             LastModified = clock.Now(),

@@ -32,15 +32,15 @@ internal sealed class ObjectCopies(
             var request = decide(found.Value);
             var sourceKey = new ObjectKey(source.Key);
             var entry = found.Value.Entry;
-            var holder = SharingId.Create(ids, clock.Now());
-            var held = await metadata.AddHolderAsync(sourceBucket, sourceKey, entry, holder, token);
+            var referenceId = SharingId.Create(ids, clock.Now());
+            var held = await metadata.AddReferenceAsync(sourceBucket, sourceKey, entry, referenceId, token);
             if (held == MetadataError.NoSuchKey)
             {
                 continue;
             }
 
             return held == MetadataError.None
-                ? await InstallCopyAsync(sourceBucket, entry, targetBucket, target, request, holder, sourceKey)
+                ? await InstallCopyAsync(sourceBucket, entry, targetBucket, target, request, referenceId, sourceKey)
                 : ObjectErrorMap.From(held);
         }
 
@@ -54,14 +54,14 @@ internal sealed class ObjectCopies(
         BucketRecord targetBucket,
         ObjectPath target,
         CopyObjectRequest request,
-        Guid holder,
+        Guid referenceId,
         ObjectKey sourceKey)
     {
-        var home = source.Handle.Home ?? new HandleHome(sourceBucket, sourceKey, source.HolderId);
+        var home = source.Handle.Home ?? new HandleHome(sourceBucket, sourceKey, source.ReferenceId);
         var entry = new ObjectEntry
         {
-            HolderId = holder,
-            Handle = new BlobHandle(source.Handle.Id, home),
+            ReferenceId = referenceId,
+            Handle = new BlobReference(source.Handle.Id, home),
             SizeBytes = source.SizeBytes,
             ETag = source.ETag,
             LastModified = clock.Now(),
@@ -73,7 +73,7 @@ internal sealed class ObjectCopies(
             Parts = source.Parts,
         };
         var sharing = new SharedBlobs.Sharing(
-            sourceBucket, sourceKey, source, new HolderRelease(source.Handle.Id, home, holder));
+            sourceBucket, sourceKey, source, new ReferenceRelease(source.Handle.Id, home, referenceId));
         var result = await shared.NameSharedAsync(sharing, () => metadata.CommitObjectAsync(
             targetBucket,
             new ObjectKey(target.Key),

@@ -51,7 +51,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             if (installed.Error == MetadataError.None)
             {
                 return await FinishAsync(
-                    renaming with { Target = installed.Entry }, found.Entry.HolderId, isInstalledNow: true);
+                    renaming with { Target = installed.Entry }, found.Entry.ReferenceId, isInstalledNow: true);
             }
 
             if (installed.Error is not (MetadataError.PreconditionFailed or MetadataError.NoSuchKey))
@@ -82,30 +82,30 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
         Renaming renaming, ObjectEntry source, RenameObjectRequest request, CancellationToken token)
     {
         var key = new ObjectKey(renaming.SourcePath.Key);
-        var holder = SharingId.Create(ids, clock.Now());
-        var held = await metadata.AddHolderAsync(renaming.Bucket, key, source, holder, token);
+        var referenceId = SharingId.Create(ids, clock.Now());
+        var held = await metadata.AddReferenceAsync(renaming.Bucket, key, source, referenceId, token);
         if (held != MetadataError.None)
         {
             return new ObjectResult(held, null);
         }
 
-        var home = source.Handle.Home ?? new HandleHome(renaming.Bucket, key, source.HolderId);
-        var mark = request.ClientToken is null ? null : RenameMark.Of(renaming.SourcePath, request, source.HolderId);
+        var home = source.Handle.Home ?? new HandleHome(renaming.Bucket, key, source.ReferenceId);
+        var mark = request.ClientToken is null ? null : RenameMark.Of(renaming.SourcePath, request, source.ReferenceId);
         var entry = source with
         {
-            HolderId = holder,
-            Handle = new BlobHandle(source.Handle.Id, home),
+            ReferenceId = referenceId,
+            Handle = new BlobReference(source.Handle.Id, home),
             Fields = RenameMark.Replace(source.Fields, mark),
             UploadId = null,
         };
         var target = new ObjectKey(renaming.TargetPath.Key);
         var sharing = new SharedBlobs.Sharing(
-            renaming.Bucket, key, source, new HolderRelease(source.Handle.Id, home, holder));
+            renaming.Bucket, key, source, new ReferenceRelease(source.Handle.Id, home, referenceId));
         return await shared.NameSharedAsync(sharing, () => renaming.Target is { } displaced
             ? metadata.ExchangeObjectAsync(
                 renaming.Bucket,
                 target,
-                displaced.HolderId,
+                displaced.ReferenceId,
                 entry,
                 absorbs: false,
                 keepsTags: false,

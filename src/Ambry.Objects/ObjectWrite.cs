@@ -32,8 +32,8 @@ internal sealed class ObjectWrite(BlobAnnotation begun, PutObjectRequest request
 
     public ObjectEntry ToEntry(PutBlobResult put) => new()
     {
-        HolderId = Annotation.Holder,
-        Handle = new BlobHandle(put.Id),
+        ReferenceId = Annotation.ReferenceId,
+        Handle = new BlobReference(put.Id),
         SizeBytes = put.SizeBytes,
         ETag = Annotation.ETag,
         LastModified = Annotation.LastModified,

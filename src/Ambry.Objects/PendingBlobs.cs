@@ -18,7 +18,7 @@ internal sealed class PendingBlobs(
 
     /// <summary>What every blob of one write carries.</summary>
     public async ValueTask<BlobAnnotation> BeginAsync(
-        BucketRecord bucket, ObjectKey key, string owner, Guid holder, CancellationToken token) => new()
+        BucketRecord bucket, ObjectKey key, string owner, Guid referenceId, CancellationToken token) => new()
         {
             BucketId = bucket.Id.Value,
             BucketName = bucket.Name,
@@ -26,7 +26,7 @@ internal sealed class PendingBlobs(
             BucketRegion = bucket.Region,
             Key = key.Bytes,
             Owner = owner,
-            Holder = holder,
+            ReferenceId = referenceId,
             MappingId = await FindMappingIdAsync(token),
             Mode = ToMode(bucket.Versioning),
             NamedBefore = clock.Now() + options.PutDurationMax,

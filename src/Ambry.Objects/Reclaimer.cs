@@ -181,9 +181,9 @@ public sealed class Reclaimer
             return false;
         }
 
-        var released = item.ReleaseHolder is null
+        var released = item.ReleaseReference is null
             ? MetadataError.None
-            : await _metadata.ReleaseHolderAsync(item.ReleaseHolder, token);
+            : await _metadata.ReleaseReferenceAsync(item.ReleaseReference, token);
         return released == MetadataError.None;
     }
 

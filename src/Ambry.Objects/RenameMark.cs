@@ -19,10 +19,11 @@ internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
     private const byte Version = 1;
     private const int Length = 1 + (3 * 16);
 
-    public static RenameMark Of(ObjectPath source, RenameObjectRequest request, Guid holder)
+    public static RenameMark Of(ObjectPath source, RenameObjectRequest request, Guid referenceId)
     {
         byte[] parameters = [.. source.Key.Span, 0, .. Encoding.UTF8.GetBytes(request.Parameters)];
-        return new RenameMark(Digest(Encoding.UTF8.GetBytes(request.ClientToken ?? "")), Digest(parameters), holder);
+        return new RenameMark(
+            Digest(Encoding.UTF8.GetBytes(request.ClientToken ?? "")), Digest(parameters), referenceId);
     }
 
     /// <summary>Null when the version was not renamed with a token.</summary>

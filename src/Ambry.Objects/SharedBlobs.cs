@@ -37,9 +37,9 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
         return result;
     }
 
-    public async ValueTask ReleaseAsync(HolderRelease release)
+    public async ValueTask ReleaseAsync(ReferenceRelease release)
     {
-        var released = await metadata.ReleaseHolderAsync(release, CancellationToken.None);
+        var released = await metadata.ReleaseReferenceAsync(release, CancellationToken.None);
         if (released != MetadataError.None)
         {
             Log.HolderLeaked(logger, release.Blob, released);
@@ -47,14 +47,14 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
     }
 
     private bool IsLate(Sharing sharing) =>
-        SharingId.MadeAt(sharing.Release.Holder) is { } madeAt && clock.Now() - madeAt > SharingId.NamedWithin;
+        SharingId.MadeAt(sharing.Release.ReferenceId) is { } madeAt && clock.Now() - madeAt > SharingId.NamedWithin;
 
     /// <summary>The process stood still between the last look at the clock and the name: the holder may have been taken
     /// for one that nobody has.</summary>
     private async ValueTask HoldAgainAsync(Sharing sharing)
     {
-        var error = await metadata.AddHolderAsync(
-            sharing.Bucket, sharing.Key, sharing.Source, sharing.Release.Holder, CancellationToken.None);
+        var error = await metadata.AddReferenceAsync(
+            sharing.Bucket, sharing.Key, sharing.Source, sharing.Release.ReferenceId, CancellationToken.None);
         if (error != MetadataError.None)
         {
             Log.LateShareUnsafe(logger, sharing.Release.Blob, error);
@@ -62,5 +62,5 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
     }
 
     /// <param name="Source">The version whose blob gets another name, at this bucket and key.</param>
-    public sealed record Sharing(BucketRecord Bucket, ObjectKey Key, ObjectEntry Source, HolderRelease Release);
+    public sealed record Sharing(BucketRecord Bucket, ObjectKey Key, ObjectEntry Source, ReferenceRelease Release);
 }

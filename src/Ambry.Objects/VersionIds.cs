@@ -27,7 +27,7 @@ internal static class VersionIds
 
         Span<byte> bytes = stackalloc byte[BytesLength];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, entry.Version);
-        entry.HolderId.TryWriteBytes(bytes[sizeof(ulong)..], bigEndian: true, out _);
+        entry.ReferenceId.TryWriteBytes(bytes[sizeof(ulong)..], bigEndian: true, out _);
         return Base64Url.EncodeToString(bytes);
     }
 
@@ -56,8 +56,8 @@ internal static class VersionIds
 }
 
 /// <summary>A version as a client names it.</summary>
-/// <param name="Holder">Means nothing for the null version.</param>
-internal readonly record struct VersionName(VersionRef Version, Guid Holder)
+/// <param name="ReferenceId">Means nothing for the null version.</param>
+internal readonly record struct VersionName(VersionRef Version, Guid ReferenceId)
 {
-    public bool Names(ObjectEntry entry) => Version.Number is null || entry.HolderId == Holder;
+    public bool Names(ObjectEntry entry) => Version.Number is null || entry.ReferenceId == ReferenceId;
 }

@@ -10,7 +10,7 @@ internal enum BackupFrame : byte
     Items = 3,
     ShardEnd = 4,
     Trailer = 5,
-    Holders = 6,
+    ReferenceIds = 6,
 }
 
 /// <summary>

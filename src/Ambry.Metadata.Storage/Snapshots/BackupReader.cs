@@ -92,7 +92,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
         return items;
     }
 
-    public static (int Shard, List<ShardItem> Items) DecodeHolders(byte[] payload)
+    public static (int Shard, List<ShardItem> Items) DecodeReferences(byte[] payload)
     {
         var reader = new RecordReader(payload);
         int shard = reader.Count(ushort.MaxValue);
@@ -110,7 +110,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
             reader.Count(ushort.MaxValue),
             reader.OptionalText(),
             reader.OptionalId(),
-            HasHolders: version >= BackupFormat.Version)
+            HasReferences: version >= BackupFormat.Version)
         {
             HasManySettings = version >= BackupFormat.ManySettingsVersion,
         };

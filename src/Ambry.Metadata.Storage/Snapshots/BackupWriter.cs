@@ -48,12 +48,12 @@ internal sealed class BackupWriter(Stream target) : IDisposable
     }
 
     /// <summary>Some of what a shard's holder sets had when all shards had been written.</summary>
-    public ValueTask HoldersAsync(int shard, IReadOnlyList<ShardItem> items, CancellationToken token)
+    public ValueTask ReferencesAsync(int shard, IReadOnlyList<ShardItem> items, CancellationToken token)
     {
         var writer = new RecordWriter();
         writer.Count(shard, ushort.MaxValue);
         SnapshotItems.Write(writer, items);
-        return FrameAsync(BackupFrame.Holders, writer, token);
+        return FrameAsync(BackupFrame.ReferenceIds, writer, token);
     }
 
     /// <summary>Ends the backup with what all of it has to come to.</summary>

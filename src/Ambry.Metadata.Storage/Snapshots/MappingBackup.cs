@@ -52,7 +52,7 @@ internal static class MappingBackup
         for (int i = 1; i < header.ShardCount; i++)
         {
             int shard = i;
-            await ReadAsync(open, shard, moment => WriteHoldersAsync(writer, shard, moment, token), logger, token)
+            await ReadAsync(open, shard, moment => WriteReferencesAsync(writer, shard, moment, token), logger, token)
                 .ConfigureAwait(false);
         }
 
@@ -124,11 +124,11 @@ internal static class MappingBackup
 
     /// <summary>Where the sets live comes before who is in them: so what a lost snapshot leaves half told does no
     /// harm.</summary>
-    private static async ValueTask<long> WriteHoldersAsync(
+    private static async ValueTask<long> WriteReferencesAsync(
         BackupWriter writer, int shard, IShardSnapshot snapshot, CancellationToken token)
     {
         long items = 0;
-        foreach (byte table in HolderRepair.Tables)
+        foreach (byte table in ReferenceRepair.Tables)
         {
             ReadOnlyMemory<byte> after = StateKeys.Table(table);
             bool isMore = true;
@@ -139,7 +139,7 @@ internal static class MappingBackup
                 isMore = page.Count > 0 && wanted.Count == page.Count;
                 if (wanted.Count > 0)
                 {
-                    await writer.HoldersAsync(shard, wanted, token).ConfigureAwait(false);
+                    await writer.ReferencesAsync(shard, wanted, token).ConfigureAwait(false);
                     after = wanted[^1].Key;
                     items += wanted.Count;
                 }

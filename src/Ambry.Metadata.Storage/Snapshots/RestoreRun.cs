@@ -38,9 +38,9 @@ internal sealed class RestoreRun(
             byte[] trailer = await ReadShardsAsync(reader, header.ShardCount, token).ConfigureAwait(false);
             await reader.CheckEndAsync(trailer, _indexes.Count, _items, token).ConfigureAwait(false);
             var shards = await OpenRestoredAsync(header.ShardCount, token).ConfigureAwait(false);
-            if (!header.HasHolders)
+            if (!header.HasReferences)
             {
-                await shards.Holders.MarkIncompleteAsync(token).ConfigureAwait(false);
+                await shards.ReferenceIds.MarkIncompleteAsync(token).ConfigureAwait(false);
             }
 
             await shards.LevelAsync(token).ConfigureAwait(false);
@@ -50,9 +50,9 @@ internal sealed class RestoreRun(
                 header.MappingId,
                 header.ShardCount,
                 _items,
-                shards.Holders.Index,
+                shards.ReferenceIds.Index,
                 _deletionsDropped,
-                shards.Holders.Added);
+                shards.ReferenceIds.Added);
         }
         finally
         {
@@ -80,8 +80,8 @@ internal sealed class RestoreRun(
                 case BackupFrame.ShardEnd when _import is not null:
                     await EndShardAsync(part.Payload, token).ConfigureAwait(false);
                     break;
-                case BackupFrame.Holders when _import is null:
-                    await AddHoldersAsync(part.Payload, shardCount, token).ConfigureAwait(false);
+                case BackupFrame.ReferenceIds when _import is null:
+                    await AddReferencesAsync(part.Payload, shardCount, token).ConfigureAwait(false);
                     break;
                 case BackupFrame.Trailer when _import is null:
                     return part.Payload;
@@ -139,12 +139,12 @@ internal sealed class RestoreRun(
         _items += items;
     }
 
-    private async ValueTask AddHoldersAsync(byte[] payload, int shardCount, CancellationToken token)
+    private async ValueTask AddReferencesAsync(byte[] payload, int shardCount, CancellationToken token)
     {
-        var (shard, items) = BackupReader.DecodeHolders(payload);
+        var (shard, items) = BackupReader.DecodeReferences(payload);
         Require(shard < shardCount, "has holders of a shard that it should not have");
         var restored = await OpenRestoredAsync(shardCount, token).ConfigureAwait(false);
-        await restored.Holders.AddAsync(shard, items, token).ConfigureAwait(false);
+        await restored.ReferenceIds.AddAsync(shard, items, token).ConfigureAwait(false);
     }
 
     private async ValueTask<RestoredShards> OpenRestoredAsync(int shardCount, CancellationToken token)

@@ -10,9 +10,9 @@ internal sealed class RestoredShards : IAsyncDisposable
 {
     private readonly List<ShardEngine> _states = [];
 
-    private RestoredShards(long newestIndex) => Holders = new HolderRepair(_states, newestIndex);
+    private RestoredShards(long newestIndex) => ReferenceIds = new ReferenceRepair(_states, newestIndex);
 
-    public HolderRepair Holders { get; }
+    public ReferenceRepair ReferenceIds { get; }
 
     /// <param name="indexes">Where each shard ends.</param>
     public static async ValueTask<RestoredShards> OpenAsync(
@@ -48,10 +48,10 @@ internal sealed class RestoredShards : IAsyncDisposable
     /// entry of each. Durable when it returns.</summary>
     public async ValueTask LevelAsync(CancellationToken token)
     {
-        await Holders.AddCopiesAsync(token).ConfigureAwait(false);
+        await ReferenceIds.AddCopiesAsync(token).ConfigureAwait(false);
         foreach (var state in _states)
         {
-            state.Apply(Holders.Index, []);
+            state.Apply(ReferenceIds.Index, []);
             await state.FlushAsync(token).ConfigureAwait(false);
         }
     }

@@ -62,14 +62,14 @@ internal static class EntryCodec
 
     /// <summary>The holder and the handle of a stored entry, no handle for a delete marker; decodes no more than that.
     /// </summary>
-    public static bool TryReadHandle(ReadOnlySpan<byte> stored, out Guid holder, out BlobHandle? handle)
+    public static bool TryReadBlobReference(ReadOnlySpan<byte> stored, out Guid referenceId, out BlobReference? handle)
     {
         var reader = new RecordReader(stored);
         reader.Version(Version);
         bool isMarker = ReadKind(ref reader) == EntryKind.DeleteMarker;
         reader.Number();
-        holder = reader.Id();
-        handle = isMarker || reader.Failed ? null : FieldCodec.ReadHandle(ref reader);
+        referenceId = reader.Id();
+        handle = isMarker || reader.Failed ? null : FieldCodec.ReadBlobReference(ref reader);
         return !reader.Failed;
     }
 
@@ -87,7 +87,7 @@ internal static class EntryCodec
         reader.Id();
         if (kind == EntryKind.Object)
         {
-            FieldCodec.SkipHandle(ref reader);
+            FieldCodec.SkipBlobReference(ref reader);
         }
 
         reader.Number();
@@ -122,10 +122,10 @@ internal static class EntryCodec
     {
         writer.Byte((byte)entry.Kind);
         writer.Number(entry.Version);
-        writer.Id(entry.HolderId);
+        writer.Id(entry.ReferenceId);
         if (entry.Kind == EntryKind.Object)
         {
-            FieldCodec.WriteHandle(writer, entry.Handle);
+            FieldCodec.WriteBlobReference(writer, entry.Handle);
         }
 
         writer.Number(entry.SizeBytes);
@@ -156,8 +156,8 @@ internal static class EntryCodec
         {
             Kind = kind,
             Version = reader.Number(),
-            HolderId = reader.Id(),
-            Handle = kind == EntryKind.Object ? FieldCodec.ReadHandle(ref reader) : ObjectEntry.NoHandle,
+            ReferenceId = reader.Id(),
+            Handle = kind == EntryKind.Object ? FieldCodec.ReadBlobReference(ref reader) : ObjectEntry.NoBlob,
             SizeBytes = reader.NumberUpTo(long.MaxValue),
             ETag = reader.Text(),
             LastModified = reader.Time(),

@@ -89,7 +89,7 @@ internal static class FieldCodec
     public static ObjectChecksum ReadChecksum(ref RecordReader reader) =>
         new(reader.Text(), reader.Text(), reader.Bool());
 
-    public static void WriteHandle(RecordWriter writer, BlobHandle handle)
+    public static void WriteBlobReference(RecordWriter writer, BlobReference handle)
     {
         writer.Blob(handle.Id);
         writer.Bool(handle.Home is not null);
@@ -99,13 +99,13 @@ internal static class FieldCodec
         }
     }
 
-    public static BlobHandle ReadHandle(ref RecordReader reader)
+    public static BlobReference ReadBlobReference(ref RecordReader reader)
     {
         var id = reader.Blob();
-        return new BlobHandle(id, reader.Bool() ? ReadHome(ref reader) : null);
+        return new BlobReference(id, reader.Bool() ? ReadHome(ref reader) : null);
     }
 
-    public static void SkipHandle(ref RecordReader reader)
+    public static void SkipBlobReference(ref RecordReader reader)
     {
         reader.Blob();
         if (reader.Bool())
@@ -120,7 +120,7 @@ internal static class FieldCodec
     {
         BucketCodec.Write(writer, home.Bucket);
         writer.Key(home.Key);
-        writer.Id(home.FirstHolder);
+        writer.Id(home.FirstReference);
     }
 
     public static HandleHome ReadHome(ref RecordReader reader) =>

@@ -19,6 +19,6 @@ internal static class HoldCodec
         var reader = new RecordReader(source);
         kind = (HoldKind)reader.Byte();
         blob = reader.Blob();
-        return reader.AtEnd && kind is HoldKind.Version or HoldKind.Part or HoldKind.HolderSet;
+        return reader.AtEnd && kind is HoldKind.Version or HoldKind.Part or HoldKind.ReferenceSet;
     }
 }

@@ -7,7 +7,7 @@ internal static class ReclaimCodec
 {
     private const byte Version = 1;
     private const byte DeleteBlob = 1;
-    private const byte ReleaseHolder = 2;
+    private const byte ReleaseReference = 2;
 
     public static byte[] Encode(BlobId deleteBlob)
     {
@@ -18,14 +18,14 @@ internal static class ReclaimCodec
         return writer.ToArray();
     }
 
-    public static byte[] Encode(HolderRelease release)
+    public static byte[] Encode(ReferenceRelease release)
     {
         var writer = new RecordWriter();
         writer.Byte(Version);
-        writer.Byte(ReleaseHolder);
+        writer.Byte(ReleaseReference);
         writer.Blob(release.Blob);
         FieldCodec.WriteHome(writer, release.Home);
-        writer.Id(release.Holder);
+        writer.Id(release.ReferenceId);
         return writer.ToArray();
     }
 
@@ -38,10 +38,10 @@ internal static class ReclaimCodec
             case DeleteBlob:
                 item = new ReclaimItem(shard, sequence, reader.Blob(), null);
                 break;
-            case ReleaseHolder:
+            case ReleaseReference:
                 var blob = reader.Blob();
                 var home = FieldCodec.ReadHome(ref reader);
-                item = new ReclaimItem(shard, sequence, null, new HolderRelease(blob, home, reader.Id()));
+                item = new ReclaimItem(shard, sequence, null, new ReferenceRelease(blob, home, reader.Id()));
                 break;
             default:
                 reader.Fail();

@@ -20,8 +20,8 @@ internal enum CommandKind : byte
     AbortUpload = 22,
     BeginUpload = 24,
     CompleteVersion = 25,
-    ReleaseHolder = 31,
-    AddVersionHolder = 32,
+    ReleaseReference = 31,
+    AddVersionReference = 32,
     AcknowledgeReclaim = 40,
     PutSetting = 50,
     DeleteSetting = 51,
@@ -139,15 +139,15 @@ internal sealed record CompleteUploadCommand(
 internal readonly record struct UsedPart(int Number, BlobId Blob);
 
 /// <param name="Version">Of the source when it is the blob's first name; 0 for the current one.</param>
-internal sealed record AddHolderCommand(
+internal sealed record AddReferenceCommand(
     BlobId Blob,
     BucketId HomeBucket,
     ObjectKey HomeKey,
     Guid Source,
-    Guid NewHolder,
-    ulong Version = 0) : Command(CommandKind.AddVersionHolder);
+    Guid NewReference,
+    ulong Version = 0) : Command(CommandKind.AddVersionReference);
 
-internal sealed record ReleaseHolderCommand(BlobId Blob, Guid Holder) : Command(CommandKind.ReleaseHolder);
+internal sealed record ReleaseReferenceCommand(BlobId Blob, Guid ReferenceId) : Command(CommandKind.ReleaseReference);
 
 internal sealed record AcknowledgeReclaimCommand(IReadOnlyList<ulong> Sequences)
     : Command(CommandKind.AcknowledgeReclaim);

@@ -34,7 +34,7 @@ internal static class CommandCodec
                 SettingCommandCodec.Write(writer, command);
                 break;
             default:
-                HolderCommandCodec.Write(writer, command);
+                ReferenceCommandCodec.Write(writer, command);
                 break;
         }
 
@@ -54,8 +54,8 @@ internal static class CommandCodec
             >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
             CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>
                 UploadCommandCodec.Read(ref reader, kind),
-            CommandKind.ReleaseHolder or CommandKind.AddVersionHolder or CommandKind.AcknowledgeReclaim =>
-                HolderCommandCodec.Read(ref reader, kind),
+            CommandKind.ReleaseReference or CommandKind.AddVersionReference or CommandKind.AcknowledgeReclaim =>
+                ReferenceCommandCodec.Read(ref reader, kind),
             >= CommandKind.BeginDeletion and <= CommandKind.ReopenAfterDeletion =>
                 DeletionCommandCodec.Read(ref reader, kind),
             CommandKind.PutSetting or CommandKind.DeleteSetting or CommandKind.PutSettingOfMany =>

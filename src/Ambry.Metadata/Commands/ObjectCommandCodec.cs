@@ -81,7 +81,7 @@ internal static class ObjectCommandCodec
         writer.Bool(delete.Marker is not null);
         if (delete.Marker is { } marker)
         {
-            writer.Id(marker.HolderId);
+            writer.Id(marker.ReferenceId);
             writer.Time(marker.Now);
             writer.Text(marker.Owner);
         }

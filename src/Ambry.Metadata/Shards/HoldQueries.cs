@@ -61,11 +61,11 @@ internal static class HoldQueries
         var behind = (byte[])[.. query.Key.Span, 0];
         var sets = query.Blob is { } blob
             ? new Phase(
-                HoldKind.HolderSet,
-                StateKeys.HolderPrefix(blob),
-                StateKeys.Successor(StateKeys.HolderPrefix(blob))!,
+                HoldKind.ReferenceSet,
+                StateKeys.ReferencePrefix(blob),
+                StateKeys.Successor(StateKeys.ReferencePrefix(blob))!,
                 _ => blob)
-            : Of(StateKeys.HomeTable, HoldKind.HolderSet, ReadHome);
+            : Of(StateKeys.HomeTable, HoldKind.ReferenceSet, ReadHome);
         return
         [
             Of(StateKeys.PartTable, HoldKind.Part, item => StoredValues.Part(item.Value).Blob),

@@ -53,12 +53,12 @@ internal sealed class ApplyContext(WriteSet writes)
 
         if (entry.Handle.Home is { } home)
         {
-            var release = new HolderRelease(entry.Handle.Id, home, entry.HolderId);
+            var release = new ReferenceRelease(entry.Handle.Id, home, entry.ReferenceId);
             await EnqueueAsync(ReclaimCodec.Encode(release), token);
         }
-        else if (await IsAnyAsync(StateKeys.HolderPrefix(entry.Handle.Id), token))
+        else if (await IsAnyAsync(StateKeys.ReferencePrefix(entry.Handle.Id), token))
         {
-            await RemoveHolderAsync(entry.Handle.Id, entry.HolderId, token);
+            await RemoveReferenceAsync(entry.Handle.Id, entry.ReferenceId, token);
         }
         else
         {
@@ -67,16 +67,16 @@ internal sealed class ApplyContext(WriteSet writes)
     }
 
     /// <summary>Takes a holder out; a holder that is not in the set is no error.</summary>
-    public async ValueTask RemoveHolderAsync(BlobId blob, Guid holder, CancellationToken token)
+    public async ValueTask RemoveReferenceAsync(BlobId blob, Guid referenceId, CancellationToken token)
     {
-        byte[] key = StateKeys.Holder(blob, holder);
+        byte[] key = StateKeys.ReferenceId(blob, referenceId);
         if (await writes.GetAsync(key, token) is null)
         {
             return;
         }
 
         writes.Remove(key);
-        if (!await IsAnyAsync(StateKeys.HolderPrefix(blob), token))
+        if (!await IsAnyAsync(StateKeys.ReferencePrefix(blob), token))
         {
             await ForgetHomeAsync(blob, token);
             await QueueDeletionAsync(blob, token);

@@ -15,7 +15,7 @@ internal static class ExchangeCommands
         }
 
         var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
-        if (command.Entry is { } same && current?.HolderId == same.HolderId)
+        if (command.Entry is { } same && current?.ReferenceId == same.ReferenceId)
         {
             // The same exchange once more.
             return new CommandOutcome(MetadataError.None, current);
@@ -59,7 +59,7 @@ internal static class ExchangeCommands
             return MetadataError.NoSuchKey;
         }
 
-        if (current.HolderId != command.Present)
+        if (current.ReferenceId != command.Present)
         {
             return MetadataError.PreconditionFailed;
         }
@@ -74,7 +74,7 @@ internal static class ExchangeCommands
 
         bool isShared = command.Absorbs
             && (current.Handle.Home is not null
-                || await context.IsAnyAsync(StateKeys.HolderPrefix(current.Handle.Id), token));
+                || await context.IsAnyAsync(StateKeys.ReferencePrefix(current.Handle.Id), token));
         return isShared ? MetadataError.Shared
             : command.Entry is { } entry && !ObjectTags.AreInBounds(entry.Tags) ? MetadataError.TooLarge
             : MetadataError.None;

@@ -36,7 +36,7 @@ internal static class ObjectCommands
         ApplyContext context, CommitObjectCommand command, CancellationToken token)
     {
         var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
-        if (current is not null && current.HolderId == command.Entry.HolderId)
+        if (current is not null && current.ReferenceId == command.Entry.ReferenceId)
         {
             // The same commit once more: displacing the version by itself would delete the blob it stands for.
             return new CommandOutcome(MetadataError.None, current);
@@ -70,7 +70,7 @@ internal static class ObjectCommands
             return new CommandOutcome(MetadataError.Busy);
         }
 
-        if (current is not null && current.HolderId == seed.HolderId)
+        if (current is not null && current.ReferenceId == seed.ReferenceId)
         {
             return new CommandOutcome(MetadataError.None, current);
         }

@@ -47,6 +47,6 @@ internal sealed class ShardMachine(IShardState state, BucketCatalog buckets)
             PutSettingCommand or DeleteSettingCommand => SettingCommands.ApplyAsync(context, command, token),
             CreateUploadCommand or PutPartCommand or AbortUploadCommand or CompleteUploadCommand =>
                 UploadCommands.ApplyAsync(context, command, token),
-            _ => HolderCommands.ApplyAsync(context, command, token),
+            _ => ReferenceCommands.ApplyAsync(context, command, token),
         };
 }

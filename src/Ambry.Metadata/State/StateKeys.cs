@@ -20,7 +20,7 @@ internal static class StateKeys
     public const byte OlderNullTable = 0x11;
     public const byte UploadTable = 0x20;
     public const byte PartTable = 0x21;
-    public const byte HolderTable = 0x30;
+    public const byte ReferenceTable = 0x30;
     public const byte HomeTable = 0x31;
     public const byte HomeOfTable = 0x32;
     public const byte ReclaimTable = 0x40;
@@ -109,23 +109,23 @@ internal static class StateKeys
         return state;
     }
 
-    public static byte[] Holder(BlobId blob, Guid holder)
+    public static byte[] ReferenceId(BlobId blob, Guid referenceId)
     {
         byte[] state = new byte[1 + BlobId.EncodedLength + 16];
-        state[0] = HolderTable;
+        state[0] = ReferenceTable;
         blob.Write(state.AsSpan(1));
-        holder.TryWriteBytes(state.AsSpan(1 + BlobId.EncodedLength), bigEndian: true, out _);
+        referenceId.TryWriteBytes(state.AsSpan(1 + BlobId.EncodedLength), bigEndian: true, out _);
         return state;
     }
 
     /// <summary>What a key of a holder says.</summary>
     /// <exception cref="Ambry.Log.CorruptRecordException">It is no such key.</exception>
-    public static BlobReference ReadHolder(ReadOnlySpan<byte> stateKey) =>
+    public static ReferenceKey ReadReference(ReadOnlySpan<byte> stateKey) =>
         stateKey.Length == 1 + BlobId.EncodedLength + 16 && BlobId.TryRead(stateKey[1..^16], out var blob)
-            ? new BlobReference(blob, new Guid(stateKey[^16..], bigEndian: true))
+            ? new ReferenceKey(blob, new Guid(stateKey[^16..], bigEndian: true))
             : throw new Ambry.Log.CorruptRecordException("A key of a holder does not decode.");
 
-    public static byte[] HolderPrefix(BlobId blob) => Holder(blob, Guid.Empty)[..^16];
+    public static byte[] ReferencePrefix(BlobId blob) => ReferenceId(blob, Guid.Empty)[..^16];
 
     /// <summary>A holder set by its home.</summary>
     public static byte[] Home(BucketId bucket, ObjectKey key, BlobId blob)

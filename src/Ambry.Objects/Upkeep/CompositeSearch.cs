@@ -54,7 +54,7 @@ internal sealed class CompositeSearch(BlobFacts facts)
     /// </summary>
     private static bool MayContain(BlobAnnotation? made, BlobAnnotation wanted) =>
         made is null || made.MappingId == Guid.Empty || made.IsAppended
-        || made.Holder == wanted.Holder || made.UploadId == wanted.Holder;
+        || made.ReferenceId == wanted.ReferenceId || made.UploadId == wanted.ReferenceId;
 
     /// <summary>Where parts are in no order: a chunk and its part have one writer and one number.</summary>
     private async ValueTask<Containment> FindInAnyAsync(
@@ -65,7 +65,7 @@ internal sealed class CompositeSearch(BlobFacts facts)
         {
             var (error, annotation) = await facts.AnnotationOfAsync(part.Id, token);
             bool isOther = error == RouterError.None && annotation is not null
-                && (annotation.Holder != wanted.Holder || annotation.PartNumber != wanted.PartNumber);
+                && (annotation.ReferenceId != wanted.ReferenceId || annotation.PartNumber != wanted.PartNumber);
             var found = isOther ? Containment.No : await ListsAsync(part.Id, blob, token);
             if (found == Containment.Yes)
             {

@@ -96,7 +96,7 @@ public sealed class MappingRebuilder
             }
 
             run.EndPartition(partition, walked, replicas.Count);
-            await RestoreHoldersAsync(run, token);
+            await RestoreReferencesAsync(run, token);
         }
     }
 
@@ -104,7 +104,7 @@ public sealed class MappingRebuilder
     /// What lends its bytes must not take them along when its name goes. A lender without a name needs nothing: its
     /// blob is older than the mapping, and no orphan scan deletes it.
     /// </summary>
-    private async ValueTask RestoreHoldersAsync(RebuildRun run, CancellationToken token)
+    private async ValueTask RestoreReferencesAsync(RebuildRun run, CancellationToken token)
     {
         foreach (var loan in run.Loans)
         {
@@ -115,7 +115,7 @@ public sealed class MappingRebuilder
 
             var lender = await _metadata.FindObjectAsync(bucket, loan.Home.Key, token);
             var error = lender.Entry?.Handle.Id == loan.Blob
-                ? await _metadata.AddHolderAsync(bucket, loan.Home.Key, lender.Entry, loan.Holder, token)
+                ? await _metadata.AddReferenceAsync(bucket, loan.Home.Key, lender.Entry, loan.ReferenceId, token)
                 : MetadataError.None;
             if (error != MetadataError.None)
             {

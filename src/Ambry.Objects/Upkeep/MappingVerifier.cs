@@ -103,7 +103,7 @@ public sealed class MappingVerifier
         var found = await walk.Check.CheckAsync(entry.Handle.Id, entry.SizeBytes, token);
         if (found.Fault is null && entry.Handle.Home is { } home)
         {
-            found = await CheckHolderAsync(entry, home, token);
+            found = await CheckReferenceAsync(entry, home, token);
         }
 
         bool isFault = found.Fault is not null && await IsStillAsync(walk, key, entry, token);
@@ -116,7 +116,8 @@ public sealed class MappingVerifier
         _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
     }
 
-    private async ValueTask<CheckedBlob> CheckHolderAsync(ObjectEntry entry, HandleHome home, CancellationToken token)
+    private async ValueTask<CheckedBlob> CheckReferenceAsync(
+        ObjectEntry entry, HandleHome home, CancellationToken token)
     {
         var hold = await _metadata.FindHoldsAsync(home.Bucket.Id, home.Key, entry.Handle.Id, token);
         return hold.Error != MetadataError.None ? new CheckedBlob(MappingFaultKind.Unavailable, entry.Handle.Id)
@@ -131,7 +132,7 @@ public sealed class MappingVerifier
         var now = await _metadata.FindVersionAsync(walk.Bucket, key, VersionRef.Of(entry), token);
         return now.Error is not (MetadataError.None or MetadataError.NoSuchKey or MetadataError.NoSuchVersion
                 or MetadataError.NoSuchBucket)
-            || now.Entry?.HolderId == entry.HolderId;
+            || now.Entry?.ReferenceId == entry.ReferenceId;
     }
 
     private async ValueTask<bool> WalkUploadsAsync(BucketWalk walk, CancellationToken token)

@@ -155,9 +155,9 @@ internal sealed class OrphanJudge(
         }
 
         var askedAt = time.GetUtcNow();
-        var holders = await mapping.ListHoldersAsync(new BucketId(annotation.BucketId), at.Item2, token);
+        var referenceIds = await mapping.ListReferencesAsync(new BucketId(annotation.BucketId), at.Item2, token);
         var home = new Home(
-            holders.Error, askedAt, [.. holders.Blobs.Where(blob => blob.Kind == BlobKind.Composite)]);
+            referenceIds.Error, askedAt, [.. referenceIds.Blobs.Where(blob => blob.Kind == BlobKind.Composite)]);
         if (_homes.Count >= HomesMax)
         {
             _homes.Clear();

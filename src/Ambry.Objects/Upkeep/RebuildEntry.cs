@@ -41,8 +41,8 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
 
         var entry = new ObjectEntry
         {
-            HolderId = annotation.Holder,
-            Handle = new BlobHandle(blob),
+            ReferenceId = annotation.ReferenceId,
+            Handle = new BlobReference(blob),
             SizeBytes = properties.SizeBytes,
             ETag = etag,
             LastModified = annotation.LastModified == default ? properties.CreatedAt : annotation.LastModified,

@@ -42,7 +42,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
     public bool HasLoans { get; private set; }
 
     /// <summary>Of the partition that is walked in that pass.</summary>
-    public List<HolderRelease> Loans { get; } = [];
+    public List<ReferenceRelease> Loans { get; } = [];
 
     public void BeginLoans()
     {
@@ -50,7 +50,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
         IsOfLoans = true;
     }
 
-    public void AddLoan(HolderRelease loan)
+    public void AddLoan(ReferenceRelease loan)
     {
         HasLoans = true;
         if (IsOfLoans)

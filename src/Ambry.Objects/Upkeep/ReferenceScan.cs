@@ -35,9 +35,9 @@ internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, I
 
                 foreach (var reference in page.References)
                 {
-                    if (SharingId.MadeAt(reference.Holder) is { } madeAt && madeAt <= before)
+                    if (SharingId.MadeAt(reference.ReferenceId) is { } madeAt && madeAt <= before)
                     {
-                        batch[reference.Holder] = new Kept(shard, reference.Blob);
+                        batch[reference.ReferenceId] = new Kept(shard, reference.Blob);
                     }
                 }
 
@@ -71,14 +71,14 @@ internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, I
         }
 
         long released = 0;
-        foreach (var (holder, kept) in batch)
+        foreach (var (referenceId, kept) in batch)
         {
             if (isDryRun)
             {
                 continue;
             }
 
-            var error = await mapping.ReleaseSharedAsync(kept.Shard, new BlobReference(kept.Blob, holder), token);
+            var error = await mapping.ReleaseSharedAsync(kept.Shard, new ReferenceKey(kept.Blob, referenceId), token);
             if (error == MetadataError.None)
             {
                 released++;
@@ -105,7 +105,7 @@ internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, I
 
                 foreach (var reference in page.References)
                 {
-                    batch.Remove(reference.Holder);
+                    batch.Remove(reference.ReferenceId);
                 }
 
                 from = page.Next;

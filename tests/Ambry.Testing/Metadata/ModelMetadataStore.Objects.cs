@@ -58,13 +58,13 @@ public sealed partial class ModelMetadataStore
 
             var versions = VersionsOf(bucket, key);
             var current = versions.FirstOrDefault();
-            if (entry is not null && current?.HolderId == entry.HolderId)
+            if (entry is not null && current?.ReferenceId == entry.ReferenceId)
             {
                 return new ObjectResult(MetadataError.None, current);
             }
 
             var error = current is not { Kind: EntryKind.Object } ? MetadataError.NoSuchKey
-                : current.HolderId != present ? MetadataError.PreconditionFailed
+                : current.ReferenceId != present ? MetadataError.PreconditionFailed
                 : versions.Count > 1 || !current.IsNull ? MetadataError.Busy
                 : absorbs && (current.Handle.Home is not null || _sets.ContainsKey(current.Handle.Id))
                     ? MetadataError.Shared
@@ -144,7 +144,7 @@ public sealed partial class ModelMetadataStore
     private ObjectResult Commit(BucketRecord bucket, ObjectKey key, ObjectEntry entry, WriteCondition condition)
     {
         var versions = VersionsOf(bucket, key);
-        if (versions.FirstOrDefault() is { } current && current.HolderId == entry.HolderId)
+        if (versions.FirstOrDefault() is { } current && current.ReferenceId == entry.ReferenceId)
         {
             return new ObjectResult(MetadataError.None, current);
         }
@@ -179,7 +179,7 @@ public sealed partial class ModelMetadataStore
             return new ObjectResult(MetadataError.Busy, null);
         }
 
-        if (current?.HolderId == seed.HolderId)
+        if (current?.ReferenceId == seed.ReferenceId)
         {
             return new ObjectResult(MetadataError.None, current);
         }
@@ -188,8 +188,8 @@ public sealed partial class ModelMetadataStore
         var entry = new ObjectEntry
         {
             Kind = EntryKind.DeleteMarker,
-            HolderId = seed.HolderId,
-            Handle = new BlobHandle(default),
+            ReferenceId = seed.ReferenceId,
+            Handle = new BlobReference(default),
             SizeBytes = 0,
             ETag = "",
             LastModified = seed.Now,

@@ -129,13 +129,18 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
             nameof(CompleteUploadAsync),
             () => inner.CompleteUploadAsync(bucket, key, uploadId, usedParts, entry, condition, token));
 
-    public ValueTask<MetadataError> AddHolderAsync(
-        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newHolder, CancellationToken token) =>
+    public ValueTask<MetadataError> AddReferenceAsync(
+        BucketRecord sourceBucket,
+        ObjectKey sourceKey,
+        ObjectEntry source,
+        Guid newReference,
+        CancellationToken token) =>
         ChangeAsync(
-            nameof(AddHolderAsync), () => inner.AddHolderAsync(sourceBucket, sourceKey, source, newHolder, token));
+            nameof(AddReferenceAsync),
+            () => inner.AddReferenceAsync(sourceBucket, sourceKey, source, newReference, token));
 
-    public ValueTask<MetadataError> ReleaseHolderAsync(HolderRelease release, CancellationToken token) =>
-        ChangeAsync(nameof(ReleaseHolderAsync), () => inner.ReleaseHolderAsync(release, token));
+    public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
+        ChangeAsync(nameof(ReleaseReferenceAsync), () => inner.ReleaseReferenceAsync(release, token));
 
     public ValueTask<IReadOnlyList<ReclaimItem>> ReadReclaimQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token) =>
@@ -152,10 +157,10 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
             ? ValueTask.FromResult(new HoldResult(fault, HoldKind.Free))
             : inner.FindHoldsAsync(bucket, key, blob, token);
 
-    public ValueTask<HoldersResult> ListHoldersAsync(BucketId bucket, ObjectKey key, CancellationToken token) =>
+    public ValueTask<ReferencesResult> ListReferencesAsync(BucketId bucket, ObjectKey key, CancellationToken token) =>
         HoldFault?.Invoke() is { } fault and not MetadataError.None
-            ? ValueTask.FromResult(new HoldersResult(fault, []))
-            : inner.ListHoldersAsync(bucket, key, token);
+            ? ValueTask.FromResult(new ReferencesResult(fault, []))
+            : inner.ListReferencesAsync(bucket, key, token);
 
     public ValueTask<ReferencePage> ListSharedAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token) => inner.ListSharedAsync(shard, from, token);
@@ -167,7 +172,7 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
             : inner.ListNamedAsync(shard, from, token);
 
     public ValueTask<MetadataError> ReleaseSharedAsync(
-        int shard, BlobReference reference, CancellationToken token) =>
+        int shard, ReferenceKey reference, CancellationToken token) =>
         ChangeAsync(nameof(ReleaseSharedAsync), () => inner.ReleaseSharedAsync(shard, reference, token));
 
     public ValueTask<MetadataError> MarkRebuiltAsync(CancellationToken token) => inner.MarkRebuiltAsync(token);

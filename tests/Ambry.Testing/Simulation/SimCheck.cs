@@ -83,7 +83,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
             var found = await world.Objects.FindObjectAsync(path, default);
             var seen = found.Error == ObjectError.None ? found.Value : null;
             SimModel.Demand(
-                seen?.Entry.HolderId == stored?.Entry.HolderId, $"{name} is not the same listed and looked up");
+                seen?.Entry.ReferenceId == stored?.Entry.ReferenceId, $"{name} is not the same listed and looked up");
             if (stored is not null)
             {
                 await SimReading.ReadAsync(world, model, stored, 0, stored.SizeBytes);

@@ -73,8 +73,8 @@ public sealed class CommandCodecTests
         read.Entry.UserMetadata.ShouldBe(entry.UserMetadata);
         read.Entry.Parts.ShouldBe(entry.Parts);
         read.Entry.Checksum.ShouldBe(entry.Checksum);
-        (read.Entry.Version, read.Entry.HolderId, read.Entry.SizeBytes, read.Entry.ETag, read.Entry.UploadId)
-            .ShouldBe((entry.Version, entry.HolderId, entry.SizeBytes, entry.ETag, entry.UploadId));
+        (read.Entry.Version, read.Entry.ReferenceId, read.Entry.SizeBytes, read.Entry.ETag, read.Entry.UploadId)
+            .ShouldBe((entry.Version, entry.ReferenceId, entry.SizeBytes, entry.ETag, entry.UploadId));
         (read.Entry.LastModified, read.Entry.Owner, read.Entry.Kind)
             .ShouldBe((entry.LastModified, entry.Owner, entry.Kind));
     }
@@ -103,7 +103,7 @@ public sealed class CommandCodecTests
     {
         var samples = new MetadataSamples(5);
         var commands = Enumerable.Range(0, 5)
-            .Select(i => new ReleaseHolderCommand(samples.Blob(), samples.Id()))
+            .Select(i => new ReleaseReferenceCommand(samples.Blob(), samples.Id()))
             .ToList();
 
         byte[] batch = BatchCodec.Encode([.. commands.Select(c => (ReadOnlyMemory<byte>)CommandCodec.Encode(c))]);
@@ -170,8 +170,8 @@ public sealed class CommandCodecTests
             new AbortUploadCommand(bucket, key, samples.Id()),
             new CompleteUploadCommand(
                 bucket, key, samples.Id(), [new UsedPart(1, samples.Blob())], tagged, whole, VersioningMode.Suspended),
-            new AddHolderCommand(samples.Blob(), bucket, key, samples.Id(), samples.Id(), 1UL << 40),
-            new ReleaseHolderCommand(samples.Blob(), samples.Id()),
+            new AddReferenceCommand(samples.Blob(), bucket, key, samples.Id(), samples.Id(), 1UL << 40),
+            new ReleaseReferenceCommand(samples.Blob(), samples.Id()),
             new AcknowledgeReclaimCommand([1, 128, ulong.MaxValue]),
             new ExchangeCommand(bucket, key, samples.Id(), tagged, Absorbs: true),
             new ExchangeCommand(bucket, key, samples.Id(), tagged, Absorbs: false, CommandKind.ExtendVersion),
@@ -237,7 +237,7 @@ public sealed class CommandCodecTests
             b => HomeCodec.TryDecode(b, out var inBucket, out var at) ? HomeCodec.Encode(inBucket, at) : null);
         var home = new HandleHome(Home, MetadataSamples.Key("first"), samples.Id());
         yield return new CodecSample(
-            "release", ReclaimCodec.Encode(new HolderRelease(samples.Blob(), home, samples.Id())), Reclaim);
+            "release", ReclaimCodec.Encode(new ReferenceRelease(samples.Blob(), home, samples.Id())), Reclaim);
         yield return new CodecSample("deletion", ReclaimCodec.Encode(samples.Blob()), Reclaim);
     }
 
@@ -248,7 +248,7 @@ public sealed class CommandCodecTests
             return null;
         }
 
-        return item.DeleteBlob is { } blob ? ReclaimCodec.Encode(blob) : ReclaimCodec.Encode(item.ReleaseHolder!);
+        return item.DeleteBlob is { } blob ? ReclaimCodec.Encode(blob) : ReclaimCodec.Encode(item.ReleaseReference!);
     }
 
     private sealed record CodecSample(string Name, byte[] Bytes, Func<byte[], byte[]?> Reencode);

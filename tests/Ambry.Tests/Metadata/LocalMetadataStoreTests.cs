@@ -99,7 +99,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         var entry = samples.Entry() with { Headers = [new NameValue("h", new string('x', 8000))] };
         for (int i = 0; i < 1100; i++)
         {
-            var next = entry with { HolderId = samples.Id() };
+            var next = entry with { ReferenceId = samples.Id() };
             await Store.CommitObjectAsync(narrow, MetadataSamples.Key("k"), next, default, Token);
         }
 
@@ -124,7 +124,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         var entry = await CommitAsync("k");
         _disk.SyncFault = _ => new IOException("gone");
         var failed = await Store.CommitObjectAsync(
-            Bucket, MetadataSamples.Key("k"), entry with { HolderId = Guid.Empty }, default, Token);
+            Bucket, MetadataSamples.Key("k"), entry with { ReferenceId = Guid.Empty }, default, Token);
 
         failed.Error.ShouldBe(MetadataError.Unavailable);
         _store!.IsReady.ShouldBeFalse();

@@ -22,10 +22,10 @@ internal sealed class MetadataSamples(int seed)
 
     public BlobId Blob() => new(new DataCenterId(1), 2, 3, new PartitionId(4), BlobKind.Simple, Id());
 
-    public ObjectEntry Entry(string etag = "e", BlobHandle? handle = null) => new()
+    public ObjectEntry Entry(string etag = "e", BlobReference? handle = null) => new()
     {
-        HolderId = Id(),
-        Handle = handle ?? new BlobHandle(Blob()),
+        ReferenceId = Id(),
+        Handle = handle ?? new BlobReference(Blob()),
         SizeBytes = 5,
         ETag = etag,
         LastModified = Time,
@@ -34,7 +34,7 @@ internal sealed class MetadataSamples(int seed)
 
     public ObjectEntry FullEntry(BucketRecord home) => Entry("etag-2") with
     {
-        Handle = new BlobHandle(Blob(), new HandleHome(home, Key("first"), Id())),
+        Handle = new BlobReference(Blob(), new HandleHome(home, Key("first"), Id())),
         Version = 77,
         SizeBytes = 1L << 40,
         Headers = [new NameValue("Content-Type", "text/plain"), new NameValue("Cache-Control", "")],

@@ -11,18 +11,18 @@ public abstract partial class MetadataStoreBehaviour
     {
         var first = await CommitAsync("k", "same");
         var second = await CommitAsync("k", "same");
-        (await ExchangeAsync("k", first.HolderId, null)).Error.ShouldBe(MetadataError.PreconditionFailed);
-        (await ExchangeAsync("absent", first.HolderId, null)).Error.ShouldBe(MetadataError.NoSuchKey);
+        (await ExchangeAsync("k", first.ReferenceId, null)).Error.ShouldBe(MetadataError.PreconditionFailed);
+        (await ExchangeAsync("absent", first.ReferenceId, null)).Error.ShouldBe(MetadataError.NoSuchKey);
         var entry = _samples.Entry("new");
 
-        var exchanged = await ExchangeAsync("k", second.HolderId, entry);
-        var again = await ExchangeAsync("k", second.HolderId, entry);
+        var exchanged = await ExchangeAsync("k", second.ReferenceId, entry);
+        var again = await ExchangeAsync("k", second.ReferenceId, entry);
 
         exchanged.Error.ShouldBe(MetadataError.None);
         exchanged.Entry!.Version.ShouldBeGreaterThan(second.Version);
         again.Entry!.Version.ShouldBe(exchanged.Entry.Version);
         (await DeletionsAsync()).ShouldBe([first.Handle.Id, second.Handle.Id], ignoreOrder: true);
-        (await ExchangeAsync("k", entry.HolderId, null)).Entry!.HolderId.ShouldBe(entry.HolderId);
+        (await ExchangeAsync("k", entry.ReferenceId, null)).Entry!.ReferenceId.ShouldBe(entry.ReferenceId);
         (await FindAsync("k")).Error.ShouldBe(MetadataError.NoSuchKey);
     }
 
@@ -32,7 +32,7 @@ public abstract partial class MetadataStoreBehaviour
         var first = await CommitAsync("k");
         var entry = _samples.Entry("longer");
 
-        (await ExchangeAsync("k", first.HolderId, entry, absorbs: true)).Error.ShouldBe(MetadataError.None);
+        (await ExchangeAsync("k", first.ReferenceId, entry, absorbs: true)).Error.ShouldBe(MetadataError.None);
 
         (await DeletionsAsync()).ShouldBeEmpty();
         (await Store.FindHoldsAsync(Bucket.Id, MetadataSamples.Key("k"), first.Handle.Id, Token)).Kind
@@ -47,9 +47,9 @@ public abstract partial class MetadataStoreBehaviour
         var copy = (await FindAsync("copy")).Entry!;
         foreach (var (key, entry) in new[] { ("source", source), ("copy", copy) })
         {
-            (await ExchangeAsync(key, entry.HolderId, _samples.Entry(), absorbs: true)).Error
+            (await ExchangeAsync(key, entry.ReferenceId, _samples.Entry(), absorbs: true)).Error
                 .ShouldBe(MetadataError.Shared);
-            (await ExchangeAsync(key, entry.HolderId, _samples.Entry())).Error.ShouldBe(MetadataError.None);
+            (await ExchangeAsync(key, entry.ReferenceId, _samples.Entry())).Error.ShouldBe(MetadataError.None);
         }
 
         (await ReclaimAsync()).ShouldBe([source.Handle.Id]);
@@ -64,7 +64,7 @@ public abstract partial class MetadataStoreBehaviour
         (await SetTagsAsync("k", null, [new("kept", "1")])).Error.ShouldBe(MetadataError.None);
         var entry = _samples.Entry("new") with { Tags = [new("come", "2")] };
 
-        var exchanged = await ExchangeAsync("k", first.HolderId, entry, keepsTags: keepsTags);
+        var exchanged = await ExchangeAsync("k", first.ReferenceId, entry, keepsTags: keepsTags);
 
         exchanged.Entry!.Tags.ShouldHaveSingleItem().Name.ShouldBe(keepsTags ? "kept" : "come");
         (await FindAsync("k")).Entry!.Tags.ShouldBe(exchanged.Entry.Tags);
@@ -76,11 +76,11 @@ public abstract partial class MetadataStoreBehaviour
         var first = await CommitAsync("k");
         await SetModeAsync(VersioningMode.Enabled);
 
-        (await ExchangeAsync("k", first.HolderId, _samples.Entry())).Error.ShouldBe(MetadataError.Busy);
+        (await ExchangeAsync("k", first.ReferenceId, _samples.Entry())).Error.ShouldBe(MetadataError.Busy);
 
-        (await FindAsync("k")).Entry!.HolderId.ShouldBe(first.HolderId);
+        (await FindAsync("k")).Entry!.ReferenceId.ShouldBe(first.ReferenceId);
         (await DeletionsAsync()).ShouldBeEmpty();
-        (await ExchangeAsync("k", first.HolderId, null)).Error.ShouldBe(MetadataError.None);
+        (await ExchangeAsync("k", first.ReferenceId, null)).Error.ShouldBe(MetadataError.None);
     }
 
     private ValueTask<ObjectResult> ExchangeAsync(

@@ -27,8 +27,8 @@ public abstract partial class MetadataStoreBehaviour
         (await HoldAsync("k", displaced.Blob)).ShouldBe(HoldKind.Queued);
         (await HoldAsync("k", _samples.Blob())).ShouldBe(HoldKind.Free);
         (await HoldAsync("k2", elsewhere.Handle.Id)).ShouldBe(HoldKind.Version);
-        (await HoldersAsync("k")).ShouldBe([old.Handle.Id, current.Handle.Id, part.Blob], ignoreOrder: true);
-        (await HoldersAsync("none")).ShouldBeEmpty();
+        (await ReferencesAsync("k")).ShouldBe([old.Handle.Id, current.Handle.Id, part.Blob], ignoreOrder: true);
+        (await ReferencesAsync("none")).ShouldBeEmpty();
 
         await ReclaimAsync();
         (await HoldAsync("k", displaced.Blob)).ShouldBe(HoldKind.Free);
@@ -41,13 +41,13 @@ public abstract partial class MetadataStoreBehaviour
         await CopyAsync("source", "copy");
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("source"), default, Token);
 
-        (await HoldAsync("source", source.Handle.Id)).ShouldBe(HoldKind.HolderSet);
-        (await HoldersAsync("source")).ShouldBe([source.Handle.Id]);
+        (await HoldAsync("source", source.Handle.Id)).ShouldBe(HoldKind.ReferenceSet);
+        (await ReferencesAsync("source")).ShouldBe([source.Handle.Id]);
 
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("copy"), default, Token);
         await ReclaimAsync();
         (await HoldAsync("source", source.Handle.Id)).ShouldBe(HoldKind.Free);
-        (await HoldersAsync("source")).ShouldBeEmpty();
+        (await ReferencesAsync("source")).ShouldBeEmpty();
     }
 
     [Fact]
@@ -56,16 +56,16 @@ public abstract partial class MetadataStoreBehaviour
         var narrow = await CreateBucketAsync("narrow", width: 2);
         var key = MetadataSamples.Key("source");
         var source = (await Store.CommitObjectAsync(narrow, key, _samples.Entry(), default, Token)).Entry!;
-        var home = new HandleHome(narrow, key, source.HolderId);
-        var copy = _samples.Entry("copy", new BlobHandle(source.Handle.Id, home));
-        await Store.AddHolderAsync(narrow, key, source, copy.HolderId, Token);
+        var home = new HandleHome(narrow, key, source.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, home));
+        await Store.AddReferenceAsync(narrow, key, source, copy.ReferenceId, Token);
         await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("copy"), copy, default, Token);
         await Store.DeleteObjectAsync(narrow, key, default, Token);
         (await Store.DeleteBucketAsync(narrow, Token)).ShouldBe(MetadataError.None);
 
         var held = await Store.FindHoldsAsync(narrow.Id, key, source.Handle.Id, Token);
-        held.ShouldBe(new HoldResult(MetadataError.None, HoldKind.HolderSet));
-        (await Store.ListHoldersAsync(narrow.Id, key, Token)).Blobs.ShouldBe([source.Handle.Id]);
+        held.ShouldBe(new HoldResult(MetadataError.None, HoldKind.ReferenceSet));
+        (await Store.ListReferencesAsync(narrow.Id, key, Token)).Blobs.ShouldBe([source.Handle.Id]);
     }
 
     [Fact]
@@ -102,9 +102,9 @@ public abstract partial class MetadataStoreBehaviour
         return held.Kind;
     }
 
-    private async Task<IReadOnlyList<BlobId>> HoldersAsync(string key)
+    private async Task<IReadOnlyList<BlobId>> ReferencesAsync(string key)
     {
-        var held = await Store.ListHoldersAsync(Bucket.Id, MetadataSamples.Key(key), Token);
+        var held = await Store.ListReferencesAsync(Bucket.Id, MetadataSamples.Key(key), Token);
         held.Error.ShouldBe(MetadataError.None);
         held.Blobs.ShouldBeUnique();
         return held.Blobs;

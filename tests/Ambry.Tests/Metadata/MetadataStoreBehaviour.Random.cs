@@ -128,7 +128,7 @@ public abstract partial class MetadataStoreBehaviour
 
             foreach (string name in RandomNames)
             {
-                var held = await side.Store.ListHoldersAsync(side.Bucket.Id, MetadataSamples.Key(name), Token);
+                var held = await side.Store.ListReferencesAsync(side.Bucket.Id, MetadataSamples.Key(name), Token);
                 text.AppendJoin(' ', held.Blobs.Select(blob => $"{blob}").Order(StringComparer.Ordinal)).AppendLine();
             }
 
@@ -157,9 +157,9 @@ public abstract partial class MetadataStoreBehaviour
             return $"no source {found.Error}";
         }
 
-        var home = source.Handle.Home ?? new HandleHome(side.Bucket, from, source.HolderId);
-        var copy = entry with { Handle = new BlobHandle(source.Handle.Id, home) };
-        var added = await side.Store.AddHolderAsync(side.Bucket, from, source, copy.HolderId, Token);
+        var home = source.Handle.Home ?? new HandleHome(side.Bucket, from, source.ReferenceId);
+        var copy = entry with { Handle = new BlobReference(source.Handle.Id, home) };
+        var added = await side.Store.AddReferenceAsync(side.Bucket, from, source, copy.ReferenceId, Token);
         return $"{added} {Show(await side.Store.CommitObjectAsync(side.Bucket, to, copy, default, Token))}";
     }
 
@@ -200,7 +200,7 @@ public abstract partial class MetadataStoreBehaviour
                     }
                     else
                     {
-                        await side.Store.ReleaseHolderAsync(item.ReleaseHolder!, Token);
+                        await side.Store.ReleaseReferenceAsync(item.ReleaseReference!, Token);
                     }
 
                     await side.Store.AcknowledgeReclaimAsync(shard, [item.Sequence], Token);
@@ -215,7 +215,7 @@ public abstract partial class MetadataStoreBehaviour
 
     private static string Show(ObjectEntry? entry) => entry is null
         ? "-"
-        : $"{entry.Kind} {entry.IsNull} {entry.HolderId} {entry.Handle.Id} {entry.ETag} {entry.UploadId} "
+        : $"{entry.Kind} {entry.IsNull} {entry.ReferenceId} {entry.Handle.Id} {entry.ETag} {entry.UploadId} "
             + string.Join(',', entry.Tags.Select(tag => tag.Name));
 
     /// <summary>One of the two that are compared.</summary>

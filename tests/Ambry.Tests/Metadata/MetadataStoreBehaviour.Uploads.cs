@@ -78,7 +78,7 @@ public abstract partial class MetadataStoreBehaviour
         var completed = await CompleteAsync(upload, [parts[0], parts[2]], entry);
 
         completed.Error.ShouldBe(MetadataError.None);
-        (await FindAsync("k")).Entry!.HolderId.ShouldBe(entry.HolderId);
+        (await FindAsync("k")).Entry!.ReferenceId.ShouldBe(entry.ReferenceId);
         (await DeletionsAsync()).ShouldBe(
             [displaced.Handle.Id, parts[1].Blob, parts[3].Blob], ignoreOrder: true);
         (await Store.FindUploadAsync(Bucket, upload.Key, upload.Id, Token)).ShouldBeNull();

@@ -17,8 +17,8 @@ public abstract partial class MetadataStoreBehaviour
 
         (first.IsNull, second.IsNull, third.IsNull).ShouldBe((true, false, false));
         (await FindAsync("k")).Entry!.ETag.ShouldBe("three");
-        (await FindVersionAsync("k", VersionRef.Null)).Entry!.HolderId.ShouldBe(first.HolderId);
-        (await FindVersionAsync("k", VersionRef.Of(second))).Entry!.HolderId.ShouldBe(second.HolderId);
+        (await FindVersionAsync("k", VersionRef.Null)).Entry!.ReferenceId.ShouldBe(first.ReferenceId);
+        (await FindVersionAsync("k", VersionRef.Of(second))).Entry!.ReferenceId.ShouldBe(second.ReferenceId);
         (await FindVersionAsync("k", new VersionRef(first.Version))).Error.ShouldBe(MetadataError.NoSuchVersion);
         (await FindVersionAsync("other", VersionRef.Null)).Error.ShouldBe(MetadataError.NoSuchVersion);
         (await VersionsAsync()).ShouldBe(["k three *", "k two", "k one null"]);
@@ -282,10 +282,10 @@ public abstract partial class MetadataStoreBehaviour
         await SetModeAsync(VersioningMode.Enabled);
         var old = await CommitAsync("k", "one");
         await CommitAsync("k", "two");
-        var home = new HandleHome(Bucket, MetadataSamples.Key("k"), old.HolderId);
-        var copy = _samples.Entry("copy", new BlobHandle(old.Handle.Id, home));
+        var home = new HandleHome(Bucket, MetadataSamples.Key("k"), old.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(old.Handle.Id, home));
 
-        (await Store.AddHolderAsync(Bucket, MetadataSamples.Key("k"), old, copy.HolderId, Token))
+        (await Store.AddReferenceAsync(Bucket, MetadataSamples.Key("k"), old, copy.ReferenceId, Token))
             .ShouldBe(MetadataError.None);
         var installed = await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("copy"), copy, default, Token);
         await DeleteVersionAsync("k", VersionRef.Of(old));

@@ -96,7 +96,7 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         results.Count(r => r.Error == MetadataError.None).ShouldBe(1);
         results.Count(r => r.Error == MetadataError.PreconditionFailed).ShouldBe(63);
         var winner = results.Single(r => r.Error == MetadataError.None).Entry!;
-        (await FindAsync("raced")).Entry!.HolderId.ShouldBe(winner.HolderId);
+        (await FindAsync("raced")).Entry!.ReferenceId.ShouldBe(winner.ReferenceId);
         (await DeletionsAsync()).ShouldBeEmpty();
     }
 
@@ -158,7 +158,7 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         return result.Bucket!;
     }
 
-    private protected async Task<ObjectEntry> CommitAsync(string key, string etag = "e", BlobHandle? handle = null)
+    private protected async Task<ObjectEntry> CommitAsync(string key, string etag = "e", BlobReference? handle = null)
     {
         var result = await Store.CommitObjectAsync(
             Bucket, MetadataSamples.Key(key), _samples.Entry(etag, handle), default, Token);

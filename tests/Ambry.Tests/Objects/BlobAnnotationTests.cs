@@ -14,7 +14,7 @@ public sealed class BlobAnnotationTests
         BucketName = "bucket-é",
         Key = new byte[] { 0, 255, (byte)'/', 7 },
         Owner = "owner",
-        Holder = new Guid("00112233-4455-6677-8899-aabbccddeeff"),
+        ReferenceId = new Guid("00112233-4455-6677-8899-aabbccddeeff"),
         PartNumber = 10_000,
         ETag = "0123-7",
         Headers = [new NameValue("Content-Type", "text/plain"), new NameValue("Cache-Control", "")],
@@ -29,7 +29,7 @@ public sealed class BlobAnnotationTests
         Checksums = [new ObjectChecksum("CRC32C", "AAAA", false), new ObjectChecksum("SHA1", "BBBB-2", true)],
     };
 
-    private static readonly HolderRelease Loan = new(
+    private static readonly ReferenceRelease Loan = new(
         new BlobId(new DataCenterId(1), 1, 1, new PartitionId(7), BlobKind.Composite, Guid.AllBitsSet),
         new HandleHome(
             new BucketRecord(new BucketId(9), "home", DateTimeOffset.UnixEpoch.AddDays(4), "o", "r", 3),
@@ -46,7 +46,7 @@ public sealed class BlobAnnotationTests
         BucketName = "b",
         Key = new byte[1024],
         Owner = "",
-        Holder = Guid.Empty,
+        ReferenceId = Guid.Empty,
     };
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class BlobAnnotationTests
         var small = Bare with
         {
             Key = "k"u8.ToArray(),
-            Holder = Full.Holder,
+            ReferenceId = Full.ReferenceId,
             PartNumber = 2,
             Headers = [new NameValue("h", "v")],
             UploadId = Full.UploadId,
@@ -102,7 +102,7 @@ public sealed class BlobAnnotationTests
             + "01006b" + "010062" + "01006f" + "010065" + "0100" + "010068" + "010076" + "0000");
 
         BlobAnnotation.TryDecode(bytes, out var read).ShouldBeTrue();
-        (read!.BucketId, read.PartNumber, read.Holder, read.BucketName).ShouldBe((1u, 2, Full.Holder, "b"));
+        (read!.BucketId, read.PartNumber, read.ReferenceId, read.BucketName).ShouldBe((1u, 2, Full.ReferenceId, "b"));
         (read.Owner, read.ETag, read.MappingId, read.IsChunk).ShouldBe(("o", "e", Guid.Empty, false));
         read.Headers.ShouldBe([new NameValue("h", "v")]);
         read.NamedBefore.ShouldBe(default);
@@ -117,8 +117,8 @@ public sealed class BlobAnnotationTests
     {
         var chunk = Full.ForChunk();
         chunk.IsChunk.ShouldBeTrue();
-        (chunk.BucketId, chunk.MappingId, chunk.Holder, chunk.PartNumber, chunk.NamedBefore).ShouldBe(
-            (Full.BucketId, Full.MappingId, Full.Holder, Full.PartNumber, Full.NamedBefore));
+        (chunk.BucketId, chunk.MappingId, chunk.ReferenceId, chunk.PartNumber, chunk.NamedBefore).ShouldBe(
+            (Full.BucketId, Full.MappingId, Full.ReferenceId, Full.PartNumber, Full.NamedBefore));
         chunk.Encode().Length.ShouldBeLessThan(120 + chunk.Key.Length);
     }
 

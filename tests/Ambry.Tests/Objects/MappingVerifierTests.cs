@@ -109,7 +109,8 @@ public sealed class MappingVerifierTests
         var copy = (await world.Store.FindObjectAsync(Path("copy"), default)).Value!.Entry;
         var home = copy.Handle.Home!;
         await world.Store.DeleteObjectAsync(Path("name"), ObjectsWorld.Deletion, default);
-        await world.Metadata.ReleaseHolderAsync(new HolderRelease(copy.Handle.Id, home, copy.HolderId), default);
+        await world.Metadata.ReleaseReferenceAsync(
+            new ReferenceRelease(copy.Handle.Id, home, copy.ReferenceId), default);
 
         var report = await VerifyAsync(world);
 

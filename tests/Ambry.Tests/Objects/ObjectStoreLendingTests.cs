@@ -153,7 +153,7 @@ public sealed class ObjectStoreLendingTests
         await AssembleAsync(world, "whole", "source", "source");
         await world.DeleteAsync("source");
         await world.DeleteAsync("whole");
-        world.Metadata.After = name => name == nameof(IMetadataStore.ReleaseHolderAsync)
+        world.Metadata.After = name => name == nameof(IMetadataStore.ReleaseReferenceAsync)
             ? MetadataError.NoLeader
             : MetadataError.None;
         await world.ReclaimAsync();

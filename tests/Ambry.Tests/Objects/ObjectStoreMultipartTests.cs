@@ -261,10 +261,10 @@ public sealed class ObjectStoreMultipartTests
         var complete = await world.CompleteAsync("k", upload, parts);
 
         var part = AnnotationOf(world, parts[1].Record.Blob);
-        UploadIds.Format(part.Holder).ShouldBe(upload);
+        UploadIds.Format(part.ReferenceId).ShouldBe(upload);
         part.PartNumber.ShouldBe(2);
         var list = AnnotationOf(world, complete.Value!.Entry.Handle.Id);
-        list.Holder.ShouldBe(complete.Value.Entry.HolderId);
+        list.ReferenceId.ShouldBe(complete.Value.Entry.ReferenceId);
         list.PartNumber.ShouldBe(0);
         list.ETag.ShouldBe("complete-2");
         list.Key.ToArray().ShouldBe(ObjectsWorld.Path("k").Key.ToArray());

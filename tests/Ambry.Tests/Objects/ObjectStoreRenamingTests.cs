@@ -38,7 +38,7 @@ public sealed class ObjectStoreRenamingTests
     }
 
     [Theory]
-    [InlineData(nameof(IMetadataStore.AddHolderAsync), true, false)]
+    [InlineData(nameof(IMetadataStore.AddReferenceAsync), true, false)]
     [InlineData(nameof(IMetadataStore.CommitObjectAsync), true, false)]
     [InlineData(nameof(IMetadataStore.ExchangeObjectAsync), true, true)]
     public async Task There_is_a_name_wherever_it_stops_and_the_same_request_finishes_it(

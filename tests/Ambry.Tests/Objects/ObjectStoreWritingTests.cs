@@ -185,7 +185,7 @@ public sealed class ObjectStoreWritingTests
     {
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("a", [1]);
-        Meddle(world, nameof(IMetadataStore.AddHolderAsync), () => world.PutWellAsync("a", [2]));
+        Meddle(world, nameof(IMetadataStore.AddReferenceAsync), () => world.PutWellAsync("a", [2]));
 
         var copy = await world.CopyAsync("a", "b");
 
@@ -203,7 +203,7 @@ public sealed class ObjectStoreWritingTests
         await world.PutWellAsync("a", [1]);
         world.Metadata.Before = async name =>
         {
-            if (name == nameof(IMetadataStore.AddHolderAsync))
+            if (name == nameof(IMetadataStore.AddReferenceAsync))
             {
                 await world.PutWellAsync("a", [2]);
             }
@@ -255,7 +255,7 @@ public sealed class ObjectStoreWritingTests
         BlobAnnotation.TryDecode(stored.UserMetadata, out var annotation).ShouldBeTrue();
         annotation!.BucketName.ShouldBe(ObjectsWorld.Bucket);
         annotation.Key.ToArray().ShouldBe(ObjectsWorld.Path("folder/k").Key.ToArray());
-        annotation.Holder.ShouldBe(put.Entry.HolderId);
+        annotation.ReferenceId.ShouldBe(put.Entry.ReferenceId);
         annotation.PartNumber.ShouldBe(0);
         annotation.Owner.ShouldBe("owner");
         annotation.Headers.ShouldBe([new NameValue("Content-Type", "text/plain")]);

@@ -103,7 +103,7 @@ public sealed class ReferenceScanTests
         var time = world.Routing.Time;
         world.Metadata.After = name =>
         {
-            if (name == nameof(IMetadataStore.AddHolderAsync))
+            if (name == nameof(IMetadataStore.AddReferenceAsync))
             {
                 world.Metadata.After = null;
                 time.Advance(TimeSpan.FromHours(30));

@@ -32,8 +32,8 @@ public sealed class WriteConditionTests
 
     private static ObjectEntry? Entry(string? etag) => etag is null ? null : new ObjectEntry
     {
-        HolderId = Guid.Empty,
-        Handle = new BlobHandle(default(BlobId)),
+        ReferenceId = Guid.Empty,
+        Handle = new BlobReference(default(BlobId)),
         SizeBytes = 0,
         ETag = etag,
         LastModified = default,

@@ -22,11 +22,11 @@ public sealed class BackupSampleTests
         foreach (var key in Keys)
         {
             var source = await BackupTesting.CommitAsync(store, bucket, key, samples.Entry("sample"));
-            (await store.AddHolderAsync(bucket, key, source, samples.Id(), default)).ShouldBe(MetadataError.None);
+            (await store.AddReferenceAsync(bucket, key, source, samples.Id(), default)).ShouldBe(MetadataError.None);
         }
 
         byte[] backup = await BackupTesting.BackupAsync(store);
-        await ShouldHoldAsync(backup, lacksHolders: false);
+        await ShouldHoldAsync(backup, lacksReferences: false);
         if (Environment.GetEnvironmentVariable("AMBRY_WRITE_SAMPLES") == "1")
         {
             SampleArchive.Write("v4/mapping.backup", backup);
@@ -36,21 +36,21 @@ public sealed class BackupSampleTests
     [Theory]
     [InlineData("v3/mapping.backup", true)]
     [InlineData("v4/mapping.backup", false)]
-    public async Task A_backup_reads_back(string sample, bool lacksHolders) =>
-        await ShouldHoldAsync(SampleArchive.Read(sample), lacksHolders);
+    public async Task A_backup_reads_back(string sample, bool lacksReferences) =>
+        await ShouldHoldAsync(SampleArchive.Read(sample), lacksReferences);
 
-    private static async Task ShouldHoldAsync(byte[] backup, bool lacksHolders)
+    private static async Task ShouldHoldAsync(byte[] backup, bool lacksReferences)
     {
         var disk = new SimDisk();
         (await BackupTesting.RestoreAsync(disk, backup)).Shards.ShouldBe(2);
         await using var store = await BackupTesting.OpenAsync(disk, shards: 2);
-        (await store.IsRebuiltAsync(default)).ShouldBe(lacksHolders, "then old blobs are not given up");
+        (await store.IsRebuiltAsync(default)).ShouldBe(lacksReferences, "then old blobs are not given up");
         var bucket = (await store.FindBucketAsync("bucket", default)).ShouldNotBeNull();
         foreach (var key in Keys)
         {
             var found = await store.FindObjectAsync(bucket, key, default);
             found.Entry.ShouldNotBeNull().ETag.ShouldBe("sample");
-            (await store.ListHoldersAsync(bucket.Id, key, default)).Blobs.ShouldBe([found.Entry.Handle.Id]);
+            (await store.ListReferencesAsync(bucket.Id, key, default)).Blobs.ShouldBe([found.Entry.Handle.Id]);
         }
     }
 }

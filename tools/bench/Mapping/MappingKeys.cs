@@ -33,8 +33,8 @@ internal static class MappingKeys
         var id = IdOf(number);
         return new ObjectEntry
         {
-            HolderId = id,
-            Handle = new BlobHandle(new BlobId(new(1), 1, 1, new PartitionId(1), BlobKind.Simple, id)),
+            ReferenceId = id,
+            Handle = new BlobReference(new BlobId(new(1), 1, 1, new PartitionId(1), BlobKind.Simple, id)),
             SizeBytes = 100_000 + (number % 1_000_000),
             ETag = id.ToString("N"),
             LastModified = Written.AddSeconds(number),

@@ -58,8 +58,8 @@ public sealed class ClusterBackupTests
         await BackupTesting.RestoreAsync(disk, backup);
         await using var alone = await BackupTesting.OpenAsync(disk);
         (await alone.FindBucketAsync("bucket", None))!.Id.ShouldBe(bucket.Id);
-        (await alone.FindObjectAsync(bucket, MetadataSamples.Key("last"), None)).Entry!.HolderId
-            .ShouldBe(last.HolderId);
+        (await alone.FindObjectAsync(bucket, MetadataSamples.Key("last"), None)).Entry!.ReferenceId
+            .ShouldBe(last.ReferenceId);
     }
 
     private static ValueTask<ClusterMetadataStore> ClientAsync(MappingCluster cluster) =>
@@ -80,7 +80,7 @@ public sealed class ClusterBackupTests
     {
         (await store.FindBucketAsync("bucket", None))!.Id.ShouldBe(bucket.Id);
         var found = await store.FindObjectAsync(bucket, MetadataSamples.Key("last"), None);
-        (found.Entry!.HolderId, found.Entry.Version).ShouldBe((last.HolderId, last.Version));
+        (found.Entry!.ReferenceId, found.Entry.Version).ShouldBe((last.ReferenceId, last.Version));
         (await store.FindObjectAsync(bucket, MetadataSamples.Key("too late"), None)).Error
             .ShouldBe(MetadataError.NoSuchKey);
         var next = await BackupTesting.CommitAsync(

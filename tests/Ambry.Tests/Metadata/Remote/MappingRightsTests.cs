@@ -46,7 +46,7 @@ public sealed class MappingRightsTests
     [Fact]
     public void Gateways_change_names_and_keys_and_data_nodes_the_map()
     {
-        ShouldBeFor(Gateway | Metadata, Submit(new ReleaseHolderCommand(default, Guid.Empty)));
+        ShouldBeFor(Gateway | Metadata, Submit(new ReleaseReferenceCommand(default, Guid.Empty)));
         ShouldBeFor(Gateway | Metadata, Submit(new PutSettingCommand("credential/A", new byte[1], null)));
         ShouldBeFor(Data | Metadata, Submit(new PutSettingCommand(ISystemSettings.ClusterMap, new byte[1], null)));
         ShouldBeFor(Data | Metadata, Submit(new DeleteSettingCommand(ISystemSettings.ClusterMap, null)));

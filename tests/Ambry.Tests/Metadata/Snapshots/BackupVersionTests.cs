@@ -24,7 +24,7 @@ public sealed class BackupVersionTests
 
         backup[BackupFormat.Magic.Length + BackupFormat.HeadBytes].ShouldBe(format);
         using var reader = new BackupReader(new MemoryStream(backup));
-        (await reader.ReadHeaderAsync(default)).HasHolders.ShouldBeTrue();
+        (await reader.ReadHeaderAsync(default)).HasReferences.ShouldBeTrue();
         var disk = new SimDisk();
         await BackupTesting.RestoreAsync(disk, backup);
         await using var restored = await BackupTesting.OpenAsync(disk, shards: 1);

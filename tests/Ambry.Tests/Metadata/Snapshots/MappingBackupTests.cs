@@ -103,12 +103,12 @@ public sealed class MappingBackupTests(ITestOutputHelper output)
 
         foreach (var (key, entry) in before)
         {
-            after[key].HolderId.ShouldBe(entry.HolderId);
+            after[key].ReferenceId.ShouldBe(entry.ReferenceId);
             after[key].Version.ShouldBe(entry.Version);
         }
 
-        var known = written.Select(entry => entry.HolderId).ToHashSet();
-        after.Where(one => !before.ContainsKey(one.Key)).ShouldAllBe(one => known.Contains(one.Value.HolderId));
+        var known = written.Select(entry => entry.ReferenceId).ToHashSet();
+        after.Where(one => !before.ContainsKey(one.Key)).ShouldAllBe(one => known.Contains(one.Value.ReferenceId));
     }
 
     [Fact]

@@ -176,7 +176,7 @@ public sealed class MappingRestoreTests(ITestOutputHelper output)
         {
             var key = MetadataSamples.Key($"shared{i}");
             var source = await BackupTesting.CommitAsync(store, bucket, key, samples.Entry());
-            (await store.AddHolderAsync(bucket, key, source, samples.Id(), default)).ShouldBe(MetadataError.None);
+            (await store.AddReferenceAsync(bucket, key, source, samples.Id(), default)).ShouldBe(MetadataError.None);
         }
 
         return await BackupTesting.BackupAsync(store);

@@ -5,7 +5,7 @@ namespace Ambry.Metadata.State;
 
 /// <summary>Decides the holder and reclaim commands. They hold for names of deleted buckets too, for copies outlive
 /// them. Stateless.</summary>
-internal static class HolderCommands
+internal static class ReferenceCommands
 {
     private static readonly byte[] Present = [1];
 
@@ -14,10 +14,10 @@ internal static class HolderCommands
     {
         switch (command)
         {
-            case AddHolderCommand add:
+            case AddReferenceCommand add:
                 return await AddAsync(context, add, token);
-            case ReleaseHolderCommand release:
-                await context.RemoveHolderAsync(release.Blob, release.Holder, token);
+            case ReleaseReferenceCommand release:
+                await context.RemoveReferenceAsync(release.Blob, release.ReferenceId, token);
                 return CommandOutcome.Done;
             case AcknowledgeReclaimCommand acknowledge:
                 foreach (ulong sequence in acknowledge.Sequences)
@@ -32,22 +32,22 @@ internal static class HolderCommands
     }
 
     private static async ValueTask<CommandOutcome> AddAsync(
-        ApplyContext context, AddHolderCommand command, CancellationToken token)
+        ApplyContext context, AddReferenceCommand command, CancellationToken token)
     {
-        byte[] added = StateKeys.Holder(command.Blob, command.NewHolder);
+        byte[] added = StateKeys.ReferenceId(command.Blob, command.NewReference);
         if (await context.Writes.GetAsync(added, token) is not null)
         {
             return CommandOutcome.Done;
         }
 
-        if (await context.Writes.GetAsync(StateKeys.Holder(command.Blob, command.Source), token) is null)
+        if (await context.Writes.GetAsync(StateKeys.ReferenceId(command.Blob, command.Source), token) is null)
         {
-            if (!await IsSoleHolderAsync(context, command, token))
+            if (!await IsSoleReferenceAsync(context, command, token))
             {
                 return new CommandOutcome(MetadataError.NoSuchKey);
             }
 
-            context.Writes.Set(StateKeys.Holder(command.Blob, command.Source), Present);
+            context.Writes.Set(StateKeys.ReferenceId(command.Blob, command.Source), Present);
         }
 
         context.Writes.Set(added, Present);
@@ -60,10 +60,10 @@ internal static class HolderCommands
     }
 
     /// <summary>Whether the source is a version of the blob's first name, and the blob has no set yet.</summary>
-    private static async ValueTask<bool> IsSoleHolderAsync(
-        ApplyContext context, AddHolderCommand command, CancellationToken token)
+    private static async ValueTask<bool> IsSoleReferenceAsync(
+        ApplyContext context, AddReferenceCommand command, CancellationToken token)
     {
-        if (await context.IsAnyAsync(StateKeys.HolderPrefix(command.Blob), token))
+        if (await context.IsAnyAsync(StateKeys.ReferencePrefix(command.Blob), token))
         {
             return false;
         }
@@ -74,7 +74,7 @@ internal static class HolderCommands
 
         bool IsSource(ObjectEntry? home) =>
             home is { Kind: EntryKind.Object, Handle.Home: null }
-            && home.HolderId == command.Source
+            && home.ReferenceId == command.Source
             && home.Handle.Id == command.Blob;
     }
 }

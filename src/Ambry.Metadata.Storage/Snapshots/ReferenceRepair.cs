@@ -15,7 +15,7 @@ namespace Ambry.Metadata.Storage.Snapshots;
 /// </summary>
 /// <param name="shards">All of them, by number.</param>
 /// <param name="index">Not below that of any shard; changes come behind it.</param>
-internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index)
+internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long index)
 {
     private const int PageItems = 512;
 
@@ -25,7 +25,7 @@ internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index
     private readonly HashSet<BlobId> _pieces = [];
 
     /// <summary>What <see cref="AddAsync"/> takes, in this order: where sets live, and who is in them.</summary>
-    public static IReadOnlyList<byte> Tables { get; } = [StateKeys.HomeOfTable, StateKeys.HolderTable];
+    public static IReadOnlyList<byte> Tables { get; } = [StateKeys.HomeOfTable, StateKeys.ReferenceTable];
 
     /// <summary>Of the last change made.</summary>
     public long Index { get; private set; } = index;
@@ -106,9 +106,9 @@ internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index
         foreach (var group in copies.GroupBy(copy => ShardOf(copy.Handle!.Home!)))
         {
             var context = new ApplyContext(new WriteSet(shards[group.Key]));
-            foreach (var (holder, handle) in group)
+            foreach (var (referenceId, handle) in group)
             {
-                byte[] added = StateKeys.Holder(handle!.Id, holder);
+                byte[] added = StateKeys.ReferenceId(handle!.Id, referenceId);
                 if (await context.Writes.GetAsync(added, token).ConfigureAwait(false) is null)
                 {
                     var home = handle.Home!;
@@ -146,14 +146,14 @@ internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index
         ApplyContext context, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
     {
         context.KeepHome(blob, bucket, key);
-        if (await context.IsAnyAsync(StateKeys.HolderPrefix(blob), token).ConfigureAwait(false))
+        if (await context.IsAnyAsync(StateKeys.ReferencePrefix(blob), token).ConfigureAwait(false))
         {
             return;
         }
 
-        if (await FindFirstHolderAsync(context.Writes, blob, bucket, key, token).ConfigureAwait(false) is { } first)
+        if (await FindFirstReferenceAsync(context.Writes, blob, bucket, key, token).ConfigureAwait(false) is { } first)
         {
-            context.Writes.Set(StateKeys.Holder(blob, first), Present);
+            context.Writes.Set(StateKeys.ReferenceId(blob, first), Present);
         }
         else if (blob.Kind == BlobKind.Composite)
         {
@@ -162,16 +162,16 @@ internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index
     }
 
     /// <summary>The holder of the version that the blob was written for; null when that is not there.</summary>
-    private static async ValueTask<Guid?> FindFirstHolderAsync(
+    private static async ValueTask<Guid?> FindFirstReferenceAsync(
         WriteSet writes, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
     {
         var versions = WalkAsync(writes, StateKeys.Object(bucket, key), StateKeys.OlderEnd(bucket, key), token);
         await foreach (var version in versions.ConfigureAwait(false))
         {
-            var (holder, handle) = Read(version);
+            var (referenceId, handle) = Read(version);
             if (handle is { Home: null } && handle.Id == blob)
             {
-                return holder;
+                return referenceId;
             }
         }
 
@@ -191,13 +191,13 @@ internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index
         var found = await VersionChain.FindAsync(context, bucket, key, VersionRef.Null, token).ConfigureAwait(false);
         if (found?.Entry is { Kind: EntryKind.Object, Handle: { Home: null } old } version
             && (_pieces.Contains(old.Id)
-                || !await context.IsAnyAsync(StateKeys.HolderPrefix(old.Id), token).ConfigureAwait(false)))
+                || !await context.IsAnyAsync(StateKeys.ReferencePrefix(old.Id), token).ConfigureAwait(false)))
         {
             _pieces.Add(old.Id);
             context.KeepHome(old.Id, bucket, key);
-            context.Writes.Set(StateKeys.Holder(old.Id, version.HolderId), Present);
-            context.Writes.Set(StateKeys.Holder(old.Id, composite.Uuid), Present);
-            context.Writes.Set(StateKeys.Holder(composite, old.Id.Uuid), Present);
+            context.Writes.Set(StateKeys.ReferenceId(old.Id, version.ReferenceId), Present);
+            context.Writes.Set(StateKeys.ReferenceId(old.Id, composite.Uuid), Present);
+            context.Writes.Set(StateKeys.ReferenceId(composite, old.Id.Uuid), Present);
         }
 
         byte[] behind = [.. key.Span, 0];
@@ -236,8 +236,8 @@ internal sealed class HolderRepair(IReadOnlyList<IShardState> shards, long index
 
     private int ShardOf(HandleHome home) => SlotMap.ShardOf(home.Bucket, home.Key, shards.Count);
 
-    private static (Guid Holder, BlobHandle? Handle) Read(ShardItem version) =>
-        EntryCodec.TryReadHandle(version.Value.Span, out var holder, out var handle)
-            ? (holder, handle)
+    private static (Guid ReferenceId, BlobReference? Handle) Read(ShardItem version) =>
+        EntryCodec.TryReadBlobReference(version.Value.Span, out var referenceId, out var handle)
+            ? (referenceId, handle)
             : throw new CorruptRecordException("A version of an object does not decode.");
 }

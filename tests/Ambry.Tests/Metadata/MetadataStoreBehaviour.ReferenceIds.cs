@@ -25,18 +25,19 @@ public abstract partial class MetadataStoreBehaviour
     {
         var source = await CommitAsync("source");
         var key = MetadataSamples.Key("source");
-        var holder = _samples.Id();
-        (await Store.AddHolderAsync(Bucket, key, source, holder, Token)).ShouldBe(MetadataError.None);
-        (await Store.AddHolderAsync(Bucket, key, source, holder, Token)).ShouldBe(MetadataError.None);
-        var release = new HolderRelease(source.Handle.Id, new HandleHome(Bucket, key, source.HolderId), holder);
-        (await Store.ReleaseHolderAsync(release, Token)).ShouldBe(MetadataError.None);
-        (await Store.ReleaseHolderAsync(release, Token)).ShouldBe(MetadataError.None);
+        var referenceId = _samples.Id();
+        (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.None);
+        (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.None);
+        var release = new ReferenceRelease(
+            source.Handle.Id, new HandleHome(Bucket, key, source.ReferenceId), referenceId);
+        (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
+        (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
         (await ReclaimAsync()).ShouldBeEmpty();
 
         await CommitAsync("source");
 
         (await ReclaimAsync()).ShouldBe([source.Handle.Id]);
-        (await Store.AddHolderAsync(Bucket, key, source, holder, Token)).ShouldBe(MetadataError.NoSuchKey);
+        (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.NoSuchKey);
     }
 
     [Fact]
@@ -104,9 +105,9 @@ public abstract partial class MetadataStoreBehaviour
             return;
         }
 
-        var home = source.Handle.Home ?? new HandleHome(Bucket, MetadataSamples.Key(from), source.HolderId);
-        var copy = _samples.Entry("copy", new BlobHandle(source.Handle.Id, home));
-        var added = await Store.AddHolderAsync(Bucket, MetadataSamples.Key(from), source, copy.HolderId, Token);
+        var home = source.Handle.Home ?? new HandleHome(Bucket, MetadataSamples.Key(from), source.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, home));
+        var added = await Store.AddReferenceAsync(Bucket, MetadataSamples.Key(from), source, copy.ReferenceId, Token);
         added.ShouldBe(MetadataError.None);
         var condition = isRefused ? new WriteCondition(IfMatch: "never") : default;
         var result = await Store.CommitObjectAsync(Bucket, MetadataSamples.Key(to), copy, condition, Token);
@@ -114,7 +115,7 @@ public abstract partial class MetadataStoreBehaviour
             isRefused ? [MetadataError.PreconditionFailed, MetadataError.NoSuchKey] : [MetadataError.None]);
         if (isRefused)
         {
-            await Store.ReleaseHolderAsync(new HolderRelease(source.Handle.Id, home, copy.HolderId), Token);
+            await Store.ReleaseReferenceAsync(new ReferenceRelease(source.Handle.Id, home, copy.ReferenceId), Token);
         }
     }
 
@@ -133,8 +134,8 @@ public abstract partial class MetadataStoreBehaviour
                 }
                 else
                 {
-                    await Store.ReleaseHolderAsync(item.ReleaseHolder!, Token);
-                    await Store.ReleaseHolderAsync(item.ReleaseHolder!, Token);
+                    await Store.ReleaseReferenceAsync(item.ReleaseReference!, Token);
+                    await Store.ReleaseReferenceAsync(item.ReleaseReference!, Token);
                 }
 
                 await Store.AcknowledgeReclaimAsync(item.Shard, [item.Sequence], Token);

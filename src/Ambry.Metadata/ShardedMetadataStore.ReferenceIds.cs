@@ -9,18 +9,21 @@ namespace Ambry.Metadata;
 /// is gone.</summary>
 public abstract partial class ShardedMetadataStore
 {
-    public ValueTask<MetadataError> AddHolderAsync(
-        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newHolder, CancellationToken token)
+    public ValueTask<MetadataError> AddReferenceAsync(
+        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newReference, CancellationToken token)
     {
         var (bucket, key) = source.Handle.Home is { } home ? (home.Bucket, home.Key) : (sourceBucket, sourceKey);
         ulong version = source.Handle.Home is null ? source.Version : 0;
-        var command = new AddHolderCommand(
-            source.Handle.Id, bucket.Id, key, source.HolderId, newHolder, version);
+        var command = new AddReferenceCommand(
+            source.Handle.Id, bucket.Id, key, source.ReferenceId, newReference, version);
         return ChangeAsync(ShardOf(bucket, key), command, token);
     }
 
-    public ValueTask<MetadataError> ReleaseHolderAsync(HolderRelease release, CancellationToken token) => ChangeAsync(
-        ShardOf(release.Home.Bucket, release.Home.Key), new ReleaseHolderCommand(release.Blob, release.Holder), token);
+    public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
+        ChangeAsync(
+        ShardOf(release.Home.Bucket, release.Home.Key),
+        new ReleaseReferenceCommand(release.Blob, release.ReferenceId),
+        token);
 
     public async ValueTask<IReadOnlyList<ReclaimItem>> ReadReclaimQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token)

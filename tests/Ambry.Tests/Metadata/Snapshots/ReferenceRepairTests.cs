@@ -10,7 +10,7 @@ using Xunit;
 namespace Ambry.Tests.Metadata.Snapshots;
 
 /// <summary>Objects that come to share their blobs between the readings of two shards.</summary>
-public sealed class HolderRepairTests
+public sealed class ReferenceRepairTests
 {
     private const int Count = 12;
 
@@ -33,7 +33,7 @@ public sealed class HolderRepairTests
         });
 
         await using var restored = second;
-        summary.HoldersAdded.ShouldBeInRange(1, Count - 1);
+        summary.ReferencesAdded.ShouldBeInRange(1, Count - 1);
         int there = 0;
         for (int i = 0; i < Count; i++)
         {
@@ -65,7 +65,7 @@ public sealed class HolderRepairTests
         {
             for (int i = 0; i < Count; i++)
             {
-                (await first.AddHolderAsync(bucket, Source(i), sources[i], loans[i], None))
+                (await first.AddReferenceAsync(bucket, Source(i), sources[i], loans[i], None))
                     .ShouldBe(MetadataError.None);
             }
         });
@@ -76,8 +76,8 @@ public sealed class HolderRepairTests
             var blob = sources[i].Handle.Id;
             await second.DeleteObjectAsync(bucket, Source(i), default, null, None);
             (await ReclaimAsync(second)).ShouldBeEmpty();
-            var home = new HandleHome(bucket, Source(i), sources[i].HolderId);
-            await second.ReleaseHolderAsync(new HolderRelease(blob, home, loans[i]), None);
+            var home = new HandleHome(bucket, Source(i), sources[i].ReferenceId);
+            await second.ReleaseReferenceAsync(new ReferenceRelease(blob, home, loans[i]), None);
             (await ReclaimAsync(second)).ShouldBe([blob]);
         }
     }
@@ -102,12 +102,12 @@ public sealed class HolderRepairTests
             for (int i = 0; i < Count; i++)
             {
                 var appended = await first.ExchangeObjectAsync(
-                    bucket, Source(i), sources[i].HolderId, Composite(), absorbs: true, keepsTags: true, None);
+                    bucket, Source(i), sources[i].ReferenceId, Composite(), absorbs: true, keepsTags: true, None);
                 await CopyAsync(first, bucket, i, appended.Entry!);
                 var (upload, part) = uploads[i];
                 var completed = await first.CompleteUploadAsync(
                     bucket, upload.Key, upload.Id, [part], Composite(), default, None);
-                (await first.AddHolderAsync(bucket, upload.Key, completed.Entry!, _samples.Id(), None))
+                (await first.AddReferenceAsync(bucket, upload.Key, completed.Entry!, _samples.Id(), None))
                     .ShouldBe(MetadataError.None);
             }
         });
@@ -132,7 +132,7 @@ public sealed class HolderRepairTests
         ObjectEntry Composite()
         {
             var blob = _samples.Blob();
-            return _samples.Entry("composite", new BlobHandle(new BlobId(
+            return _samples.Entry("composite", new BlobReference(new BlobId(
                 blob.Origin, blob.Account, blob.Container, blob.Partition, BlobKind.Composite, blob.Uuid)));
         }
     }
@@ -175,9 +175,9 @@ public sealed class HolderRepairTests
 
     private async Task CopyAsync(LocalMetadataStore store, BucketRecord bucket, int i, ObjectEntry source)
     {
-        var home = new HandleHome(bucket, Source(i), source.HolderId);
-        var copy = _samples.Entry("copy", new BlobHandle(source.Handle.Id, home));
-        (await store.AddHolderAsync(bucket, Source(i), source, copy.HolderId, None)).ShouldBe(MetadataError.None);
+        var home = new HandleHome(bucket, Source(i), source.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, home));
+        (await store.AddReferenceAsync(bucket, Source(i), source, copy.ReferenceId, None)).ShouldBe(MetadataError.None);
         await BackupTesting.CommitAsync(store, bucket, Copy(i), copy);
     }
 
@@ -200,7 +200,7 @@ public sealed class HolderRepairTests
                     }
                     else
                     {
-                        await store.ReleaseHolderAsync(item.ReleaseHolder!, None);
+                        await store.ReleaseReferenceAsync(item.ReleaseReference!, None);
                     }
 
                     await store.AcknowledgeReclaimAsync(shard, [item.Sequence], None);

@@ -5,12 +5,12 @@ namespace Ambry.Testing.Metadata;
 
 public sealed partial class ModelMetadataStore
 {
-    private readonly Dictionary<BlobId, (BucketId Bucket, ObjectKey Key, HashSet<Guid> Holders)> _sets = [];
+    private readonly Dictionary<BlobId, (BucketId Bucket, ObjectKey Key, HashSet<Guid> ReferenceIds)> _sets = [];
     private readonly List<ReclaimItem> _queue = [];
     private ulong _lastSequence;
 
-    public ValueTask<MetadataError> AddHolderAsync(
-        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newHolder, CancellationToken token)
+    public ValueTask<MetadataError> AddReferenceAsync(
+        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newReference, CancellationToken token)
     {
         lock (_gate)
         {
@@ -18,32 +18,32 @@ public sealed partial class ModelMetadataStore
             {
                 bool isHeld = source.Handle.Home is null && VersionsOf(sourceBucket, sourceKey).Exists(version =>
                     version.Version == source.Version
-                    && version.HolderId == source.HolderId
+                    && version.ReferenceId == source.ReferenceId
                     && version.Handle == source.Handle);
                 if (!isHeld)
                 {
                     return ValueTask.FromResult(MetadataError.NoSuchKey);
                 }
 
-                set = (sourceBucket.Id, sourceKey, [source.HolderId]);
+                set = (sourceBucket.Id, sourceKey, [source.ReferenceId]);
                 _sets[source.Handle.Id] = set;
             }
 
-            if (!set.Holders.Contains(newHolder) && !set.Holders.Contains(source.HolderId))
+            if (!set.ReferenceIds.Contains(newReference) && !set.ReferenceIds.Contains(source.ReferenceId))
             {
                 return ValueTask.FromResult(MetadataError.NoSuchKey);
             }
 
-            set.Holders.Add(newHolder);
+            set.ReferenceIds.Add(newReference);
             return ValueTask.FromResult(MetadataError.None);
         }
     }
 
-    public ValueTask<MetadataError> ReleaseHolderAsync(HolderRelease release, CancellationToken token)
+    public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token)
     {
         lock (_gate)
         {
-            RemoveHolder(release.Blob, release.Holder);
+            RemoveReference(release.Blob, release.ReferenceId);
             return ValueTask.FromResult(MetadataError.None);
         }
     }
@@ -75,19 +75,19 @@ public sealed partial class ModelMetadataStore
         {
             var kind = PartsAt(bucket, key).Contains(blob) ? HoldKind.Part
                 : VersionBlobsAt(bucket, key).Contains(blob) ? HoldKind.Version
-                : _sets.ContainsKey(blob) ? HoldKind.HolderSet
+                : _sets.ContainsKey(blob) ? HoldKind.ReferenceSet
                 : _queue.Exists(item => item.DeleteBlob == blob) ? HoldKind.Queued
                 : HoldKind.Free;
             return ValueTask.FromResult(new HoldResult(MetadataError.None, kind));
         }
     }
 
-    public ValueTask<HoldersResult> ListHoldersAsync(BucketId bucket, ObjectKey key, CancellationToken token)
+    public ValueTask<ReferencesResult> ListReferencesAsync(BucketId bucket, ObjectKey key, CancellationToken token)
     {
         lock (_gate)
         {
             var sets = _sets.Where(set => set.Value.Bucket == bucket && set.Value.Key == key).Select(set => set.Key);
-            return ValueTask.FromResult(new HoldersResult(
+            return ValueTask.FromResult(new ReferencesResult(
                 MetadataError.None,
                 [.. PartsAt(bucket, key).Concat(VersionBlobsAt(bucket, key)).Concat(sets).Distinct()]));
         }
@@ -99,7 +99,7 @@ public sealed partial class ModelMetadataStore
         lock (_gate)
         {
             return ValueTask.FromResult(All(shard, _sets.SelectMany(
-                set => set.Value.Holders.Select(holder => new BlobReference(set.Key, holder)))));
+                set => set.Value.ReferenceIds.Select(referenceId => new ReferenceKey(set.Key, referenceId)))));
         }
     }
 
@@ -110,22 +110,22 @@ public sealed partial class ModelMetadataStore
         {
             return ValueTask.FromResult(All(shard, _versions.Values.SelectMany(versions => versions)
                 .Where(version => version.Kind == EntryKind.Object)
-                .Select(version => new BlobReference(version.Handle.Id, version.HolderId))));
+                .Select(version => new ReferenceKey(version.Handle.Id, version.ReferenceId))));
         }
     }
 
     public ValueTask<MetadataError> ReleaseSharedAsync(
-        int shard, BlobReference reference, CancellationToken token)
+        int shard, ReferenceKey reference, CancellationToken token)
     {
         lock (_gate)
         {
-            RemoveHolder(reference.Blob, reference.Holder);
+            RemoveReference(reference.Blob, reference.ReferenceId);
             return ValueTask.FromResult(MetadataError.None);
         }
     }
 
     /// <summary>The model keeps them all together: with the first shard.</summary>
-    private static ReferencePage All(int shard, IEnumerable<BlobReference> references) =>
+    private static ReferencePage All(int shard, IEnumerable<ReferenceKey> references) =>
         new(MetadataError.None, shard == 0 ? [.. references] : [], default);
 
     private IEnumerable<BlobId> PartsAt(BucketId bucket, ObjectKey key) => _uploads
@@ -148,11 +148,11 @@ public sealed partial class ModelMetadataStore
         if (entry.Handle.Home is { } home)
         {
             _queue.Add(new ReclaimItem(
-                0, ++_lastSequence, null, new HolderRelease(entry.Handle.Id, home, entry.HolderId)));
+                0, ++_lastSequence, null, new ReferenceRelease(entry.Handle.Id, home, entry.ReferenceId)));
         }
         else if (_sets.ContainsKey(entry.Handle.Id))
         {
-            RemoveHolder(entry.Handle.Id, entry.HolderId);
+            RemoveReference(entry.Handle.Id, entry.ReferenceId);
         }
         else
         {
@@ -160,9 +160,9 @@ public sealed partial class ModelMetadataStore
         }
     }
 
-    private void RemoveHolder(BlobId blob, Guid holder)
+    private void RemoveReference(BlobId blob, Guid referenceId)
     {
-        if (_sets.TryGetValue(blob, out var set) && set.Holders.Remove(holder) && set.Holders.Count == 0)
+        if (_sets.TryGetValue(blob, out var set) && set.ReferenceIds.Remove(referenceId) && set.ReferenceIds.Count == 0)
         {
             _sets.Remove(blob);
             QueueDeletion(blob);

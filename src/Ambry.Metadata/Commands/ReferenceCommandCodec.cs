@@ -4,22 +4,22 @@ using Ambry.Metadata.Codec;
 namespace Ambry.Metadata.Commands;
 
 /// <summary>The bodies of the holder and reclaim commands.</summary>
-internal static class HolderCommandCodec
+internal static class ReferenceCommandCodec
 {
     public static void Write(RecordWriter writer, Command command)
     {
         switch (command)
         {
-            case AddHolderCommand add:
+            case AddReferenceCommand add:
                 writer.Blob(add.Blob);
                 ObjectCommandCodec.WriteName(writer, add.HomeBucket, add.HomeKey);
                 writer.Id(add.Source);
-                writer.Id(add.NewHolder);
+                writer.Id(add.NewReference);
                 writer.Number(add.Version);
                 break;
-            case ReleaseHolderCommand release:
+            case ReleaseReferenceCommand release:
                 writer.Blob(release.Blob);
-                writer.Id(release.Holder);
+                writer.Id(release.ReferenceId);
                 break;
             case AcknowledgeReclaimCommand acknowledge:
                 writer.Count(acknowledge.Sequences.Count, RecordLimits.Sequences);
@@ -36,14 +36,14 @@ internal static class HolderCommandCodec
 
     public static Command Read(ref RecordReader reader, CommandKind kind) => kind switch
     {
-        CommandKind.AddVersionHolder => new AddHolderCommand(
+        CommandKind.AddVersionReference => new AddReferenceCommand(
             reader.Blob(),
             BucketCodec.ReadId(ref reader),
             reader.Key(),
             reader.Id(),
             reader.Id(),
             reader.Number()),
-        CommandKind.ReleaseHolder => new ReleaseHolderCommand(reader.Blob(), reader.Id()),
+        CommandKind.ReleaseReference => new ReleaseReferenceCommand(reader.Blob(), reader.Id()),
         _ => new AcknowledgeReclaimCommand(ReadSequences(ref reader)),
     };
 
