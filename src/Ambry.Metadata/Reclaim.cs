@@ -10,4 +10,4 @@ namespace Ambry.Metadata;
 /// <param name="ReleaseReference">A holder to take out of a holder set that lives in another shard.</param>
 public sealed record ReclaimItem(int Shard, ulong Sequence, BlobId? DeleteBlob, ReferenceRelease? ReleaseReference);
 
-public sealed record ReferenceRelease(BlobId Blob, HandleHome Home, Guid ReferenceId);
+public sealed record ReferenceRelease(BlobId Blob, OwningKey OwningKey, Guid ReferenceId);

@@ -12,8 +12,10 @@ public abstract partial class ShardedMetadataStore
     public ValueTask<MetadataError> AddReferenceAsync(
         BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newReference, CancellationToken token)
     {
-        var (bucket, key) = source.Handle.Home is { } home ? (home.Bucket, home.Key) : (sourceBucket, sourceKey);
-        ulong version = source.Handle.Home is null ? source.Version : 0;
+        var (bucket, key) = source.Handle.OwningKey is { } owningKey
+            ? (owningKey.Bucket, owningKey.Key)
+            : (sourceBucket, sourceKey);
+        ulong version = source.Handle.OwningKey is null ? source.Version : 0;
         var command = new AddReferenceCommand(
             source.Handle.Id, bucket.Id, key, source.ReferenceId, newReference, version);
         return ChangeAsync(ShardOf(bucket, key), command, token);
@@ -21,7 +23,7 @@ public abstract partial class ShardedMetadataStore
 
     public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
         ChangeAsync(
-        ShardOf(release.Home.Bucket, release.Home.Key),
+        ShardOf(release.OwningKey.Bucket, release.OwningKey.Key),
         new ReleaseReferenceCommand(release.Blob, release.ReferenceId),
         token);
 

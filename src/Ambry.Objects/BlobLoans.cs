@@ -28,8 +28,8 @@ internal sealed class BlobLoans(
 
         var key = new ObjectKey(source.Path.Key);
         var referenceId = ids.NextId();
-        var home = entry.Handle.Home ?? new HandleHome(bucket, key, entry.ReferenceId);
-        var release = new ReferenceRelease(entry.Handle.Id, home, referenceId);
+        var owningKey = entry.Handle.OwningKey ?? new OwningKey(bucket, key, entry.ReferenceId);
+        var release = new ReferenceRelease(entry.Handle.Id, owningKey, referenceId);
         var (error, pieces) = await PiecesOfAsync(entry, token);
         if (error != ObjectError.None)
         {

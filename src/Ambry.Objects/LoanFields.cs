@@ -16,17 +16,17 @@ internal static class LoanFields
 
     public static void Write(ArrayBufferWriter<byte> output, ReferenceRelease loan)
     {
-        var bucket = loan.Home.Bucket;
+        var bucket = loan.OwningKey.Bucket;
         Span<byte> head = output.GetSpan(FixedLength);
         loan.Blob.Write(head);
         head = head[BlobId.EncodedLength..];
         loan.ReferenceId.TryWriteBytes(head, bigEndian: true, out _);
-        loan.Home.FirstReference.TryWriteBytes(head[16..], bigEndian: true, out _);
+        loan.OwningKey.FirstReference.TryWriteBytes(head[16..], bigEndian: true, out _);
         BinaryPrimitives.WriteUInt32LittleEndian(head[32..], bucket.Id.Value);
         BinaryPrimitives.WriteInt32LittleEndian(head[36..], bucket.Width);
         BinaryPrimitives.WriteInt64LittleEndian(head[40..], bucket.CreatedAt.ToUnixTimeMilliseconds());
         output.Advance(FixedLength);
-        WriteBytes(output, loan.Home.Key.Span);
+        WriteBytes(output, loan.OwningKey.Key.Span);
         WriteText(output, bucket.Name);
         WriteText(output, bucket.Owner);
         WriteText(output, bucket.Region);
@@ -52,8 +52,8 @@ internal static class LoanFields
 
         var id = new BucketId(BinaryPrimitives.ReadUInt32LittleEndian(head[32..]));
         var bucket = new BucketRecord(id, name, created, owner, region, width);
-        var home = new HandleHome(bucket, new ObjectKey(key), new Guid(head.Slice(16, 16), bigEndian: true));
-        loan = new ReferenceRelease(blob, home, new Guid(head[..16], bigEndian: true));
+        var owningKey = new OwningKey(bucket, new ObjectKey(key), new Guid(head.Slice(16, 16), bigEndian: true));
+        loan = new ReferenceRelease(blob, owningKey, new Guid(head[..16], bigEndian: true));
         return true;
     }
 }

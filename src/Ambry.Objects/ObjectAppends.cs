@@ -31,7 +31,7 @@ internal sealed class ObjectAppends(
         }
 
         // A copy shares its bytes, and those count as one part when it goes on alone.
-        if (current.Parts.Count >= PartsMax && current.Entry.Handle.Home is null)
+        if (current.Parts.Count >= PartsMax && current.Entry.Handle.OwningKey is null)
         {
             return ObjectError.TooManyParts;
         }
@@ -67,7 +67,7 @@ internal sealed class ObjectAppends(
     private async ValueTask<Appended> AbsorbAsync(Appending appending, CancellationToken token)
     {
         var old = appending.Current.Entry;
-        if (old.Handle.Home is not null)
+        if (old.Handle.OwningKey is not null)
         {
             return new Appended(ObjectError.Conflict, IsShared: true);
         }

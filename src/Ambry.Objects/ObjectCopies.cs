@@ -57,11 +57,11 @@ internal sealed class ObjectCopies(
         Guid referenceId,
         ObjectKey sourceKey)
     {
-        var home = source.Handle.Home ?? new HandleHome(sourceBucket, sourceKey, source.ReferenceId);
+        var owningKey = source.Handle.OwningKey ?? new OwningKey(sourceBucket, sourceKey, source.ReferenceId);
         var entry = new ObjectEntry
         {
             ReferenceId = referenceId,
-            Handle = new BlobReference(source.Handle.Id, home),
+            Handle = new BlobReference(source.Handle.Id, owningKey),
             SizeBytes = source.SizeBytes,
             ETag = source.ETag,
             LastModified = clock.Now(),
@@ -73,7 +73,7 @@ internal sealed class ObjectCopies(
             Parts = source.Parts,
         };
         var sharing = new SharedBlobs.Sharing(
-            sourceBucket, sourceKey, source, new ReferenceRelease(source.Handle.Id, home, referenceId));
+            sourceBucket, sourceKey, source, new ReferenceRelease(source.Handle.Id, owningKey, referenceId));
         var result = await shared.NameSharedAsync(sharing, () => metadata.CommitObjectAsync(
             targetBucket,
             new ObjectKey(target.Key),

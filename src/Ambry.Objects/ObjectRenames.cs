@@ -89,18 +89,18 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             return new ObjectResult(held, null);
         }
 
-        var home = source.Handle.Home ?? new HandleHome(renaming.Bucket, key, source.ReferenceId);
+        var owningKey = source.Handle.OwningKey ?? new OwningKey(renaming.Bucket, key, source.ReferenceId);
         var mark = request.ClientToken is null ? null : RenameMark.Of(renaming.SourcePath, request, source.ReferenceId);
         var entry = source with
         {
             ReferenceId = referenceId,
-            Handle = new BlobReference(source.Handle.Id, home),
+            Handle = new BlobReference(source.Handle.Id, owningKey),
             Fields = RenameMark.Replace(source.Fields, mark),
             UploadId = null,
         };
         var target = new ObjectKey(renaming.TargetPath.Key);
         var sharing = new SharedBlobs.Sharing(
-            renaming.Bucket, key, source, new ReferenceRelease(source.Handle.Id, home, referenceId));
+            renaming.Bucket, key, source, new ReferenceRelease(source.Handle.Id, owningKey, referenceId));
         return await shared.NameSharedAsync(sharing, () => renaming.Target is { } displaced
             ? metadata.ExchangeObjectAsync(
                 renaming.Bucket,

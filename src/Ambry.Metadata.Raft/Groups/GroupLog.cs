@@ -305,16 +305,16 @@ internal sealed class GroupLog : IGroupLog
 
         var append = new LogAppend(NodeLogKind.Entries, header, Part3: payload);
         var record = await WriteAsync(append, token);
-        var home = new GroupRecord(record.Lsn, record.Position, payload.Length);
+        var owningKey = new GroupRecord(record.Lsn, record.Position, payload.Length);
         var slots = new GroupLogSlot[entries.Count];
         offset = 0;
         for (int i = 0; i < slots.Length; i++)
         {
-            slots[i] = new GroupLogSlot(home, entries[i].Term, offset, entries[i].Payload.Length, entries[i].Kind);
+            slots[i] = new GroupLogSlot(owningKey, entries[i].Term, offset, entries[i].Payload.Length, entries[i].Kind);
             offset += slots[i].Length;
         }
 
-        _node.Cache.Add(home, payload);
+        _node.Cache.Add(owningKey, payload);
         lock (_gate)
         {
             _state.Put(startIndex, slots);

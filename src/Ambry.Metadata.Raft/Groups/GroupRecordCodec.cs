@@ -95,7 +95,7 @@ internal static class GroupRecordCodec
             start > 0 && count > 0 && bytes.Length == EntriesHeaderBytes + ((long)SlotBytes * count),
             record,
             "has not the entries it says");
-        var home = new GroupRecord(record.Header.Lsn, record.Position, record.Part3.Length);
+        var owningKey = new GroupRecord(record.Header.Lsn, record.Position, record.Part3.Length);
         var slots = new GroupLogSlot[count];
         long offset = 0;
         for (int i = 0; i < count; i++)
@@ -105,7 +105,7 @@ internal static class GroupRecordCodec
             int length = BinaryPrimitives.ReadInt32LittleEndian(slot[8..]);
             Require(
                 term >= 0 && length >= 0 && offset + length <= record.Part3.Length, record, "has a false entry");
-            slots[i] = new GroupLogSlot(home, term, (int)offset, length, slot[12]);
+            slots[i] = new GroupLogSlot(owningKey, term, (int)offset, length, slot[12]);
             offset += length;
         }
 

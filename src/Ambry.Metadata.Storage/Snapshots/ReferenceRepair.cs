@@ -25,7 +25,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     private readonly HashSet<BlobId> _pieces = [];
 
     /// <summary>What <see cref="AddAsync"/> takes, in this order: where sets live, and who is in them.</summary>
-    public static IReadOnlyList<byte> Tables { get; } = [StateKeys.HomeOfTable, StateKeys.ReferenceTable];
+    public static IReadOnlyList<byte> Tables { get; } = [StateKeys.OwningKeyOfTable, StateKeys.ReferenceTable];
 
     /// <summary>Of the last change made.</summary>
     public long Index { get; private set; } = index;
@@ -52,9 +52,9 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
                 continue;
             }
 
-            if (item.Key.Span[0] == StateKeys.HomeOfTable)
+            if (item.Key.Span[0] == StateKeys.OwningKeyOfTable)
             {
-                var (bucket, key) = StoredValues.Home(item.Value);
+                var (bucket, key) = StoredValues.OwningKey(item.Value);
                 await BeginSetAsync(context, blob, bucket, key, token).ConfigureAwait(false);
             }
             else
@@ -102,8 +102,8 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
 
     private async ValueTask AddCopiesAsync(IReadOnlyList<ShardItem> versions, CancellationToken token)
     {
-        var copies = versions.Select(Read).Where(held => held.Handle?.Home is not null);
-        foreach (var group in copies.GroupBy(copy => ShardOf(copy.Handle!.Home!)))
+        var copies = versions.Select(Read).Where(held => held.Handle?.OwningKey is not null);
+        foreach (var group in copies.GroupBy(copy => ShardOf(copy.Handle!.OwningKey!)))
         {
             var context = new ApplyContext(new WriteSet(shards[group.Key]));
             foreach (var (referenceId, handle) in group)
@@ -111,8 +111,9 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
                 byte[] added = StateKeys.ReferenceId(handle!.Id, referenceId);
                 if (await context.Writes.GetAsync(added, token).ConfigureAwait(false) is null)
                 {
-                    var home = handle.Home!;
-                    await BeginSetAsync(context, handle.Id, home.Bucket.Id, home.Key, token).ConfigureAwait(false);
+                    var owningKey = handle.OwningKey!;
+                    await BeginSetAsync(context, handle.Id, owningKey.Bucket.Id, owningKey.Key, token)
+                        .ConfigureAwait(false);
                     context.Writes.Set(added, Present);
                     Added++;
                 }
@@ -145,7 +146,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     private async ValueTask BeginSetAsync(
         ApplyContext context, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
     {
-        context.KeepHome(blob, bucket, key);
+        context.KeepOwningKey(blob, bucket, key);
         if (await context.IsAnyAsync(StateKeys.ReferencePrefix(blob), token).ConfigureAwait(false))
         {
             return;
@@ -169,7 +170,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         await foreach (var version in versions.ConfigureAwait(false))
         {
             var (referenceId, handle) = Read(version);
-            if (handle is { Home: null } && handle.Id == blob)
+            if (handle is { OwningKey: null } && handle.Id == blob)
             {
                 return referenceId;
             }
@@ -189,12 +190,12 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         ApplyContext context, BlobId composite, BucketId bucket, ObjectKey key, CancellationToken token)
     {
         var found = await VersionChain.FindAsync(context, bucket, key, VersionRef.Null, token).ConfigureAwait(false);
-        if (found?.Entry is { Kind: EntryKind.Object, Handle: { Home: null } old } version
+        if (found?.Entry is { Kind: EntryKind.Object, Handle: { OwningKey: null } old } version
             && (_pieces.Contains(old.Id)
                 || !await context.IsAnyAsync(StateKeys.ReferencePrefix(old.Id), token).ConfigureAwait(false)))
         {
             _pieces.Add(old.Id);
-            context.KeepHome(old.Id, bucket, key);
+            context.KeepOwningKey(old.Id, bucket, key);
             context.Writes.Set(StateKeys.ReferenceId(old.Id, version.ReferenceId), Present);
             context.Writes.Set(StateKeys.ReferenceId(old.Id, composite.Uuid), Present);
             context.Writes.Set(StateKeys.ReferenceId(composite, old.Id.Uuid), Present);
@@ -234,7 +235,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         }
     }
 
-    private int ShardOf(HandleHome home) => SlotMap.ShardOf(home.Bucket, home.Key, shards.Count);
+    private int ShardOf(OwningKey owningKey) => SlotMap.ShardOf(owningKey.Bucket, owningKey.Key, shards.Count);
 
     private static (Guid ReferenceId, BlobReference? Handle) Read(ShardItem version) =>
         EntryCodec.TryReadBlobReference(version.Value.Span, out var referenceId, out var handle)

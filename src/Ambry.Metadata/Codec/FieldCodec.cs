@@ -92,17 +92,17 @@ internal static class FieldCodec
     public static void WriteBlobReference(RecordWriter writer, BlobReference handle)
     {
         writer.Blob(handle.Id);
-        writer.Bool(handle.Home is not null);
-        if (handle.Home is not null)
+        writer.Bool(handle.OwningKey is not null);
+        if (handle.OwningKey is not null)
         {
-            WriteHome(writer, handle.Home);
+            WriteOwningKey(writer, handle.OwningKey);
         }
     }
 
     public static BlobReference ReadBlobReference(ref RecordReader reader)
     {
         var id = reader.Blob();
-        return new BlobReference(id, reader.Bool() ? ReadHome(ref reader) : null);
+        return new BlobReference(id, reader.Bool() ? ReadOwningKey(ref reader) : null);
     }
 
     public static void SkipBlobReference(ref RecordReader reader)
@@ -116,14 +116,14 @@ internal static class FieldCodec
         }
     }
 
-    public static void WriteHome(RecordWriter writer, HandleHome home)
+    public static void WriteOwningKey(RecordWriter writer, OwningKey owningKey)
     {
-        BucketCodec.Write(writer, home.Bucket);
-        writer.Key(home.Key);
-        writer.Id(home.FirstReference);
+        BucketCodec.Write(writer, owningKey.Bucket);
+        writer.Key(owningKey.Key);
+        writer.Id(owningKey.FirstReference);
     }
 
-    public static HandleHome ReadHome(ref RecordReader reader) =>
+    public static OwningKey ReadOwningKey(ref RecordReader reader) =>
         new(BucketCodec.Read(ref reader), reader.Key(), reader.Id());
 
     public static void WriteCondition(RecordWriter writer, WriteCondition condition)

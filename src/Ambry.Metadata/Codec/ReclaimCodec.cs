@@ -24,7 +24,7 @@ internal static class ReclaimCodec
         writer.Byte(Version);
         writer.Byte(ReleaseReference);
         writer.Blob(release.Blob);
-        FieldCodec.WriteHome(writer, release.Home);
+        FieldCodec.WriteOwningKey(writer, release.OwningKey);
         writer.Id(release.ReferenceId);
         return writer.ToArray();
     }
@@ -40,8 +40,8 @@ internal static class ReclaimCodec
                 break;
             case ReleaseReference:
                 var blob = reader.Blob();
-                var home = FieldCodec.ReadHome(ref reader);
-                item = new ReclaimItem(shard, sequence, null, new ReferenceRelease(blob, home, reader.Id()));
+                var owningKey = FieldCodec.ReadOwningKey(ref reader);
+                item = new ReclaimItem(shard, sequence, null, new ReferenceRelease(blob, owningKey, reader.Id()));
                 break;
             default:
                 reader.Fail();

@@ -141,8 +141,8 @@ internal readonly record struct UsedPart(int Number, BlobId Blob);
 /// <param name="Version">Of the source when it is the blob's first name; 0 for the current one.</param>
 internal sealed record AddReferenceCommand(
     BlobId Blob,
-    BucketId HomeBucket,
-    ObjectKey HomeKey,
+    BucketId OwningBucket,
+    ObjectKey OwningObjectKey,
     Guid Source,
     Guid NewReference,
     ulong Version = 0) : Command(CommandKind.AddVersionReference);

@@ -12,7 +12,7 @@ internal static class ReferenceCommandCodec
         {
             case AddReferenceCommand add:
                 writer.Blob(add.Blob);
-                ObjectCommandCodec.WriteName(writer, add.HomeBucket, add.HomeKey);
+                ObjectCommandCodec.WriteName(writer, add.OwningBucket, add.OwningObjectKey);
                 writer.Id(add.Source);
                 writer.Id(add.NewReference);
                 writer.Number(add.Version);

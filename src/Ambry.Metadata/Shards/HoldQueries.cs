@@ -65,7 +65,7 @@ internal static class HoldQueries
                 StateKeys.ReferencePrefix(blob),
                 StateKeys.Successor(StateKeys.ReferencePrefix(blob))!,
                 _ => blob)
-            : Of(StateKeys.HomeTable, HoldKind.ReferenceSet, ReadHome);
+            : Of(StateKeys.OwningKeyTable, HoldKind.ReferenceSet, ReadOwningKey);
         return
         [
             Of(StateKeys.PartTable, HoldKind.Part, item => StoredValues.Part(item.Value).Blob),
@@ -85,7 +85,7 @@ internal static class HoldQueries
             ? blob
             : throw new CorruptRecordException("A stored version of an object does not decode.");
 
-    private static BlobId? ReadHome(ShardItem item) =>
+    private static BlobId? ReadOwningKey(ShardItem item) =>
         BlobId.TryRead(item.Key.Span[^BlobId.EncodedLength..], out var blob)
             ? blob
             : throw new CorruptRecordException("A key of a holder set's home holds no blob.");

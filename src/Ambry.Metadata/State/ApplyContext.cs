@@ -51,9 +51,9 @@ internal sealed class ApplyContext(WriteSet writes)
             return;
         }
 
-        if (entry.Handle.Home is { } home)
+        if (entry.Handle.OwningKey is { } owningKey)
         {
-            var release = new ReferenceRelease(entry.Handle.Id, home, entry.ReferenceId);
+            var release = new ReferenceRelease(entry.Handle.Id, owningKey, entry.ReferenceId);
             await EnqueueAsync(ReclaimCodec.Encode(release), token);
         }
         else if (await IsAnyAsync(StateKeys.ReferencePrefix(entry.Handle.Id), token))
@@ -78,16 +78,16 @@ internal sealed class ApplyContext(WriteSet writes)
         writes.Remove(key);
         if (!await IsAnyAsync(StateKeys.ReferencePrefix(blob), token))
         {
-            await ForgetHomeAsync(blob, token);
+            await ForgetOwningKeyAsync(blob, token);
             await QueueDeletionAsync(blob, token);
         }
     }
 
     /// <summary>Notes where a holder set lives, so that it is found by the name of its home.</summary>
-    public void KeepHome(BlobId blob, BucketId bucket, ObjectKey key)
+    public void KeepOwningKey(BlobId blob, BucketId bucket, ObjectKey key)
     {
-        writes.Set(StateKeys.HomeOf(blob), HomeCodec.Encode(bucket, key));
-        writes.Set(StateKeys.Home(bucket, key, blob), new byte[] { 1 });
+        writes.Set(StateKeys.OwningKeyOf(blob), OwningKeyCodec.Encode(bucket, key));
+        writes.Set(StateKeys.OwningKey(bucket, key, blob), new byte[] { 1 });
     }
 
     public ValueTask QueueDeletionAsync(BlobId blob, CancellationToken token) =>
@@ -122,14 +122,14 @@ internal sealed class ApplyContext(WriteSet writes)
 
     public void ChangeSetting(SettingChange change) => _settingChanges.Add(change);
 
-    private async ValueTask ForgetHomeAsync(BlobId blob, CancellationToken token)
+    private async ValueTask ForgetOwningKeyAsync(BlobId blob, CancellationToken token)
     {
-        byte[] homeOf = StateKeys.HomeOf(blob);
-        if (await writes.GetAsync(homeOf, token) is { } bytes)
+        byte[] owningKeyOf = StateKeys.OwningKeyOf(blob);
+        if (await writes.GetAsync(owningKeyOf, token) is { } bytes)
         {
-            var (bucket, key) = StoredValues.Home(bytes);
-            writes.Remove(StateKeys.Home(bucket, key, blob));
-            writes.Remove(homeOf);
+            var (bucket, key) = StoredValues.OwningKey(bytes);
+            writes.Remove(StateKeys.OwningKey(bucket, key, blob));
+            writes.Remove(owningKeyOf);
         }
     }
 

@@ -73,7 +73,7 @@ internal static class ExchangeCommands
         }
 
         bool isShared = command.Absorbs
-            && (current.Handle.Home is not null
+            && (current.Handle.OwningKey is not null
                 || await context.IsAnyAsync(StateKeys.ReferencePrefix(current.Handle.Id), token));
         return isShared ? MetadataError.Shared
             : command.Entry is { } entry && !ObjectTags.AreInBounds(entry.Tags) ? MetadataError.TooLarge

@@ -51,9 +51,9 @@ internal static class ReferenceCommands
         }
 
         context.Writes.Set(added, Present);
-        if (await context.Writes.GetAsync(StateKeys.HomeOf(command.Blob), token) is null)
+        if (await context.Writes.GetAsync(StateKeys.OwningKeyOf(command.Blob), token) is null)
         {
-            context.KeepHome(command.Blob, command.HomeBucket, command.HomeKey);
+            context.KeepOwningKey(command.Blob, command.OwningBucket, command.OwningObjectKey);
         }
 
         return CommandOutcome.Done;
@@ -68,13 +68,14 @@ internal static class ReferenceCommands
             return false;
         }
 
-        return IsSource(await context.FindEntryAsync(command.HomeBucket, command.HomeKey, token))
+        return IsSource(await context.FindEntryAsync(command.OwningBucket, command.OwningObjectKey, token))
             || (command.Version != 0
-                && IsSource(await context.FindOlderAsync(command.HomeBucket, command.HomeKey, command.Version, token)));
+                && IsSource(await context.FindOlderAsync(
+                    command.OwningBucket, command.OwningObjectKey, command.Version, token)));
 
-        bool IsSource(ObjectEntry? home) =>
-            home is { Kind: EntryKind.Object, Handle.Home: null }
-            && home.ReferenceId == command.Source
-            && home.Handle.Id == command.Blob;
+        bool IsSource(ObjectEntry? owningKey) =>
+            owningKey is { Kind: EntryKind.Object, Handle.OwningKey: null }
+            && owningKey.ReferenceId == command.Source
+            && owningKey.Handle.Id == command.Blob;
     }
 }

@@ -21,8 +21,8 @@ internal static class StateKeys
     public const byte UploadTable = 0x20;
     public const byte PartTable = 0x21;
     public const byte ReferenceTable = 0x30;
-    public const byte HomeTable = 0x31;
-    public const byte HomeOfTable = 0x32;
+    public const byte OwningKeyTable = 0x31;
+    public const byte OwningKeyOfTable = 0x32;
     public const byte ReclaimTable = 0x40;
 
     /// <summary>Behind a name in the object table: the current version. Older ones follow it, newest first.</summary>
@@ -128,18 +128,18 @@ internal static class StateKeys
     public static byte[] ReferencePrefix(BlobId blob) => ReferenceId(blob, Guid.Empty)[..^16];
 
     /// <summary>A holder set by its home.</summary>
-    public static byte[] Home(BucketId bucket, ObjectKey key, BlobId blob)
+    public static byte[] OwningKey(BucketId bucket, ObjectKey key, BlobId blob)
     {
-        byte[] state = Name(HomeTable, bucket, key.Span, suffix: BlobId.EncodedLength);
+        byte[] state = Name(OwningKeyTable, bucket, key.Span, suffix: BlobId.EncodedLength);
         blob.Write(state.AsSpan(state.Length - BlobId.EncodedLength));
         return state;
     }
 
     /// <summary>Says where the home of a holder set is.</summary>
-    public static byte[] HomeOf(BlobId blob)
+    public static byte[] OwningKeyOf(BlobId blob)
     {
         byte[] state = new byte[1 + BlobId.EncodedLength];
-        state[0] = HomeOfTable;
+        state[0] = OwningKeyOfTable;
         blob.Write(state.AsSpan(1));
         return state;
     }

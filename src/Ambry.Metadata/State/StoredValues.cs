@@ -35,8 +35,8 @@ internal static class StoredValues
     public static Setting Setting(string name, ReadOnlyMemory<byte> bytes) =>
         SettingCodec.TryDecode(name, bytes.Span, out var setting) ? setting : throw Corrupt("setting");
 
-    public static (BucketId Bucket, ObjectKey Key) Home(ReadOnlyMemory<byte> bytes) =>
-        HomeCodec.TryDecode(bytes.Span, out var bucket, out var key) ? (bucket, key) : throw Corrupt("home");
+    public static (BucketId Bucket, ObjectKey Key) OwningKey(ReadOnlyMemory<byte> bytes) =>
+        OwningKeyCodec.TryDecode(bytes.Span, out var bucket, out var key) ? (bucket, key) : throw Corrupt("home");
 
     private static CorruptRecordException Corrupt(string what) =>
         new($"A stored {what} does not decode: it is damaged, older than format 1, or from a newer release.");

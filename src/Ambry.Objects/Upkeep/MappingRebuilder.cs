@@ -108,14 +108,14 @@ public sealed class MappingRebuilder
     {
         foreach (var loan in run.Loans)
         {
-            if (!run.Records.TryGetValue(loan.Home.Bucket.Name, out var bucket))
+            if (!run.Records.TryGetValue(loan.OwningKey.Bucket.Name, out var bucket))
             {
                 continue;
             }
 
-            var lender = await _metadata.FindObjectAsync(bucket, loan.Home.Key, token);
+            var lender = await _metadata.FindObjectAsync(bucket, loan.OwningKey.Key, token);
             var error = lender.Entry?.Handle.Id == loan.Blob
-                ? await _metadata.AddReferenceAsync(bucket, loan.Home.Key, lender.Entry, loan.ReferenceId, token)
+                ? await _metadata.AddReferenceAsync(bucket, loan.OwningKey.Key, lender.Entry, loan.ReferenceId, token)
                 : MetadataError.None;
             if (error != MetadataError.None)
             {

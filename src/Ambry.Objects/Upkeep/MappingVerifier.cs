@@ -101,9 +101,9 @@ public sealed class MappingVerifier
     {
         walk.Count(entry);
         var found = await walk.Check.CheckAsync(entry.Handle.Id, entry.SizeBytes, token);
-        if (found.Fault is null && entry.Handle.Home is { } home)
+        if (found.Fault is null && entry.Handle.OwningKey is { } owningKey)
         {
-            found = await CheckReferenceAsync(entry, home, token);
+            found = await CheckReferenceAsync(entry, owningKey, token);
         }
 
         bool isFault = found.Fault is not null && await IsStillAsync(walk, key, entry, token);
@@ -117,9 +117,9 @@ public sealed class MappingVerifier
     }
 
     private async ValueTask<CheckedBlob> CheckReferenceAsync(
-        ObjectEntry entry, HandleHome home, CancellationToken token)
+        ObjectEntry entry, OwningKey owningKey, CancellationToken token)
     {
-        var hold = await _metadata.FindHoldsAsync(home.Bucket.Id, home.Key, entry.Handle.Id, token);
+        var hold = await _metadata.FindHoldsAsync(owningKey.Bucket.Id, owningKey.Key, entry.Handle.Id, token);
         return hold.Error != MetadataError.None ? new CheckedBlob(MappingFaultKind.Unavailable, entry.Handle.Id)
             : hold.Kind is HoldKind.Free or HoldKind.Queued
                 ? new CheckedBlob(MappingFaultKind.HolderMissing, entry.Handle.Id)
@@ -234,7 +234,7 @@ public sealed class MappingVerifier
         {
             _names++;
             _bytes += entry.SizeBytes;
-            _copies += entry.Handle.Home is null ? 0 : 1;
+            _copies += entry.Handle.OwningKey is null ? 0 : 1;
         }
 
         public void CountUpload() => _uploads++;

@@ -13,11 +13,11 @@ namespace Ambry.Objects.Upkeep;
 internal sealed class OrphanJudge(
     IMetadataStore mapping, IBlobRouter router, TimeProvider time, OrphanScanOptions options, MappingIdentity identity)
 {
-    private const int HomesMax = 64;
-    private const int HomeBlobsMax = 10_000;
+    private const int OwningKeysMax = 64;
+    private const int OwningKeyBlobsMax = 10_000;
 
     private readonly BlobFacts _facts = new(router);
-    private readonly Dictionary<(uint Bucket, ObjectKey Key), Home> _homes = [];
+    private readonly Dictionary<(uint Bucket, ObjectKey Key), OwningKey> _owningKeys = [];
 
     /// <param name="isFinal">Whatever may change is asked anew: before a deletion.</param>
     public async ValueTask<ScannedBlob> JudgeAsync(CatalogueBlob blob, bool isFinal, CancellationToken token)
@@ -120,15 +120,15 @@ internal sealed class OrphanJudge(
     private async ValueTask<OrphanVerdict> AskCompositesAsync(
         BlobId blob, BlobAnnotation annotation, bool isFinal, CancellationToken token)
     {
-        var home = await HomeOfAsync(annotation, isFinal, token);
-        if (home.Error != MetadataError.None)
+        var owningKey = await OwningKeyOfAsync(annotation, isFinal, token);
+        if (owningKey.Error != MetadataError.None)
         {
             return OrphanVerdict.MappingUnavailable;
         }
 
         var search = new CompositeSearch(_facts);
         bool isUnknown = false;
-        foreach (var composite in home.Composites)
+        foreach (var composite in owningKey.Composites)
         {
             var found = await search.FindAsync(composite, blob, annotation, token);
             if (found == Containment.Yes)
@@ -146,30 +146,31 @@ internal sealed class OrphanJudge(
     /// What a name holds, asked once for many chunks of one object: an answer counts for all blobs whose writers had
     /// given up by then.
     /// </summary>
-    private async ValueTask<Home> HomeOfAsync(BlobAnnotation annotation, bool isFinal, CancellationToken token)
+    private async ValueTask<OwningKey> OwningKeyOfAsync(
+        BlobAnnotation annotation, bool isFinal, CancellationToken token)
     {
         var at = (annotation.BucketId, new ObjectKey(annotation.Key));
-        if (!isFinal && _homes.TryGetValue(at, out var known) && IsGivenUp(annotation, known.AskedAt))
+        if (!isFinal && _owningKeys.TryGetValue(at, out var known) && IsGivenUp(annotation, known.AskedAt))
         {
             return known;
         }
 
         var askedAt = time.GetUtcNow();
         var referenceIds = await mapping.ListReferencesAsync(new BucketId(annotation.BucketId), at.Item2, token);
-        var home = new Home(
+        var owningKey = new OwningKey(
             referenceIds.Error, askedAt, [.. referenceIds.Blobs.Where(blob => blob.Kind == BlobKind.Composite)]);
-        if (_homes.Count >= HomesMax)
+        if (_owningKeys.Count >= OwningKeysMax)
         {
-            _homes.Clear();
+            _owningKeys.Clear();
         }
 
-        if (home.Error == MetadataError.None && home.Composites.Count <= HomeBlobsMax)
+        if (owningKey.Error == MetadataError.None && owningKey.Composites.Count <= OwningKeyBlobsMax)
         {
-            _homes[at] = home;
+            _owningKeys[at] = owningKey;
         }
 
-        return home;
+        return owningKey;
     }
 
-    private sealed record Home(MetadataError Error, DateTimeOffset AskedAt, IReadOnlyList<BlobId> Composites);
+    private sealed record OwningKey(MetadataError Error, DateTimeOffset AskedAt, IReadOnlyList<BlobId> Composites);
 }

@@ -66,7 +66,7 @@ public sealed partial class ModelMetadataStore
             var error = current is not { Kind: EntryKind.Object } ? MetadataError.NoSuchKey
                 : current.ReferenceId != present ? MetadataError.PreconditionFailed
                 : versions.Count > 1 || !current.IsNull ? MetadataError.Busy
-                : absorbs && (current.Handle.Home is not null || _sets.ContainsKey(current.Handle.Id))
+                : absorbs && (current.Handle.OwningKey is not null || _sets.ContainsKey(current.Handle.Id))
                     ? MetadataError.Shared
                 : entry is not null && !AreTags(entry.Tags) ? MetadataError.TooLarge
                 : MetadataError.None;

@@ -16,7 +16,7 @@ public sealed partial class ModelMetadataStore
         {
             if (!_sets.TryGetValue(source.Handle.Id, out var set))
             {
-                bool isHeld = source.Handle.Home is null && VersionsOf(sourceBucket, sourceKey).Exists(version =>
+                bool isHeld = source.Handle.OwningKey is null && VersionsOf(sourceBucket, sourceKey).Exists(version =>
                     version.Version == source.Version
                     && version.ReferenceId == source.ReferenceId
                     && version.Handle == source.Handle);
@@ -145,10 +145,10 @@ public sealed partial class ModelMetadataStore
             return;
         }
 
-        if (entry.Handle.Home is { } home)
+        if (entry.Handle.OwningKey is { } owningKey)
         {
             _queue.Add(new ReclaimItem(
-                0, ++_lastSequence, null, new ReferenceRelease(entry.Handle.Id, home, entry.ReferenceId)));
+                0, ++_lastSequence, null, new ReferenceRelease(entry.Handle.Id, owningKey, entry.ReferenceId)));
         }
         else if (_sets.ContainsKey(entry.Handle.Id))
         {

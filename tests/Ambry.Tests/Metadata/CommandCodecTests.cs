@@ -9,7 +9,7 @@ namespace Ambry.Tests.Metadata;
 
 public sealed class CommandCodecTests
 {
-    private static readonly BucketRecord Home =
+    private static readonly BucketRecord OwningKey =
         new(new BucketId(7), "home", MetadataSamples.Time, "owner", "eu-1", 4);
 
     private static readonly ImmutableSortedDictionary<string, ReadOnlyMemory<byte>> SomeSettings =
@@ -59,7 +59,7 @@ public sealed class CommandCodecTests
     public void Commands_keep_every_field()
     {
         var samples = new MetadataSamples(3);
-        var entry = samples.FullEntry(Home);
+        var entry = samples.FullEntry(OwningKey);
         var command = new CommitObjectCommand(
             new BucketId(9), MetadataSamples.Key("k"), entry, new WriteCondition("m", "*"));
 
@@ -189,7 +189,7 @@ public sealed class CommandCodecTests
     private static IEnumerable<CodecSample> Samples()
     {
         var samples = new MetadataSamples(1);
-        var tagged = samples.FullEntry(Home) with
+        var tagged = samples.FullEntry(OwningKey) with
         {
             IsNull = false,
             Tags = [new NameValue("t", "v")],
@@ -221,7 +221,7 @@ public sealed class CommandCodecTests
             b => UploadCodec.TryDecodePart(b, out var r) ? UploadCodec.EncodePart(r) : null);
         yield return new CodecSample(
             "bucket",
-            BucketCodec.Encode(new StoredBucket(Home with { Settings = SomeSettings }, IsDeleting: true)),
+            BucketCodec.Encode(new StoredBucket(OwningKey with { Settings = SomeSettings }, IsDeleting: true)),
             b => BucketCodec.TryDecode(b, out var r) ? BucketCodec.Encode(r) : null);
         yield return new CodecSample(
             "delete marker",
@@ -233,11 +233,12 @@ public sealed class CommandCodecTests
             b => SettingCodec.TryDecode("map", b, out var r) ? SettingCodec.Encode(r) : null);
         yield return new CodecSample(
             "home",
-            HomeCodec.Encode(bucket, key),
-            b => HomeCodec.TryDecode(b, out var inBucket, out var at) ? HomeCodec.Encode(inBucket, at) : null);
-        var home = new HandleHome(Home, MetadataSamples.Key("first"), samples.Id());
+            OwningKeyCodec.Encode(bucket, key),
+            b =>
+                OwningKeyCodec.TryDecode(b, out var inBucket, out var at) ? OwningKeyCodec.Encode(inBucket, at) : null);
+        var owningKey = new OwningKey(OwningKey, MetadataSamples.Key("first"), samples.Id());
         yield return new CodecSample(
-            "release", ReclaimCodec.Encode(new ReferenceRelease(samples.Blob(), home, samples.Id())), Reclaim);
+            "release", ReclaimCodec.Encode(new ReferenceRelease(samples.Blob(), owningKey, samples.Id())), Reclaim);
         yield return new CodecSample("deletion", ReclaimCodec.Encode(samples.Blob()), Reclaim);
     }
 

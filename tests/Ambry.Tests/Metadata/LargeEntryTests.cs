@@ -11,7 +11,7 @@ namespace Ambry.Tests.Metadata;
 /// <summary>Objects of thousands of parts, and names of thousands of versions: who needs little pays little.</summary>
 public sealed class LargeEntryTests
 {
-    private static readonly BucketRecord Home = new(
+    private static readonly BucketRecord OwningKey = new(
         new BucketId(7), "home", MetadataSamples.Time, "owner", "region", 4);
 
     [Fact]
@@ -129,13 +129,13 @@ public sealed class LargeEntryTests
         for (int i = 0; i < versions; i++)
         {
             var put = new CommitObjectCommand(
-                Home.Id, key, samples.Entry(), default, VersioningMode.Enabled);
+                OwningKey.Id, key, samples.Entry(), default, VersioningMode.Enabled);
             numbers.Add((await ApplyAsync(machine, i + 1, put))[0].Entry!.Version);
         }
 
         numbers.Reverse();
         Command[] deletes = [.. numbers.Select(number =>
-            new DeleteVersionCommand(Home.Id, key, new VersionRef(number), default))];
+            new DeleteVersionCommand(OwningKey.Id, key, new VersionRef(number), default))];
         long before = GC.GetAllocatedBytesForCurrentThread();
         var outcomes = await ApplyAsync(machine, versions + 1, deletes);
         long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
@@ -150,7 +150,7 @@ public sealed class LargeEntryTests
         return machine.ApplyAsync(index, batch, default);
     }
 
-    private static ObjectEntry Entry(int parts) => new MetadataSamples(1).FullEntry(Home) with
+    private static ObjectEntry Entry(int parts) => new MetadataSamples(1).FullEntry(OwningKey) with
     {
         Parts =
         [

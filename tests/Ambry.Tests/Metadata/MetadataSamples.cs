@@ -32,9 +32,9 @@ internal sealed class MetadataSamples(int seed)
         Owner = "owner",
     };
 
-    public ObjectEntry FullEntry(BucketRecord home) => Entry("etag-2") with
+    public ObjectEntry FullEntry(BucketRecord owningKey) => Entry("etag-2") with
     {
-        Handle = new BlobReference(Blob(), new HandleHome(home, Key("first"), Id())),
+        Handle = new BlobReference(Blob(), new OwningKey(owningKey, Key("first"), Id())),
         Version = 77,
         SizeBytes = 1L << 40,
         Headers = [new NameValue("Content-Type", "text/plain"), new NameValue("Cache-Control", "")],

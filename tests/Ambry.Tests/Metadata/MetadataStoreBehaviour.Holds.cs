@@ -56,8 +56,8 @@ public abstract partial class MetadataStoreBehaviour
         var narrow = await CreateBucketAsync("narrow", width: 2);
         var key = MetadataSamples.Key("source");
         var source = (await Store.CommitObjectAsync(narrow, key, _samples.Entry(), default, Token)).Entry!;
-        var home = new HandleHome(narrow, key, source.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, home));
+        var owningKey = new OwningKey(narrow, key, source.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, owningKey));
         await Store.AddReferenceAsync(narrow, key, source, copy.ReferenceId, Token);
         await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("copy"), copy, default, Token);
         await Store.DeleteObjectAsync(narrow, key, default, Token);

@@ -157,8 +157,8 @@ public abstract partial class MetadataStoreBehaviour
             return $"no source {found.Error}";
         }
 
-        var home = source.Handle.Home ?? new HandleHome(side.Bucket, from, source.ReferenceId);
-        var copy = entry with { Handle = new BlobReference(source.Handle.Id, home) };
+        var owningKey = source.Handle.OwningKey ?? new OwningKey(side.Bucket, from, source.ReferenceId);
+        var copy = entry with { Handle = new BlobReference(source.Handle.Id, owningKey) };
         var added = await side.Store.AddReferenceAsync(side.Bucket, from, source, copy.ReferenceId, Token);
         return $"{added} {Show(await side.Store.CommitObjectAsync(side.Bucket, to, copy, default, Token))}";
     }

@@ -29,7 +29,7 @@ public abstract partial class MetadataStoreBehaviour
         (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.None);
         (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.None);
         var release = new ReferenceRelease(
-            source.Handle.Id, new HandleHome(Bucket, key, source.ReferenceId), referenceId);
+            source.Handle.Id, new OwningKey(Bucket, key, source.ReferenceId), referenceId);
         (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
         (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
         (await ReclaimAsync()).ShouldBeEmpty();
@@ -105,8 +105,8 @@ public abstract partial class MetadataStoreBehaviour
             return;
         }
 
-        var home = source.Handle.Home ?? new HandleHome(Bucket, MetadataSamples.Key(from), source.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, home));
+        var owningKey = source.Handle.OwningKey ?? new OwningKey(Bucket, MetadataSamples.Key(from), source.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, owningKey));
         var added = await Store.AddReferenceAsync(Bucket, MetadataSamples.Key(from), source, copy.ReferenceId, Token);
         added.ShouldBe(MetadataError.None);
         var condition = isRefused ? new WriteCondition(IfMatch: "never") : default;
@@ -115,7 +115,8 @@ public abstract partial class MetadataStoreBehaviour
             isRefused ? [MetadataError.PreconditionFailed, MetadataError.NoSuchKey] : [MetadataError.None]);
         if (isRefused)
         {
-            await Store.ReleaseReferenceAsync(new ReferenceRelease(source.Handle.Id, home, copy.ReferenceId), Token);
+            await Store.ReleaseReferenceAsync(
+                new ReferenceRelease(source.Handle.Id, owningKey, copy.ReferenceId), Token);
         }
     }
 

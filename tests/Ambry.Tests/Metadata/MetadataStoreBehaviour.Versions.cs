@@ -282,8 +282,8 @@ public abstract partial class MetadataStoreBehaviour
         await SetModeAsync(VersioningMode.Enabled);
         var old = await CommitAsync("k", "one");
         await CommitAsync("k", "two");
-        var home = new HandleHome(Bucket, MetadataSamples.Key("k"), old.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(old.Handle.Id, home));
+        var owningKey = new OwningKey(Bucket, MetadataSamples.Key("k"), old.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(old.Handle.Id, owningKey));
 
         (await Store.AddReferenceAsync(Bucket, MetadataSamples.Key("k"), old, copy.ReferenceId, Token))
             .ShouldBe(MetadataError.None);

@@ -31,7 +31,7 @@ public sealed class BlobAnnotationTests
 
     private static readonly ReferenceRelease Loan = new(
         new BlobId(new DataCenterId(1), 1, 1, new PartitionId(7), BlobKind.Composite, Guid.AllBitsSet),
-        new HandleHome(
+        new OwningKey(
             new BucketRecord(new BucketId(9), "home", DateTimeOffset.UnixEpoch.AddDays(4), "o", "r", 3),
             new ObjectKey("lender"u8.ToArray()),
             new Guid("0b000000000000000000000000000001")),

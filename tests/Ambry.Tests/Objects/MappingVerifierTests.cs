@@ -107,10 +107,10 @@ public sealed class MappingVerifierTests
         await world.PutWellAsync("name", Small);
         await world.CopyAsync("name", "copy");
         var copy = (await world.Store.FindObjectAsync(Path("copy"), default)).Value!.Entry;
-        var home = copy.Handle.Home!;
+        var owningKey = copy.Handle.OwningKey!;
         await world.Store.DeleteObjectAsync(Path("name"), ObjectsWorld.Deletion, default);
         await world.Metadata.ReleaseReferenceAsync(
-            new ReferenceRelease(copy.Handle.Id, home, copy.ReferenceId), default);
+            new ReferenceRelease(copy.Handle.Id, owningKey, copy.ReferenceId), default);
 
         var report = await VerifyAsync(world);
 

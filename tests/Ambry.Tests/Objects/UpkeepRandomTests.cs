@@ -67,7 +67,7 @@ public sealed class UpkeepRandomTests(ITestOutputHelper output)
         var report = await MappingRebuilderTests.RebuildAsync(world);
         report.Error.ShouldBe(RebuildError.None);
         var after = await MappingRebuilderTests.AllAsync(world);
-        foreach (var (name, seen) in before.Where(pair => pair.Value.Entry.Handle.Home is null))
+        foreach (var (name, seen) in before.Where(pair => pair.Value.Entry.Handle.OwningKey is null))
         {
             after.ShouldContainKey(name);
             if (after[name].Entry.Handle == seen.Entry.Handle)

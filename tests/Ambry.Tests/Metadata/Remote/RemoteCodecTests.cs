@@ -166,21 +166,22 @@ public sealed class RemoteCodecTests
 
     private static IEnumerable<RemoteSample> Answers(MetadataSamples samples)
     {
-        var home = new BucketRecord(new BucketId(7), "home", MetadataSamples.Time, "owner", "eu-1", 4);
+        var owningKey = new BucketRecord(new BucketId(7), "home", MetadataSamples.Time, "owner", "eu-1", 4);
         yield return new RemoteSample(
             "reply",
             new MappingReply(ReplyStatus.NotLeader, Node, new byte[] { 1 }).Encode(),
             bytes => MappingReply.TryDecode(bytes)?.Encode());
         yield return new RemoteSample(
             "outcome",
-            ReplyCodec.Write(new CommandOutcome(MetadataError.None, samples.FullEntry(home), home, 77)).ToArray(),
+            ReplyCodec.Write(
+                new CommandOutcome(MetadataError.None, samples.FullEntry(owningKey), owningKey, 77)).ToArray(),
             bytes => ReplyCodec.TryReadOutcome(bytes) is { } read ? ReplyCodec.Write(read).ToArray() : null);
         ShardRow[] rows = [new(new byte[] { 1 }, new byte[] { 2, 3 }), new(new byte[] { 4 }, null)];
         yield return new RemoteSample(
             "page",
             ReplyCodec.Write(new ShardPage(MetadataError.None, rows, IsTruncated: true, new byte[] { 9 })).ToArray(),
             bytes => ReplyCodec.TryReadPage(bytes) is { } read ? ReplyCodec.Write(read).ToArray() : null);
-        BucketChange[] buckets = [new("home", new StoredBucket(home, IsDeleting: true)), new("gone", null)];
+        BucketChange[] buckets = [new("home", new StoredBucket(owningKey, IsDeleting: true)), new("gone", null)];
         yield return new RemoteSample(
             "changes",
             ReplyCodec.Write(new SystemChangePage(1UL << 40, true, buckets, [new("s", 3), new("t", 0)])).ToArray(),

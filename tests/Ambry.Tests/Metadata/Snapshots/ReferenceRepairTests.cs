@@ -76,8 +76,8 @@ public sealed class ReferenceRepairTests
             var blob = sources[i].Handle.Id;
             await second.DeleteObjectAsync(bucket, Source(i), default, null, None);
             (await ReclaimAsync(second)).ShouldBeEmpty();
-            var home = new HandleHome(bucket, Source(i), sources[i].ReferenceId);
-            await second.ReleaseReferenceAsync(new ReferenceRelease(blob, home, loans[i]), None);
+            var owningKey = new OwningKey(bucket, Source(i), sources[i].ReferenceId);
+            await second.ReleaseReferenceAsync(new ReferenceRelease(blob, owningKey, loans[i]), None);
             (await ReclaimAsync(second)).ShouldBe([blob]);
         }
     }
@@ -175,8 +175,8 @@ public sealed class ReferenceRepairTests
 
     private async Task CopyAsync(LocalMetadataStore store, BucketRecord bucket, int i, ObjectEntry source)
     {
-        var home = new HandleHome(bucket, Source(i), source.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, home));
+        var owningKey = new OwningKey(bucket, Source(i), source.ReferenceId);
+        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, owningKey));
         (await store.AddReferenceAsync(bucket, Source(i), source, copy.ReferenceId, None)).ShouldBe(MetadataError.None);
         await BackupTesting.CommitAsync(store, bucket, Copy(i), copy);
     }

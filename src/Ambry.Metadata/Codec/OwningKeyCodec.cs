@@ -1,7 +1,7 @@
 namespace Ambry.Metadata.Codec;
 
 /// <summary>Where a holder set's home is; docs/formats.md, "Mapping: keys and values of a shard".</summary>
-internal static class HomeCodec
+internal static class OwningKeyCodec
 {
     private const byte Version = 1;
 
