@@ -30,7 +30,7 @@ internal sealed record BlobAnnotation
     private const int FixedLength = 82;
     private const byte ChunkFlag = 1;
     private const int ModeShift = 1;
-    private const byte LoanFlag = 0b1000;
+    private const byte SharedPartFlag = 0b1000;
     private const byte AppendedFlag = 0b10000;
     private const byte KnownFlags = 0b11111;
 
@@ -114,7 +114,7 @@ internal sealed record BlobAnnotation
         BinaryPrimitives.WriteInt64LittleEndian(head[65..], LastModified.ToUnixTimeMilliseconds());
         BinaryPrimitives.WriteInt64LittleEndian(head[73..], BucketCreatedAt.ToUnixTimeMilliseconds());
         head[81] = (byte)(
-            (IsChunk ? ChunkFlag : 0) | ((byte)Mode << ModeShift) | (Loan is null ? 0 : LoanFlag)
+            (IsChunk ? ChunkFlag : 0) | ((byte)Mode << ModeShift) | (Loan is null ? 0 : SharedPartFlag)
             | (IsAppended ? AppendedFlag : 0));
         output.Advance(FixedLength);
         WriteBytes(output, Key.Span);
@@ -127,7 +127,7 @@ internal sealed record BlobAnnotation
         WriteChecksums(output, Checksums);
         if (Loan is not null)
         {
-            LoanFields.Write(output, Loan);
+            SharedPartFields.Write(output, Loan);
         }
 
         return output.WrittenMemory;
@@ -154,14 +154,15 @@ internal sealed record BlobAnnotation
 
         var span = source.Span;
         int at = FixedLength;
-        ReferenceRelease? loan = null;
+        ReferenceRelease? sharedPart = null;
         if (!TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[57..]), out var namedBefore)
             || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[65..]), out var modified)
             || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[73..]), out var created)
             || !TryReadBytes(source, ref at, out var key) || !TryReadText(source, ref at, out string bucket)
             || !TryReadText(source, ref at, out string region) || !TryReadCommon(source, ref at, out var common)
             || !TryReadChecksums(source, ref at, out var checksums)
-            || ((span[81] & LoanFlag) != 0 && !LoanFields.TryRead(source, ref at, out loan)) || at != source.Length)
+            || ((span[81] & SharedPartFlag) != 0 && !SharedPartFields.TryRead(source, ref at, out sharedPart))
+            || at != source.Length)
         {
             return null;
         }
@@ -179,7 +180,7 @@ internal sealed record BlobAnnotation
             IsChunk = (span[81] & ChunkFlag) != 0,
             IsAppended = (span[81] & AppendedFlag) != 0,
             Mode = (VersionMode)((span[81] >> ModeShift) & 0b11),
-            Loan = loan,
+            Loan = sharedPart,
             Key = key,
             BucketName = bucket,
             BucketRegion = region,

@@ -132,7 +132,7 @@ public interface IObjectStore
     /// was replaced meanwhile, or is made of too many pieces.
     /// </summary>
     /// <param name="digest">Of these bytes.</param>
-    ValueTask<Outcome<StoredPart>> LendPartAsync(
+    ValueTask<Outcome<StoredPart>> SharePartAsync(
         StoredObject source,
         ObjectPath path,
         string uploadId,

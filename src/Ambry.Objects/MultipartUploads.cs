@@ -12,7 +12,7 @@ internal sealed class MultipartUploads(
     ObjectClock clock,
     ObjectReads reads,
     PendingBlobs pending,
-    BlobLoans loans)
+    BlobSharedParts sharedParts)
 {
     public async ValueTask<Outcome<MultipartUpload>> CreateUploadAsync(
         ObjectPath path, CreateUploadRequest request, CancellationToken token)
@@ -86,7 +86,7 @@ internal sealed class MultipartUploads(
         return error == MetadataError.None ? EntryTranslation.ToStored(part) : ObjectErrorMap.From(error);
     }
 
-    public async ValueTask<Outcome<StoredPart>> LendPartAsync(
+    public async ValueTask<Outcome<StoredPart>> SharePartAsync(
         StoredObject source,
         ObjectPath path,
         string uploadId,
@@ -108,7 +108,7 @@ internal sealed class MultipartUploads(
             LastModified = clock.Now(),
             Checksums = [.. digest.Checksums.Select(sum => EntryTranslation.ToRecord(sum)!)],
         };
-        var lent = await loans.LendAsync(source, annotation, token);
+        var lent = await sharedParts.LendAsync(source, annotation, token);
         if (lent.Release is not { } release)
         {
             return lent.Error;
@@ -116,7 +116,7 @@ internal sealed class MultipartUploads(
 
         if (pending.IsTooLate(annotation, lent.List.Id))
         {
-            await loans.TakeBackAsync(lent.List.Id, release);
+            await sharedParts.TakeBackAsync(lent.List.Id, release);
             return ObjectError.Unavailable;
         }
 
@@ -130,7 +130,7 @@ internal sealed class MultipartUploads(
         var error = await metadata.PutPartAsync(bucket, upload.Key, upload.Id, part, CancellationToken.None);
         if (error.HadNoEffect())
         {
-            await loans.TakeBackAsync(lent.List.Id, release);
+            await sharedParts.TakeBackAsync(lent.List.Id, release);
         }
 
         return error == MetadataError.None ? EntryTranslation.ToStored(part) : ObjectErrorMap.From(error);

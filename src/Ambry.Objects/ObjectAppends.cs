@@ -16,7 +16,7 @@ internal sealed class ObjectAppends(
     IIdSource ids,
     ObjectClock clock,
     PendingBlobs pending,
-    BlobLoans loans)
+    BlobSharedParts sharedParts)
 {
     /// <summary>S3's limit on the parts of an object; each append makes one.</summary>
     private const int PartsMax = 10_000;
@@ -72,7 +72,7 @@ internal sealed class ObjectAppends(
             return new Appended(ObjectError.Conflict, IsShared: true);
         }
 
-        var (error, parts) = await loans.PartsOfAsync(old, token);
+        var (error, parts) = await sharedParts.PartsOfAsync(old, token);
         if (error != ObjectError.None)
         {
             return new Appended(error);
@@ -93,7 +93,7 @@ internal sealed class ObjectAppends(
     /// <summary>Lists the old content, which belongs to others too, as one part that is lent.</summary>
     private async ValueTask<Appended> BorrowAsync(Appending appending, CancellationToken token)
     {
-        var lent = await loans.LendAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
+        var lent = await sharedParts.LendAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
         if (lent.Release is not { } release)
         {
             return new Appended(lent.Error);
@@ -103,7 +103,7 @@ internal sealed class ObjectAppends(
         var result = await InstallAsync(appending, [lent.List], [summary], absorbs: false, token);
         if (result.HadNoEffect)
         {
-            await loans.TakeBackAsync(lent.List.Id, release);
+            await sharedParts.TakeBackAsync(lent.List.Id, release);
         }
 
         return result;

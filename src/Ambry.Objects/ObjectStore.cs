@@ -39,12 +39,12 @@ public sealed class ObjectStore : IObjectStore
         _reads = new ObjectReads(metadata, router, logger);
         var pending = new PendingBlobs(metadata, router, clock, logger, options ?? new ObjectStoreOptions());
         var shared = new SharedBlobs(metadata, clock, logger);
-        var loans = new BlobLoans(metadata, router, ids, pending, shared);
+        var sharedParts = new BlobSharedParts(metadata, router, ids, pending, shared);
         _writes = new ObjectWrites(metadata, router, ids, clock, _reads, pending);
         _copies = new ObjectCopies(metadata, ids, clock, _reads, shared);
         _renames = new ObjectRenames(metadata, ids, clock, shared);
-        _appends = new ObjectAppends(metadata, router, ids, clock, pending, loans);
-        _uploads = new MultipartUploads(metadata, router, ids, clock, _reads, pending, loans);
+        _appends = new ObjectAppends(metadata, router, ids, clock, pending, sharedParts);
+        _uploads = new MultipartUploads(metadata, router, ids, clock, _reads, pending, sharedParts);
     }
 
     public ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token) =>
@@ -126,14 +126,14 @@ public sealed class ObjectStore : IObjectStore
         ObjectPath path, string uploadId, int partNumber, ObjectContent content, CancellationToken token) =>
         _uploads.PutPartAsync(path, uploadId, partNumber, content, token);
 
-    public ValueTask<Outcome<StoredPart>> LendPartAsync(
+    public ValueTask<Outcome<StoredPart>> SharePartAsync(
         StoredObject source,
         ObjectPath path,
         string uploadId,
         int partNumber,
         ContentDigest digest,
         CancellationToken token) =>
-        _uploads.LendPartAsync(source, path, uploadId, partNumber, digest, token);
+        _uploads.SharePartAsync(source, path, uploadId, partNumber, digest, token);
 
     public ValueTask<Outcome<PartListing>> ListPartsAsync(
         ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token) =>

@@ -29,7 +29,7 @@ public sealed class Reclaimer
 
     private readonly IMetadataStore _metadata;
     private readonly IBlobRouter _router;
-    private readonly LoanReturns _loans;
+    private readonly SharedPartRelease _sharedParts;
     private readonly ILogger _logger;
     private readonly Progress[] _shards;
     private readonly ObjectsMetrics _metrics;
@@ -58,7 +58,7 @@ public sealed class Reclaimer
         _metrics = metrics ?? ObjectsMetrics.None;
         _metadata = metadata;
         _router = router;
-        _loans = new LoanReturns(metadata, router, logger);
+        _sharedParts = new SharedPartRelease(metadata, router, logger);
         _logger = logger;
         _leads = leads;
         _shards = [.. Enumerable.Range(0, metadata.ShardCount).Select(shard => new Progress(shard, time))];
@@ -166,7 +166,7 @@ public sealed class Reclaimer
     {
         if (item.DeleteBlob is { } blob)
         {
-            if (!await _loans.TryReturnAsync(blob, token))
+            if (!await _sharedParts.TryReturnAsync(blob, token))
             {
                 return false;
             }

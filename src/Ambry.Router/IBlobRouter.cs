@@ -83,7 +83,7 @@ public sealed record PutBlobOptions(
 
     /// <summary>Of a stitch: the parts are somebody else's, and deleting the list leaves them. Who writes one sees to
     /// it that they stay.</summary>
-    public bool IsLoan { get; init; }
+    public bool IsSharedPart { get; init; }
 
     /// <summary>
     /// Asked once the content was read to its end, and before anything is said of it: what is kept with the blob in

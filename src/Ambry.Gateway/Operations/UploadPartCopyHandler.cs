@@ -57,7 +57,7 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
         }
 
         var digest = new ContentDigest(ETagOf(source), known is null ? [] : [known]);
-        var lent = await store.LendPartAsync(
+        var lent = await store.SharePartAsync(
             source, call.Path, upload.UploadId, number, digest, call.Aborted);
         return lent.Error == ObjectError.Conflict ? null : lent.Require(call);
     }

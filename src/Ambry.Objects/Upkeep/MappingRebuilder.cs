@@ -58,9 +58,9 @@ public sealed class MappingRebuilder
             error = await InstallAsync(run, winners, token);
         }
 
-        if (run.HasLoans && !options.IsDryRun && error == RebuildError.None)
+        if (run.HasSharedParts && !options.IsDryRun && error == RebuildError.None)
         {
-            run.BeginLoans();
+            run.BeginSharedParts();
             await WalkAsync(run, (_, _) => { }, token);
         }
 
@@ -106,16 +106,17 @@ public sealed class MappingRebuilder
     /// </summary>
     private async ValueTask RestoreReferencesAsync(RebuildRun run, CancellationToken token)
     {
-        foreach (var loan in run.Loans)
+        foreach (var sharedPart in run.SharedParts)
         {
-            if (!run.Records.TryGetValue(loan.OwningKey.Bucket.Name, out var bucket))
+            if (!run.Records.TryGetValue(sharedPart.OwningKey.Bucket.Name, out var bucket))
             {
                 continue;
             }
 
-            var lender = await _metadata.FindObjectAsync(bucket, loan.OwningKey.Key, token);
-            var error = lender.Entry?.Handle.Id == loan.Blob
-                ? await _metadata.AddReferenceAsync(bucket, loan.OwningKey.Key, lender.Entry, loan.ReferenceId, token)
+            var lender = await _metadata.FindObjectAsync(bucket, sharedPart.OwningKey.Key, token);
+            var error = lender.Entry?.Handle.Id == sharedPart.Blob
+                ? await _metadata.AddReferenceAsync(
+                    bucket, sharedPart.OwningKey.Key, lender.Entry, sharedPart.ReferenceId, token)
                 : MetadataError.None;
             if (error != MetadataError.None)
             {
@@ -123,7 +124,7 @@ public sealed class MappingRebuilder
             }
         }
 
-        run.Loans.Clear();
+        run.SharedParts.Clear();
     }
 
     private async ValueTask<bool> TryWalkAsync(
@@ -156,7 +157,7 @@ public sealed class MappingRebuilder
         RebuildRun run, CatalogueBlob blob, Action<BlobAnnotation, CatalogueBlob> found, CancellationToken token)
     {
         // Chunks are reached through their composite.
-        bool isOfUse = run.IsOfLoans ? blob.Id.Kind == BlobKind.Loan : blob.Id.Kind != BlobKind.Chunk;
+        bool isOfUse = run.IsOfSharedParts ? blob.Id.Kind == BlobKind.Loan : blob.Id.Kind != BlobKind.Chunk;
         if (!isOfUse || !run.IsNew(blob.Id))
         {
             return;
@@ -186,9 +187,9 @@ public sealed class MappingRebuilder
             return;
         }
 
-        if (annotation.Loan is { } loan)
+        if (annotation.Loan is { } sharedPart)
         {
-            run.AddLoan(loan);
+            run.AddSharedPart(sharedPart);
         }
 
         if (annotation.PartNumber > 0 || annotation.IsChunk)

@@ -19,7 +19,7 @@ public sealed class OrphanScan
     private readonly IBlobCatalogue _catalogue;
     private readonly IMetadataStore _mapping;
     private readonly IBlobRouter _router;
-    private readonly LoanReturns _loans;
+    private readonly SharedPartRelease _sharedParts;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly ObjectsMetrics _metrics;
@@ -36,7 +36,7 @@ public sealed class OrphanScan
         _catalogue = catalogue;
         _mapping = mapping;
         _router = router;
-        _loans = new LoanReturns(mapping, router, logger);
+        _sharedParts = new SharedPartRelease(mapping, router, logger);
         _time = time;
         _logger = logger;
         _metrics = metrics ?? ObjectsMetrics.None;
@@ -173,7 +173,7 @@ public sealed class OrphanScan
         }
 
         // A composite's loans are blobs that are judged by themselves.
-        bool isReturned = blob.Id.Kind != BlobKind.Loan || await _loans.TryReturnAsync(blob.Id, token);
+        bool isReturned = blob.Id.Kind != BlobKind.Loan || await _sharedParts.TryReturnAsync(blob.Id, token);
         var error = isReturned
             ? await _router.DeleteAsync(blob.Id, DeleteScope.MetadataBlobOnly, token)
             : RouterError.Unavailable;

@@ -36,26 +36,26 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
     }
 
     /// <summary>In the last pass, which gives loans their holders back, once all names are there.</summary>
-    public bool IsOfLoans { get; private set; }
+    public bool IsOfSharedParts { get; private set; }
 
     /// <summary>Whether there is a loan at all.</summary>
-    public bool HasLoans { get; private set; }
+    public bool HasSharedParts { get; private set; }
 
     /// <summary>Of the partition that is walked in that pass.</summary>
-    public List<ReferenceRelease> Loans { get; } = [];
+    public List<ReferenceRelease> SharedParts { get; } = [];
 
-    public void BeginLoans()
+    public void BeginSharedParts()
     {
         BeginPass(isFirst: false);
-        IsOfLoans = true;
+        IsOfSharedParts = true;
     }
 
-    public void AddLoan(ReferenceRelease loan)
+    public void AddSharedPart(ReferenceRelease sharedPart)
     {
-        HasLoans = true;
-        if (IsOfLoans)
+        HasSharedParts = true;
+        if (IsOfSharedParts)
         {
-            Loans.Add(loan);
+            SharedParts.Add(sharedPart);
         }
     }
 

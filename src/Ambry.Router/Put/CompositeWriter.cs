@@ -12,7 +12,7 @@ internal static class CompositeWriter
         IReadOnlyList<BlobPart> parts,
         CancellationToken token)
     {
-        BlobKind kind = options.IsLoan ? BlobKind.Loan : BlobKind.Composite;
+        BlobKind kind = options.IsSharedPart ? BlobKind.Loan : BlobKind.Composite;
         int listsBelow = CompositeFormat.ListsBelow(kind, isNested: false);
         long totalBytes = 0;
         foreach (BlobPart part in parts)

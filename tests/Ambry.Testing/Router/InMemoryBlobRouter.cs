@@ -169,7 +169,7 @@ public sealed class InMemoryBlobRouter(IIdSource ids, TimeProvider time) : IBlob
             foreach (var part in parts)
             {
                 bool isTooDeep = part.Id.Kind == BlobKind.Loan
-                    ? options.IsLoan
+                    ? options.IsSharedPart
                     : _blobs.TryGetValue(part.Id, out var listed) && listed.Parts.Any(inner => inner.Id.IsList);
                 if (!_blobs.ContainsKey(part.Id) || isTooDeep || SizeOf(part.Id) != part.SizeBytes)
                 {
@@ -179,7 +179,7 @@ public sealed class InMemoryBlobRouter(IIdSource ids, TimeProvider time) : IBlob
 
             var metadata = options.Describe?.Invoke() ?? options.UserMetadata;
             Stitches++;
-            var kind = options.IsLoan ? BlobKind.Loan : BlobKind.Composite;
+            var kind = options.IsSharedPart ? BlobKind.Loan : BlobKind.Composite;
             var id = Add(options, kind, new Blob([], [.. parts], metadata, time.GetUtcNow()));
             return new PutBlobResult(RouterError.None, id, parts.Sum(part => part.SizeBytes));
         }

@@ -85,7 +85,7 @@ public sealed class ObjectStoreLendingTests
         await world.PutWellAsync("source", Large);
         string upload = await world.BeginUploadAsync("k");
 
-        var lent = await world.Store.LendPartAsync(
+        var lent = await world.Store.SharePartAsync(
             seen, ObjectsWorld.Path("k"), upload, 1, new ContentDigest("e", []), default);
 
         lent.Error.ShouldBe(ObjectError.Conflict);

@@ -192,7 +192,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     {
         var found = await Store.FindObjectAsync(Path(source), default);
         var digest = new ContentDigest("lent", []);
-        return await Store.LendPartAsync(found.Value!, Path(key), uploadId, number, digest, default);
+        return await Store.SharePartAsync(found.Value!, Path(key), uploadId, number, digest, default);
     }
 
     public async Task<Outcome<StoredObject>> AppendAsync(string key, byte[] bytes) =>

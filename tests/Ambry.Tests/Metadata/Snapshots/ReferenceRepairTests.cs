@@ -58,14 +58,14 @@ public sealed class ReferenceRepairTests
     {
         await using var first = await BackupTesting.OpenAsync(new SimDisk(), shards: 2);
         var (bucket, sources) = await FillAsync(first);
-        var loans = sources.ConvertAll(_ => _samples.Id());
+        var sharedParts = sources.ConvertAll(_ => _samples.Id());
 
         // Only the list that is lent says whose holder it is: no name of the backup does.
         var (second, _) = await RestoreAsync(first, async () =>
         {
             for (int i = 0; i < Count; i++)
             {
-                (await first.AddReferenceAsync(bucket, Source(i), sources[i], loans[i], None))
+                (await first.AddReferenceAsync(bucket, Source(i), sources[i], sharedParts[i], None))
                     .ShouldBe(MetadataError.None);
             }
         });
@@ -77,7 +77,7 @@ public sealed class ReferenceRepairTests
             await second.DeleteObjectAsync(bucket, Source(i), default, null, None);
             (await ReclaimAsync(second)).ShouldBeEmpty();
             var owningKey = new OwningKey(bucket, Source(i), sources[i].ReferenceId);
-            await second.ReleaseReferenceAsync(new ReferenceRelease(blob, owningKey, loans[i]), None);
+            await second.ReleaseReferenceAsync(new ReferenceRelease(blob, owningKey, sharedParts[i]), None);
             (await ReclaimAsync(second)).ShouldBe([blob]);
         }
     }

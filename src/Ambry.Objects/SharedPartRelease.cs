@@ -10,7 +10,7 @@ namespace Ambry.Objects;
 /// with the blob. Whatever stops in between is finished by doing it again; a holder is given back once and for all.
 /// Stateless; thread safe.
 /// </summary>
-internal sealed class LoanReturns(IMetadataStore metadata, IBlobRouter router, ILogger logger)
+internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter router, ILogger logger)
 {
     /// <summary>An object may have 10,000 loans: so many at a time bound what they ask of the mapping.</summary>
     private const int InFlight = 16;
@@ -45,9 +45,9 @@ internal sealed class LoanReturns(IMetadataStore metadata, IBlobRouter router, I
         return isDone;
     }
 
-    private async Task<bool> TryReturnOneAsync(BlobId loan, CancellationToken token)
+    private async Task<bool> TryReturnOneAsync(BlobId sharedPart, CancellationToken token)
     {
-        var read = await router.GetPropertiesAsync(loan, ReadScope.IncludeDeleted, token);
+        var read = await router.GetPropertiesAsync(sharedPart, ReadScope.IncludeDeleted, token);
         if (read.Error == RouterError.NotFound)
         {
             // It was given back before it was deleted.
@@ -57,7 +57,7 @@ internal sealed class LoanReturns(IMetadataStore metadata, IBlobRouter router, I
         if (read.Error != RouterError.None || !BlobAnnotation.TryDecode(read.UserMetadata, out var annotation)
             || annotation?.Loan is not { } release)
         {
-            Log.ReclaimDeferred(logger, loan, read.Error == RouterError.None ? RouterError.Corrupt : read.Error);
+            Log.ReclaimDeferred(logger, sharedPart, read.Error == RouterError.None ? RouterError.Corrupt : read.Error);
             return false;
         }
 

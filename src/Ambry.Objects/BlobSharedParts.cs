@@ -9,7 +9,7 @@ namespace Ambry.Objects;
 /// it becomes a holder of that blob, provided that the other name still holds it, then somebody takes the list as a
 /// part. What stops in between leaves a list that the orphan scan finds, and whose holder it gives back.
 /// </summary>
-internal sealed class BlobLoans(
+internal sealed class BlobSharedParts(
     IMetadataStore metadata, IBlobRouter router, IIdSource ids, PendingBlobs pending, SharedBlobs shared)
 {
     /// <summary>How many lists are asked for at a time when a source has loans itself.</summary>
@@ -38,7 +38,7 @@ internal sealed class BlobLoans(
         }
 
         var encoded = (annotation with { Loan = release }).Encode();
-        var options = new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, encoded) { IsLoan = true };
+        var options = new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, encoded) { IsSharedPart = true };
         var list = await router.StitchAsync(options, pieces, token);
         if (list.Error != RouterError.None)
         {
@@ -89,7 +89,7 @@ internal sealed class BlobLoans(
         ObjectEntry entry, CancellationToken token)
     {
         var (error, parts) = await PartsOfAsync(entry, token);
-        if (error != ObjectError.None || !parts.Any(IsLoan))
+        if (error != ObjectError.None || !parts.Any(IsSharedPart))
         {
             return (error, parts);
         }
@@ -97,7 +97,7 @@ internal sealed class BlobLoans(
         var pieces = new List<BlobPart>(parts.Count);
         foreach (var batch in parts.Chunk(ListsInFlight))
         {
-            var lists = await Task.WhenAll(batch.Select(part => IsLoan(part)
+            var lists = await Task.WhenAll(batch.Select(part => IsSharedPart(part)
                 ? router.GetPartsAsync(part.Id, ReadScope.IncludeDeleted, token).AsTask()
                 : Task.FromResult(new BlobPartsResult(RouterError.None, [part]))));
             foreach (var list in lists)
@@ -118,7 +118,7 @@ internal sealed class BlobLoans(
 
         return (ObjectError.None, pieces);
 
-        static bool IsLoan(BlobPart part) => part.Id.Kind == BlobKind.Loan;
+        static bool IsSharedPart(BlobPart part) => part.Id.Kind == BlobKind.Loan;
     }
 
     /// <summary>Nothing holds the source's blob for this request while it is read: it may have been deleted with its

@@ -10,31 +10,31 @@ namespace Ambry.Objects;
 /// What the annotation of a loan says of the blob that is lent, of its home and of the holder. Layout: docs/formats.md,
 /// "Blob annotation". Pure.
 /// </summary>
-internal static class LoanFields
+internal static class SharedPartFields
 {
     private const int FixedLength = BlobId.EncodedLength + 48;
 
-    public static void Write(ArrayBufferWriter<byte> output, ReferenceRelease loan)
+    public static void Write(ArrayBufferWriter<byte> output, ReferenceRelease sharedPart)
     {
-        var bucket = loan.OwningKey.Bucket;
+        var bucket = sharedPart.OwningKey.Bucket;
         Span<byte> head = output.GetSpan(FixedLength);
-        loan.Blob.Write(head);
+        sharedPart.Blob.Write(head);
         head = head[BlobId.EncodedLength..];
-        loan.ReferenceId.TryWriteBytes(head, bigEndian: true, out _);
-        loan.OwningKey.FirstReference.TryWriteBytes(head[16..], bigEndian: true, out _);
+        sharedPart.ReferenceId.TryWriteBytes(head, bigEndian: true, out _);
+        sharedPart.OwningKey.FirstReference.TryWriteBytes(head[16..], bigEndian: true, out _);
         BinaryPrimitives.WriteUInt32LittleEndian(head[32..], bucket.Id.Value);
         BinaryPrimitives.WriteInt32LittleEndian(head[36..], bucket.Width);
         BinaryPrimitives.WriteInt64LittleEndian(head[40..], bucket.CreatedAt.ToUnixTimeMilliseconds());
         output.Advance(FixedLength);
-        WriteBytes(output, loan.OwningKey.Key.Span);
+        WriteBytes(output, sharedPart.OwningKey.Key.Span);
         WriteText(output, bucket.Name);
         WriteText(output, bucket.Owner);
         WriteText(output, bucket.Region);
     }
 
-    public static bool TryRead(ReadOnlyMemory<byte> source, ref int at, out ReferenceRelease? loan)
+    public static bool TryRead(ReadOnlyMemory<byte> source, ref int at, out ReferenceRelease? sharedPart)
     {
-        loan = null;
+        sharedPart = null;
         if (source.Length - at < FixedLength || !BlobId.TryRead(source.Span[at..], out var blob))
         {
             return false;
@@ -53,7 +53,7 @@ internal static class LoanFields
         var id = new BucketId(BinaryPrimitives.ReadUInt32LittleEndian(head[32..]));
         var bucket = new BucketRecord(id, name, created, owner, region, width);
         var owningKey = new OwningKey(bucket, new ObjectKey(key), new Guid(head.Slice(16, 16), bigEndian: true));
-        loan = new ReferenceRelease(blob, owningKey, new Guid(head[..16], bigEndian: true));
+        sharedPart = new ReferenceRelease(blob, owningKey, new Guid(head[..16], bigEndian: true));
         return true;
     }
 }
