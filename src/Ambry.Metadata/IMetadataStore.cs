@@ -182,11 +182,11 @@ public interface IMetadataStore
     /// The oldest entries of a shard's reclaim queue behind <paramref name="afterSequence"/>, in order, without taking
     /// them out; 0 begins at the front. None means the end.
     /// </summary>
-    ValueTask<IReadOnlyList<ReclaimItem>> ReadReclaimQueueAsync(
+    ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token);
 
     /// <summary>Takes done entries out of their queue. Idempotent.</summary>
-    ValueTask<MetadataError> AcknowledgeReclaimAsync(
+    ValueTask<MetadataError> AcknowledgeGarbageAsync(
         int shard, IReadOnlyList<ulong> sequences, CancellationToken token);
 
     /// <summary>

@@ -175,14 +175,14 @@ public abstract partial class ShardedMetadataStore
     private static async ValueTask<(MetadataError Error, bool IsQueued)> IsQueuedAsync(
         IShard shard, BlobId blob, CancellationToken token)
     {
-        ReadOnlyMemory<byte> from = StateKeys.Reclaim(0);
+        ReadOnlyMemory<byte> from = StateKeys.Garbage(0);
         while (true)
         {
             var query = new ScanQuery(
-                null, from, StateKeys.Table(StateKeys.ReclaimTable + 1), RecordLimits.Sequences);
+                null, from, StateKeys.Table(StateKeys.GarbageTable + 1), RecordLimits.Sequences);
             var page = await shard.ReadAsync(query, token);
             if (page.Error != MetadataError.None
-                || page.Rows.Any(row => StoredValues.Reclaim(row, shard.Number).DeleteBlob == blob))
+                || page.Rows.Any(row => StoredValues.Garbage(row, shard.Number).DeleteBlob == blob))
             {
                 return (page.Error, page.Error == MetadataError.None);
             }

@@ -27,7 +27,7 @@ public abstract partial class ShardedMetadataStore
         new ReleaseReferenceCommand(release.Blob, release.ReferenceId),
         token);
 
-    public async ValueTask<IReadOnlyList<ReclaimItem>> ReadReclaimQueueAsync(
+    public async ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token)
     {
         if (afterSequence == ulong.MaxValue)
@@ -37,19 +37,19 @@ public abstract partial class ShardedMetadataStore
 
         var query = new ScanQuery(
             null,
-            StateKeys.Reclaim(afterSequence + 1),
-            StateKeys.Table(StateKeys.ReclaimTable + 1),
+            StateKeys.Garbage(afterSequence + 1),
+            StateKeys.Table(StateKeys.GarbageTable + 1),
             Math.Clamp(maxItems, 1, RecordLimits.Sequences));
         var page = await RequireAsync(_shards[shard], query, token);
-        return [.. page.Rows.Select(row => StoredValues.Reclaim(row, shard))];
+        return [.. page.Rows.Select(row => StoredValues.Garbage(row, shard))];
     }
 
-    public async ValueTask<MetadataError> AcknowledgeReclaimAsync(
+    public async ValueTask<MetadataError> AcknowledgeGarbageAsync(
         int shard, IReadOnlyList<ulong> sequences, CancellationToken token)
     {
         foreach (ulong[] chunk in sequences.Chunk(RecordLimits.Sequences))
         {
-            var error = await ChangeAsync(_shards[shard], new AcknowledgeReclaimCommand(chunk), token);
+            var error = await ChangeAsync(_shards[shard], new AcknowledgeGarbageCommand(chunk), token);
             if (error != MetadataError.None)
             {
                 return error;

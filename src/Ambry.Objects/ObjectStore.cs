@@ -8,8 +8,8 @@ namespace Ambry.Objects;
 /// <summary>
 /// The object store over a metadata store and a router; it hands each operation to the type that implements it. Every
 /// write makes the bytes durable first and then commits the key with one command. Every removal deletes the key first,
-/// and the <see cref="Reclaimer"/> deletes the bytes later. A crash in between leaks a blob and never loses an object.
-/// Thread safe.
+/// and the <see cref="GarbageCollector"/> deletes the bytes later. A crash in between leaks a blob and never loses an
+/// object. Thread safe.
 /// </summary>
 public sealed class ObjectStore : IObjectStore
 {

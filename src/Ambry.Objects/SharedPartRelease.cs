@@ -31,7 +31,7 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
         var list = await router.GetPartsAsync(blob, ReadScope.IncludeDeleted, token);
         if (list.Error is not (RouterError.None or RouterError.NotFound))
         {
-            Log.ReclaimDeferred(logger, blob, list.Error);
+            Log.CollectionDeferred(logger, blob, list.Error);
             return false;
         }
 
@@ -57,7 +57,8 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
         if (read.Error != RouterError.None || !BlobAnnotation.TryDecode(read.UserMetadata, out var annotation)
             || annotation?.Loan is not { } release)
         {
-            Log.ReclaimDeferred(logger, sharedPart, read.Error == RouterError.None ? RouterError.Corrupt : read.Error);
+            Log.CollectionDeferred(
+                logger, sharedPart, read.Error == RouterError.None ? RouterError.Corrupt : read.Error);
             return false;
         }
 

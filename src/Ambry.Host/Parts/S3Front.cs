@@ -45,9 +45,15 @@ internal static class S3Front
         ObjectsMetrics? metrics = setup.Meters is null ? null : new ObjectsMetrics(setup.Meters);
         var objects = new ObjectStore(mapping, setup.Router, setup.Ids, time, logs.CreateLogger<ObjectStore>());
         var gateway = parts.Own(new S3Gateway(objects, setup.Accounts, time, setup.Ids, logs, setup.Options));
-        var reclaimer = new Reclaimer(
-            mapping, setup.Router, logs.CreateLogger<Reclaimer>(), time, itemsPerSecond: 0, metrics, setup.Leads);
-        DriveReclaiming(parts, reclaimer.RunOnceAsync, time, logs);
+        var garbageCollector = new GarbageCollector(
+            mapping,
+            setup.Router,
+            logs.CreateLogger<GarbageCollector>(),
+            time,
+            itemsPerSecond: 0,
+            metrics,
+            setup.Leads);
+        DriveGarbageCollection(parts, garbageCollector.RunOnceAsync, time, logs);
         if (setup.AbandonedUploadsAfter > TimeSpan.Zero)
         {
             var sweep = new UploadSweep(
@@ -60,7 +66,7 @@ internal static class S3Front
     }
 
     /// <summary>Drives what deletes the blobs of deleted objects.</summary>
-    public static void DriveReclaiming(
+    public static void DriveGarbageCollection(
         PartStack parts, Func<CancellationToken, ValueTask<int>> runOnce, TimeProvider time, ILoggerFactory logs) =>
         parts.Drive("reclaim", runOnce, QueuePace, time, logs.CreateLogger("Ambry.Host.Workers"));
 

@@ -170,7 +170,7 @@ internal sealed class ServerNode : IAsyncDisposable
 
         if (Mapping.Member is not null && Gateway is null)
         {
-            OpenReclaiming();
+            OpenGarbageCollection();
         }
 
         Jobs = _parts.Own(new AdminJobs(_time, _ids, _logs.CreateLogger("Ambry.Host.Jobs")));
@@ -340,11 +340,11 @@ internal sealed class ServerNode : IAsyncDisposable
     }
 
     /// <summary>Whoever leads a shard deletes the blobs of its deleted objects, whatever its roles.</summary>
-    private void OpenReclaiming()
+    private void OpenGarbageCollection()
     {
-        var reclaiming = new MemberReclaiming(
+        var garbageCollection = new LeaderGarbageCollection(
             Mapping, Router ?? CreateRouter(new RouterOptions()), _meters, _time, _logs);
-        S3Front.DriveReclaiming(_parts, reclaiming.RunOnceAsync, _time, _logs);
+        S3Front.DriveGarbageCollection(_parts, garbageCollection.RunOnceAsync, _time, _logs);
     }
 
     private BlobRouter CreateRouter(RouterOptions options)

@@ -160,8 +160,8 @@ internal sealed class RestoreRun(
     /// It stays, and the search for orphans finds it if it has none.
     /// </summary>
     private static bool IsDeletion(ShardItem item) =>
-        item.Key.Length > 0 && item.Key.Span[0] == StateKeys.ReclaimTable
-        && ReclaimCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
+        item.Key.Length > 0 && item.Key.Span[0] == StateKeys.GarbageTable
+        && GarbageCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
 
     /// <summary>
     /// They keep late writes out of a bucket while it is deleted. Nothing is late any more, and a deletion may have

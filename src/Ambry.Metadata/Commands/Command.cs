@@ -22,7 +22,7 @@ internal enum CommandKind : byte
     CompleteVersion = 25,
     ReleaseReference = 31,
     AddVersionReference = 32,
-    AcknowledgeReclaim = 40,
+    AcknowledgeGarbage = 40,
     PutSetting = 50,
     DeleteSetting = 51,
 
@@ -149,8 +149,8 @@ internal sealed record AddReferenceCommand(
 
 internal sealed record ReleaseReferenceCommand(BlobId Blob, Guid ReferenceId) : Command(CommandKind.ReleaseReference);
 
-internal sealed record AcknowledgeReclaimCommand(IReadOnlyList<ulong> Sequences)
-    : Command(CommandKind.AcknowledgeReclaim);
+internal sealed record AcknowledgeGarbageCommand(IReadOnlyList<ulong> Sequences)
+    : Command(CommandKind.AcknowledgeGarbage);
 
 /// <summary>Sets a setting of the mapping if its version is the expected one.</summary>
 /// <param name="Kind">PutSetting or PutSettingOfMany.</param>

@@ -54,7 +54,7 @@ internal static class CommandCodec
             >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
             CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>
                 UploadCommandCodec.Read(ref reader, kind),
-            CommandKind.ReleaseReference or CommandKind.AddVersionReference or CommandKind.AcknowledgeReclaim =>
+            CommandKind.ReleaseReference or CommandKind.AddVersionReference or CommandKind.AcknowledgeGarbage =>
                 ReferenceCommandCodec.Read(ref reader, kind),
             >= CommandKind.BeginDeletion and <= CommandKind.ReopenAfterDeletion =>
                 DeletionCommandCodec.Read(ref reader, kind),

@@ -21,7 +21,7 @@ internal static class ReferenceCommandCodec
                 writer.Blob(release.Blob);
                 writer.Id(release.ReferenceId);
                 break;
-            case AcknowledgeReclaimCommand acknowledge:
+            case AcknowledgeGarbageCommand acknowledge:
                 writer.Count(acknowledge.Sequences.Count, RecordLimits.Sequences);
                 foreach (ulong sequence in acknowledge.Sequences)
                 {
@@ -44,7 +44,7 @@ internal static class ReferenceCommandCodec
             reader.Id(),
             reader.Number()),
         CommandKind.ReleaseReference => new ReleaseReferenceCommand(reader.Blob(), reader.Id()),
-        _ => new AcknowledgeReclaimCommand(ReadSequences(ref reader)),
+        _ => new AcknowledgeGarbageCommand(ReadSequences(ref reader)),
     };
 
     private static List<ulong> ReadSequences(ref RecordReader reader)

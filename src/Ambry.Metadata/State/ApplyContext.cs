@@ -44,7 +44,7 @@ internal sealed class ApplyContext(WriteSet writes)
     /// A version is gone: whoever keeps the blob's holders learns of it, and a blob without holders is queued for
     /// deletion.
     /// </summary>
-    public async ValueTask LetGoAsync(ObjectEntry entry, CancellationToken token)
+    public async ValueTask ReleaseAsync(ObjectEntry entry, CancellationToken token)
     {
         if (entry.Kind == EntryKind.DeleteMarker)
         {
@@ -54,7 +54,7 @@ internal sealed class ApplyContext(WriteSet writes)
         if (entry.Handle.OwningKey is { } owningKey)
         {
             var release = new ReferenceRelease(entry.Handle.Id, owningKey, entry.ReferenceId);
-            await EnqueueAsync(ReclaimCodec.Encode(release), token);
+            await EnqueueAsync(GarbageCodec.Encode(release), token);
         }
         else if (await IsAnyAsync(StateKeys.ReferencePrefix(entry.Handle.Id), token))
         {
@@ -91,7 +91,7 @@ internal sealed class ApplyContext(WriteSet writes)
     }
 
     public ValueTask QueueDeletionAsync(BlobId blob, CancellationToken token) =>
-        EnqueueAsync(ReclaimCodec.Encode(blob), token);
+        EnqueueAsync(GarbageCodec.Encode(blob), token);
 
     /// <summary>Counts up; the first number is 1.</summary>
     public async ValueTask<ulong> NextAsync(byte[] counter, CancellationToken token)
@@ -134,5 +134,5 @@ internal sealed class ApplyContext(WriteSet writes)
     }
 
     private async ValueTask EnqueueAsync(byte[] item, CancellationToken token) =>
-        writes.Set(StateKeys.Reclaim(await NextAsync(StateKeys.NextReclaim, token)), item);
+        writes.Set(StateKeys.Garbage(await NextAsync(StateKeys.NextGarbage, token)), item);
 }

@@ -45,7 +45,7 @@ internal static class ExchangeCommands
 
         if (!command.Absorbs)
         {
-            await context.LetGoAsync(current, token);
+            await context.ReleaseAsync(current, token);
         }
 
         return new CommandOutcome(MetadataError.None, installed ?? current);

@@ -106,7 +106,7 @@ internal static class ObjectCommands
         }
 
         context.Writes.Remove(StateKeys.Object(command.Bucket, command.Key));
-        await context.LetGoAsync(current!, token);
+        await context.ReleaseAsync(current!, token);
         return new CommandOutcome(MetadataError.None, current);
     }
 

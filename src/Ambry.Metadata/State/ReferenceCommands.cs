@@ -19,10 +19,10 @@ internal static class ReferenceCommands
             case ReleaseReferenceCommand release:
                 await context.RemoveReferenceAsync(release.Blob, release.ReferenceId, token);
                 return CommandOutcome.Done;
-            case AcknowledgeReclaimCommand acknowledge:
+            case AcknowledgeGarbageCommand acknowledge:
                 foreach (ulong sequence in acknowledge.Sequences)
                 {
-                    context.Writes.Remove(StateKeys.Reclaim(sequence));
+                    context.Writes.Remove(StateKeys.Garbage(sequence));
                 }
 
                 return CommandOutcome.Done;

@@ -23,7 +23,7 @@ internal static class StateKeys
     public const byte ReferenceTable = 0x30;
     public const byte OwningKeyTable = 0x31;
     public const byte OwningKeyOfTable = 0x32;
-    public const byte ReclaimTable = 0x40;
+    public const byte GarbageTable = 0x40;
 
     /// <summary>Behind a name in the object table: the current version. Older ones follow it, newest first.</summary>
     public const byte CurrentVersion = 0x00;
@@ -36,7 +36,7 @@ internal static class StateKeys
 
     public static byte[] NextBucket { get; } = [CounterTable, 1];
 
-    public static byte[] NextReclaim { get; } = [CounterTable, 2];
+    public static byte[] NextGarbage { get; } = [CounterTable, 2];
 
     public static byte[] SettingCount { get; } = [CounterTable, 3];
 
@@ -150,15 +150,15 @@ internal static class StateKeys
     public static string SettingName(ReadOnlySpan<byte> stateKey) =>
         System.Text.Encoding.UTF8.GetString(stateKey[1..]);
 
-    public static byte[] Reclaim(ulong sequence)
+    public static byte[] Garbage(ulong sequence)
     {
         byte[] state = new byte[1 + sizeof(ulong)];
-        state[0] = ReclaimTable;
+        state[0] = GarbageTable;
         BinaryPrimitives.WriteUInt64BigEndian(state.AsSpan(1), sequence);
         return state;
     }
 
-    public static ulong ReclaimSequence(ReadOnlySpan<byte> stateKey) =>
+    public static ulong GarbageSequence(ReadOnlySpan<byte> stateKey) =>
         BinaryPrimitives.ReadUInt64BigEndian(stateKey[1..]);
 
     /// <summary>

@@ -24,9 +24,9 @@ internal static class StoredValues
     public static PartRecord Part(ReadOnlyMemory<byte> bytes) =>
         UploadCodec.TryDecodePart(bytes.Span, out var part) ? part : throw Corrupt("part");
 
-    public static ReclaimItem Reclaim(ShardRow row, int shard) =>
-        ReclaimCodec.TryDecode(row.Value!.Value.Span, shard, StateKeys.ReclaimSequence(row.Key.Span), out var reclaim)
-            ? reclaim
+    public static GarbageItem Garbage(ShardRow row, int shard) =>
+        GarbageCodec.TryDecode(row.Value!.Value.Span, shard, StateKeys.GarbageSequence(row.Key.Span), out var garbage)
+            ? garbage
             : throw Corrupt("reclaim item");
 
     public static ulong Counter(ReadOnlyMemory<byte> bytes) =>

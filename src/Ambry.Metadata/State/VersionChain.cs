@@ -56,7 +56,7 @@ internal static class VersionChain
         context.Writes.Set(StateKeys.Object(bucket, key), EntryCodec.Encode(installed));
         if (displaced is not null)
         {
-            await context.LetGoAsync(displaced, token);
+            await context.ReleaseAsync(displaced, token);
         }
 
         return installed;
@@ -85,7 +85,7 @@ internal static class VersionChain
             RemoveOlder(context, bucket, key, entry);
         }
 
-        await context.LetGoAsync(entry, token);
+        await context.ReleaseAsync(entry, token);
     }
 
     /// <summary>Writes a version again where it is.</summary>

@@ -6,7 +6,7 @@ namespace Ambry.Testing.Metadata;
 public sealed partial class ModelMetadataStore
 {
     private readonly Dictionary<BlobId, (BucketId Bucket, ObjectKey Key, HashSet<Guid> ReferenceIds)> _sets = [];
-    private readonly List<ReclaimItem> _queue = [];
+    private readonly List<GarbageItem> _queue = [];
     private ulong _lastSequence;
 
     public ValueTask<MetadataError> AddReferenceAsync(
@@ -48,17 +48,17 @@ public sealed partial class ModelMetadataStore
         }
     }
 
-    public ValueTask<IReadOnlyList<ReclaimItem>> ReadReclaimQueueAsync(
+    public ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token)
     {
         lock (_gate)
         {
-            return ValueTask.FromResult<IReadOnlyList<ReclaimItem>>(
+            return ValueTask.FromResult<IReadOnlyList<GarbageItem>>(
                 [.. _queue.Where(item => item.Shard == shard && item.Sequence > afterSequence).Take(maxItems)]);
         }
     }
 
-    public ValueTask<MetadataError> AcknowledgeReclaimAsync(
+    public ValueTask<MetadataError> AcknowledgeGarbageAsync(
         int shard, IReadOnlyList<ulong> sequences, CancellationToken token)
     {
         lock (_gate)
@@ -147,7 +147,7 @@ public sealed partial class ModelMetadataStore
 
         if (entry.Handle.OwningKey is { } owningKey)
         {
-            _queue.Add(new ReclaimItem(
+            _queue.Add(new GarbageItem(
                 0, ++_lastSequence, null, new ReferenceRelease(entry.Handle.Id, owningKey, entry.ReferenceId)));
         }
         else if (_sets.ContainsKey(entry.Handle.Id))
@@ -169,5 +169,5 @@ public sealed partial class ModelMetadataStore
         }
     }
 
-    private void QueueDeletion(BlobId blob) => _queue.Add(new ReclaimItem(0, ++_lastSequence, blob, null));
+    private void QueueDeletion(BlobId blob) => _queue.Add(new GarbageItem(0, ++_lastSequence, blob, null));
 }

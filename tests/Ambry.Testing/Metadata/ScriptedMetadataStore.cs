@@ -142,14 +142,14 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
     public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
         ChangeAsync(nameof(ReleaseReferenceAsync), () => inner.ReleaseReferenceAsync(release, token));
 
-    public ValueTask<IReadOnlyList<ReclaimItem>> ReadReclaimQueueAsync(
+    public ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token) =>
-        inner.ReadReclaimQueueAsync(shard, afterSequence, maxItems, token);
+        inner.ReadGarbageQueueAsync(shard, afterSequence, maxItems, token);
 
-    public ValueTask<MetadataError> AcknowledgeReclaimAsync(
+    public ValueTask<MetadataError> AcknowledgeGarbageAsync(
         int shard, IReadOnlyList<ulong> sequences, CancellationToken token) =>
         ChangeAsync(
-            nameof(AcknowledgeReclaimAsync), () => inner.AcknowledgeReclaimAsync(shard, sequences, token));
+            nameof(AcknowledgeGarbageAsync), () => inner.AcknowledgeGarbageAsync(shard, sequences, token));
 
     public ValueTask<HoldResult> FindHoldsAsync(
         BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token) =>

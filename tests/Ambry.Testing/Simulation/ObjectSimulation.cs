@@ -240,7 +240,7 @@ public sealed class ObjectSimulation
         switch (_random.Next(8))
         {
             case 0 or 1:
-                await ReclaimAsync(world);
+                await CollectGarbageAsync(world);
                 break;
             case 2:
                 await world.Router.BackgroundDeleter.RunOnceAsync(default);
@@ -265,11 +265,11 @@ public sealed class ObjectSimulation
     }
 
     /// <summary>Now and then the process is asked to end while it reclaims, and does not.</summary>
-    private async Task ReclaimAsync(SimWorld world)
+    private async Task CollectGarbageAsync(SimWorld world)
     {
         using var end = new CancellationTokenSource();
-        var reclaiming = world.Reclaimer.RunOnceAsync(end.Token);
-        for (int turns = _random.Next(60); turns > 0 && !reclaiming.IsCompleted; turns--)
+        var garbageCollection = world.GarbageCollector.RunOnceAsync(end.Token);
+        for (int turns = _random.Next(60); turns > 0 && !garbageCollection.IsCompleted; turns--)
         {
             await Task.Yield();
         }
@@ -281,7 +281,7 @@ public sealed class ObjectSimulation
 
         try
         {
-            await reclaiming;
+            await garbageCollection;
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
@@ -321,7 +321,7 @@ public sealed class ObjectSimulation
         SimPeers.CurrentOperation = 0;
         for (int round = 0; round < 100; round++)
         {
-            int done = await world.Reclaimer.RunOnceAsync(default);
+            int done = await world.GarbageCollector.RunOnceAsync(default);
             done += await world.Router.BackgroundDeleter.RunOnceAsync(default);
             if (done + world.Router.BackgroundDeleter.Count == 0)
             {
@@ -339,7 +339,7 @@ public sealed class ObjectSimulation
     {
         for (int shard = 0; shard < world.Metadata.ShardCount; shard++)
         {
-            var left = await world.Metadata.ReadReclaimQueueAsync(shard, afterSequence: 0, maxItems: 1, default);
+            var left = await world.Metadata.ReadGarbageQueueAsync(shard, afterSequence: 0, maxItems: 1, default);
             SimModel.Demand(left.Count == 0, $"shard {shard} keeps work that the reclaimer does not do");
         }
     }

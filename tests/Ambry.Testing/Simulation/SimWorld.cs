@@ -44,7 +44,7 @@ internal sealed class SimWorld
             View, peers, RouterOptions(), durables.Ids, durables.Time, NullLogger<BlobRouter>.Instance);
         Objects = new ObjectStore(
             metadata, Router, durables.Ids, durables.Time, NullLogger<ObjectStore>.Instance);
-        Reclaimer = new Reclaimer(metadata, Router, NullLogger<Reclaimer>.Instance);
+        GarbageCollector = new GarbageCollector(metadata, Router, NullLogger<GarbageCollector>.Instance);
     }
 
     public SimDisk Disk { get; }
@@ -59,7 +59,7 @@ internal sealed class SimWorld
 
     public ObjectStore Objects { get; }
 
-    public Reclaimer Reclaimer { get; }
+    public GarbageCollector GarbageCollector { get; }
 
     /// <summary>Whether a file belongs to the log of the mapping.</summary>
     public static bool IsMappingLog(string path) => path.StartsWith(Mapping + "/log/", StringComparison.Ordinal);

@@ -172,7 +172,7 @@ public sealed class CommandCodecTests
                 bucket, key, samples.Id(), [new UsedPart(1, samples.Blob())], tagged, whole, VersioningMode.Suspended),
             new AddReferenceCommand(samples.Blob(), bucket, key, samples.Id(), samples.Id(), 1UL << 40),
             new ReleaseReferenceCommand(samples.Blob(), samples.Id()),
-            new AcknowledgeReclaimCommand([1, 128, ulong.MaxValue]),
+            new AcknowledgeGarbageCommand([1, 128, ulong.MaxValue]),
             new ExchangeCommand(bucket, key, samples.Id(), tagged, Absorbs: true),
             new ExchangeCommand(bucket, key, samples.Id(), tagged, Absorbs: false, CommandKind.ExtendVersion),
             .. SettingCommands(),
@@ -238,18 +238,18 @@ public sealed class CommandCodecTests
                 OwningKeyCodec.TryDecode(b, out var inBucket, out var at) ? OwningKeyCodec.Encode(inBucket, at) : null);
         var owningKey = new OwningKey(OwningKey, MetadataSamples.Key("first"), samples.Id());
         yield return new CodecSample(
-            "release", ReclaimCodec.Encode(new ReferenceRelease(samples.Blob(), owningKey, samples.Id())), Reclaim);
-        yield return new CodecSample("deletion", ReclaimCodec.Encode(samples.Blob()), Reclaim);
+            "release", GarbageCodec.Encode(new ReferenceRelease(samples.Blob(), owningKey, samples.Id())), Garbage);
+        yield return new CodecSample("deletion", GarbageCodec.Encode(samples.Blob()), Garbage);
     }
 
-    private static byte[]? Reclaim(byte[] bytes)
+    private static byte[]? Garbage(byte[] bytes)
     {
-        if (!ReclaimCodec.TryDecode(bytes, 0, 1, out var item))
+        if (!GarbageCodec.TryDecode(bytes, 0, 1, out var item))
         {
             return null;
         }
 
-        return item.DeleteBlob is { } blob ? ReclaimCodec.Encode(blob) : ReclaimCodec.Encode(item.ReleaseReference!);
+        return item.DeleteBlob is { } blob ? GarbageCodec.Encode(blob) : GarbageCodec.Encode(item.ReleaseReference!);
     }
 
     private sealed record CodecSample(string Name, byte[] Bytes, Func<byte[], byte[]?> Reencode);

@@ -52,7 +52,7 @@ public abstract partial class MetadataStoreBehaviour
             (await ExchangeAsync(key, entry.ReferenceId, _samples.Entry())).Error.ShouldBe(MetadataError.None);
         }
 
-        (await ReclaimAsync()).ShouldBe([source.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([source.Handle.Id]);
     }
 
     [Theory]

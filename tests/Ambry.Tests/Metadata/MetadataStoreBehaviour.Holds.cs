@@ -30,7 +30,7 @@ public abstract partial class MetadataStoreBehaviour
         (await ReferencesAsync("k")).ShouldBe([old.Handle.Id, current.Handle.Id, part.Blob], ignoreOrder: true);
         (await ReferencesAsync("none")).ShouldBeEmpty();
 
-        await ReclaimAsync();
+        await CollectGarbageAsync();
         (await HoldAsync("k", displaced.Blob)).ShouldBe(HoldKind.Free);
     }
 
@@ -45,7 +45,7 @@ public abstract partial class MetadataStoreBehaviour
         (await ReferencesAsync("source")).ShouldBe([source.Handle.Id]);
 
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("copy"), default, Token);
-        await ReclaimAsync();
+        await CollectGarbageAsync();
         (await HoldAsync("source", source.Handle.Id)).ShouldBe(HoldKind.Free);
         (await ReferencesAsync("source")).ShouldBeEmpty();
     }

@@ -191,7 +191,7 @@ public abstract partial class MetadataStoreBehaviour
             isAny = false;
             for (int shard = 0; shard < side.Store.ShardCount; shard++)
             {
-                foreach (var item in await side.Store.ReadReclaimQueueAsync(shard, 0, 10_000, Token))
+                foreach (var item in await side.Store.ReadGarbageQueueAsync(shard, 0, 10_000, Token))
                 {
                     isAny = true;
                     if (item.DeleteBlob is { } blob)
@@ -203,7 +203,7 @@ public abstract partial class MetadataStoreBehaviour
                         await side.Store.ReleaseReferenceAsync(item.ReleaseReference!, Token);
                     }
 
-                    await side.Store.AcknowledgeReclaimAsync(shard, [item.Sequence], Token);
+                    await side.Store.AcknowledgeGarbageAsync(shard, [item.Sequence], Token);
                 }
             }
         }

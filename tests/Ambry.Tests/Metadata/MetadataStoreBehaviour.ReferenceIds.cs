@@ -13,11 +13,11 @@ public abstract partial class MetadataStoreBehaviour
         var source = await CommitAsync("source");
         await CopyAsync("source", "copy");
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("source"), default, Token);
-        (await ReclaimAsync()).ShouldBeEmpty();
+        (await CollectGarbageAsync()).ShouldBeEmpty();
 
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("copy"), default, Token);
 
-        (await ReclaimAsync()).ShouldBe([source.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([source.Handle.Id]);
     }
 
     [Fact]
@@ -32,11 +32,11 @@ public abstract partial class MetadataStoreBehaviour
             source.Handle.Id, new OwningKey(Bucket, key, source.ReferenceId), referenceId);
         (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
         (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
-        (await ReclaimAsync()).ShouldBeEmpty();
+        (await CollectGarbageAsync()).ShouldBeEmpty();
 
         await CommitAsync("source");
 
-        (await ReclaimAsync()).ShouldBe([source.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([source.Handle.Id]);
         (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.NoSuchKey);
     }
 
@@ -46,12 +46,12 @@ public abstract partial class MetadataStoreBehaviour
         var first = await CommitAsync("k");
         await CopyAsync("k", "k");
         await CopyAsync("k", "k");
-        (await ReclaimAsync()).ShouldBeEmpty();
+        (await CollectGarbageAsync()).ShouldBeEmpty();
         (await FindAsync("k")).Entry!.Handle.Id.ShouldBe(first.Handle.Id);
 
         await CommitAsync("k");
 
-        (await ReclaimAsync()).ShouldBe([first.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([first.Handle.Id]);
     }
 
     [Theory]
@@ -78,12 +78,12 @@ public abstract partial class MetadataStoreBehaviour
                     await CopyAsync($"n{random.Next(8)}", name, isRefused: random.Next(4) == 0);
                     break;
                 default:
-                    deleted.AddRange(await ReclaimAsync());
+                    deleted.AddRange(await CollectGarbageAsync());
                     break;
             }
         }
 
-        deleted.AddRange(await ReclaimAsync());
+        deleted.AddRange(await CollectGarbageAsync());
         var reachable = new HashSet<BlobId>();
         for (int i = 0; i < 8; i++)
         {
@@ -122,7 +122,7 @@ public abstract partial class MetadataStoreBehaviour
 
     /// <summary>Does what the queues ask until they are empty; each release twice, for it happens at least
     /// once.</summary>
-    private async Task<List<BlobId>> ReclaimAsync()
+    private async Task<List<BlobId>> CollectGarbageAsync()
     {
         var deleted = new List<BlobId>();
         while (await QueueAsync() is { Count: > 0 } items)
@@ -139,7 +139,7 @@ public abstract partial class MetadataStoreBehaviour
                     await Store.ReleaseReferenceAsync(item.ReleaseReference!, Token);
                 }
 
-                await Store.AcknowledgeReclaimAsync(item.Shard, [item.Sequence], Token);
+                await Store.AcknowledgeGarbageAsync(item.Shard, [item.Sequence], Token);
             }
         }
 

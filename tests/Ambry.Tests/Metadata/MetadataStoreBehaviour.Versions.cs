@@ -289,10 +289,10 @@ public abstract partial class MetadataStoreBehaviour
             .ShouldBe(MetadataError.None);
         var installed = await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("copy"), copy, default, Token);
         await DeleteVersionAsync("k", VersionRef.Of(old));
-        (await ReclaimAsync()).ShouldBeEmpty();
+        (await CollectGarbageAsync()).ShouldBeEmpty();
         await DeleteVersionAsync("copy", VersionRef.Of(installed.Entry!));
 
-        (await ReclaimAsync()).ShouldBe([old.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([old.Handle.Id]);
     }
 
     private MarkerSeed Marker() => new(_samples.Id(), MetadataSamples.Time, "owner");

@@ -137,14 +137,14 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         items.Count.ShouldBe(11);
         items.Select(item => item.Sequence).ShouldBeInOrder();
         int shard = items[0].Shard;
-        (await Store.ReadReclaimQueueAsync(shard, 0, 3, Token)).ShouldBe(items.Take(3));
-        (await Store.ReadReclaimQueueAsync(shard, items[2].Sequence, 3, Token)).ShouldBe(items.Skip(3).Take(3));
-        (await Store.ReadReclaimQueueAsync(shard, items[^1].Sequence, 3, Token)).ShouldBeEmpty();
-        (await Store.ReadReclaimQueueAsync(shard, ulong.MaxValue, 3, Token)).ShouldBeEmpty();
+        (await Store.ReadGarbageQueueAsync(shard, 0, 3, Token)).ShouldBe(items.Take(3));
+        (await Store.ReadGarbageQueueAsync(shard, items[2].Sequence, 3, Token)).ShouldBe(items.Skip(3).Take(3));
+        (await Store.ReadGarbageQueueAsync(shard, items[^1].Sequence, 3, Token)).ShouldBeEmpty();
+        (await Store.ReadGarbageQueueAsync(shard, ulong.MaxValue, 3, Token)).ShouldBeEmpty();
 
         ulong[] done = [.. items.Take(5).Select(item => item.Sequence)];
-        (await Store.AcknowledgeReclaimAsync(shard, done, Token)).ShouldBe(MetadataError.None);
-        (await Store.AcknowledgeReclaimAsync(shard, done, Token)).ShouldBe(MetadataError.None);
+        (await Store.AcknowledgeGarbageAsync(shard, done, Token)).ShouldBe(MetadataError.None);
+        (await Store.AcknowledgeGarbageAsync(shard, done, Token)).ShouldBe(MetadataError.None);
 
         (await QueueAsync()).ShouldBe(items.Skip(5));
     }
@@ -169,12 +169,12 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
     private protected ValueTask<ObjectResult> FindAsync(string key) =>
         Store.FindObjectAsync(Bucket, MetadataSamples.Key(key), Token);
 
-    private protected async Task<List<ReclaimItem>> QueueAsync()
+    private protected async Task<List<GarbageItem>> QueueAsync()
     {
-        var all = new List<ReclaimItem>();
+        var all = new List<GarbageItem>();
         for (int shard = 0; shard < Store.ShardCount; shard++)
         {
-            all.AddRange(await Store.ReadReclaimQueueAsync(shard, 0, 10_000, Token));
+            all.AddRange(await Store.ReadGarbageQueueAsync(shard, 0, 10_000, Token));
         }
 
         return all;

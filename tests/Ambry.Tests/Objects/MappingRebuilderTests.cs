@@ -64,12 +64,12 @@ public sealed class MappingRebuilderTests
         await world.PutWellAsync("name", Large);
         await world.PutWellAsync("gone", Small);
         await world.Store.DeleteObjectAsync(Path("gone"), ObjectsWorld.Deletion, default);
-        await world.Reclaimer.RunOnceAsync(default);
+        await world.GarbageCollector.RunOnceAsync(default);
         var live = world.LiveBlobs;
 
         world.LoseMapping();
         var report = await RebuildAsync(world);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
 
         report.Buckets.Single().Objects.ShouldBe(1);
         (await world.ReadAsync("name")).ShouldBe(Large);
@@ -168,7 +168,7 @@ public sealed class MappingRebuilderTests
         await world.Store.DeleteObjectAsync(Path("old"), ObjectsWorld.Deletion, default);
         await world.Store.DeleteObjectAsync(Path("elsewhere"), ObjectsWorld.Deletion, default);
         (await world.Store.DeleteBucketAsync(ObjectsWorld.Bucket, default)).ShouldBe(ObjectError.None);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.Routing.Time.Advance(TimeSpan.FromSeconds(1));
         await world.Store.CreateBucketAsync(ObjectsWorld.Bucket, "owner", "here", default);
         await world.PutWellAsync("new", Large);

@@ -89,7 +89,7 @@ public sealed class MappingVerifierTests
             {
                 changed = true;
                 await world.PutWellAsync("name", Large);
-                await world.ReclaimAsync();
+                await world.CollectGarbageAsync();
             }
         };
 

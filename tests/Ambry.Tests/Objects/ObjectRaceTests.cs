@@ -33,14 +33,14 @@ public sealed class ObjectRaceTests : IAsyncLifetime
 
     private readonly InMemoryBlobRouter _router = new(new RandomIdSource(), TimeProvider.System);
     private readonly ObjectStore _store;
-    private readonly Reclaimer _reclaimer;
+    private readonly GarbageCollector _garbageCollector;
     private int _writes;
 
     public ObjectRaceTests()
     {
         _store = new ObjectStore(
             _metadata, _router, new RandomIdSource(), TimeProvider.System, NullLogger<ObjectStore>.Instance);
-        _reclaimer = new Reclaimer(_metadata, _router, NullLogger<Reclaimer>.Instance);
+        _garbageCollector = new GarbageCollector(_metadata, _router, NullLogger<GarbageCollector>.Instance);
     }
 
     public async Task InitializeAsync() =>
@@ -93,11 +93,11 @@ public sealed class ObjectRaceTests : IAsyncLifetime
             await RaceAsync(16, client => ActAsync(new Random(seed + client)));
             if (round % 4 == 0)
             {
-                await _reclaimer.RunOnceAsync(default);
+                await _garbageCollector.RunOnceAsync(default);
             }
         }
 
-        await ReclaimAsync();
+        await CollectGarbageAsync();
         _router.Live.ShouldBe(await HeldAsync(), ignoreOrder: true);
 
         foreach (var item in await ListAsync(pageItems: 1000))
@@ -105,7 +105,7 @@ public sealed class ObjectRaceTests : IAsyncLifetime
             (await DeleteAsync(item.Key, item.Version!.VersionId ?? "null")).ShouldBe(ObjectError.None);
         }
 
-        await ReclaimAsync();
+        await CollectGarbageAsync();
         _router.Live.ShouldBeEmpty();
         (await _store.DeleteBucketAsync(Bucket, default)).ShouldBe(ObjectError.None);
     }
@@ -271,9 +271,9 @@ public sealed class ObjectRaceTests : IAsyncLifetime
         return held;
     }
 
-    private async Task ReclaimAsync()
+    private async Task CollectGarbageAsync()
     {
-        while (await _reclaimer.RunOnceAsync(default) > 0)
+        while (await _garbageCollector.RunOnceAsync(default) > 0)
         {
         }
     }

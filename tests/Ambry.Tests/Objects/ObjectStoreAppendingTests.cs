@@ -37,7 +37,7 @@ public sealed class ObjectStoreAppendingTests
         stored.ETag.ShouldBe("appended-5");
         stored.UserMetadata.ShouldBe([new("colour", "blue")]);
         await world.DeleteAsync("k");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -61,7 +61,7 @@ public sealed class ObjectStoreAppendingTests
         await world.TakeBackAsync();
         (await world.ReadAsync("copy")).ShouldBe([.. Large, .. Small, 0, 0, 1, 1, 2, 2]);
         await world.DeleteAsync("copy");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 

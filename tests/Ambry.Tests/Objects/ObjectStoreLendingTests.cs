@@ -32,7 +32,7 @@ public sealed class ObjectStoreLendingTests
         (await world.ReadAsync("whole")).ShouldBe([.. Large, .. Small, .. Large]);
         await world.DeleteAsync("whole");
         await world.DeleteAsync("large");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -54,7 +54,7 @@ public sealed class ObjectStoreLendingTests
 
         await world.DeleteAsync("4");
         await world.DeleteAsync("small");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -70,10 +70,10 @@ public sealed class ObjectStoreLendingTests
         }
 
         (await world.Store.AbortUploadAsync(ObjectsWorld.Path("k"), upload, default)).ShouldBe(ObjectError.None);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         (await world.ReadAsync("source")).ShouldBe(Large);
         await world.DeleteAsync("source");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -121,7 +121,7 @@ public sealed class ObjectStoreLendingTests
             await world.DeleteAsync(key);
         }
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -137,7 +137,7 @@ public sealed class ObjectStoreLendingTests
         await Should.ThrowAsync<IOException>(() => world.LendAsync("source", "k", upload, 1));
         world.Metadata.Before = null;
         await world.DeleteAsync("source");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldNotBeEmpty();
 
         await world.TakeBackAsync();
@@ -156,11 +156,11 @@ public sealed class ObjectStoreLendingTests
         world.Metadata.After = name => name == nameof(IMetadataStore.ReleaseReferenceAsync)
             ? MetadataError.NoLeader
             : MetadataError.None;
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count(blob => blob.Kind == BlobKind.Loan).ShouldBe(2);
         world.Metadata.After = null;
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
 
         world.LiveBlobs.ShouldBeEmpty();
     }

@@ -57,13 +57,13 @@ public sealed class ObjectStoreMultipartTests
         var again = await world.PutPartAsync("k", upload, 2, Second);
 
         (await world.CompleteAsync("k", upload, [again])).Error.ShouldBe(ObjectError.None);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
 
         // The part, and the list over it.
         world.LiveBlobs.Count.ShouldBe(2);
         (await world.ReadAsync("k")).ShouldBe(Second);
         await world.Store.DeleteObjectAsync(ObjectsWorld.Path("k"), ObjectsWorld.Deletion, default);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -79,7 +79,7 @@ public sealed class ObjectStoreMultipartTests
         (await world.CompleteAsync("k", upload, parts, new ObjectCondition(IfNoneMatch: "*"))).Error
             .ShouldBe(ObjectError.PreconditionFailed);
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Order(ById).ShouldBe(blobs);
         (await world.CompleteAsync("k", upload, parts)).Error.ShouldBe(ObjectError.None);
         (await world.ReadAsync("k")).ShouldBe([.. First, .. Second]);
@@ -95,7 +95,7 @@ public sealed class ObjectStoreMultipartTests
 
         (await world.CompleteAsync("k", upload, parts)).Error.ShouldBe(ObjectError.InvalidPart);
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         (await world.CompleteAsync("k", upload, [parts[0], again])).Error.ShouldBe(ObjectError.None);
         (await world.ReadAsync("k")).ShouldBe([.. First, 9]);
     }
@@ -122,7 +122,7 @@ public sealed class ObjectStoreMultipartTests
         winner.Error.ShouldBe(ObjectError.None);
         late.Error.ShouldBe(ObjectError.None);
         late.Value!.Entry.Handle.ShouldBe(winner.Value!.Entry.Handle);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(blobs + 1);
         (await world.ReadAsync("k")).ShouldBe([.. First, .. Second]);
     }
@@ -193,7 +193,7 @@ public sealed class ObjectStoreMultipartTests
 
         (await world.Store.AbortUploadAsync(ObjectsWorld.Path("k"), upload, default)).ShouldBe(ObjectError.None);
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
         (await world.Store.AbortUploadAsync(ObjectsWorld.Path("k"), upload, default))
             .ShouldBe(ObjectError.NoSuchUpload);
@@ -208,7 +208,7 @@ public sealed class ObjectStoreMultipartTests
 
         (await world.Store.DeleteBucketAsync(ObjectsWorld.Bucket, default)).ShouldBe(ObjectError.None);
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 

@@ -33,7 +33,7 @@ public sealed class ObjectStoreRenamingTests
         await world.TakeBackAsync();
         (await world.ReadAsync("old")).ShouldBe([.. Bytes, 9]);
         await world.DeleteAsync("old");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 

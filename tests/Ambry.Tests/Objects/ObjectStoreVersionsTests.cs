@@ -54,7 +54,7 @@ public sealed class ObjectStoreVersionsTests
 
         // An append has no version of its own to make: the client hears that when it asks again.
         changed.Error.ShouldBe(change == "append" ? ObjectError.Busy : ObjectError.None);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         (await world.ReadAsync(await FindWellAsync(world, "k", "null"))).ShouldBe([0]);
     }
 
@@ -172,7 +172,7 @@ public sealed class ObjectStoreVersionsTests
         removed.Value!.VersionId.ShouldBe(marker.Value.VersionId);
         removed.Value.IsDeleteMarker.ShouldBeTrue();
         (await FindWellAsync(world, "k", null)).VersionId.ShouldBe(put.VersionId);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldHaveSingleItem();
     }
 
@@ -190,7 +190,7 @@ public sealed class ObjectStoreVersionsTests
         (await FindAsync(world, "k", first.VersionId)).Error.ShouldBe(ObjectError.NoSuchVersion);
         (await DeleteAsync(world, "k", "x")).Error.ShouldBe(ObjectError.InvalidVersionId);
         (await world.ReadAsync("k")).ShouldBe([2]);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldHaveSingleItem();
     }
 
@@ -227,7 +227,7 @@ public sealed class ObjectStoreVersionsTests
         copied.Error.ShouldBe(ObjectError.None);
         (await world.ReadAsync("k")).ShouldBe([1]);
         await DeleteAsync(world, "k", first.VersionId);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         (await world.ReadAsync("k")).ShouldBe([1]);
         world.LiveBlobs.Count.ShouldBe(2);
     }

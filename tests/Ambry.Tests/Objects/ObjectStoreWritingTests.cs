@@ -62,7 +62,7 @@ public sealed class ObjectStoreWritingTests
 
         await put.ShouldThrowAsync<InvalidDataException>();
         (await world.ReadAsync("k")).ShouldBeNull();
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -129,12 +129,12 @@ public sealed class ObjectStoreWritingTests
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("k", RouterWorld.Bytes(3 * Chunk));
         await world.PutWellAsync("k", [2]);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(1);
 
         (await world.Store.DeleteObjectAsync(ObjectsWorld.Path("k"), ObjectsWorld.Deletion, default)).Error
             .ShouldBe(ObjectError.None);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
 
         world.LiveBlobs.ShouldBeEmpty();
         (await world.Store.DeleteObjectAsync(ObjectsWorld.Path("k"), ObjectsWorld.Deletion, default)).Error
@@ -147,7 +147,7 @@ public sealed class ObjectStoreWritingTests
         await using var world = await ObjectsWorld.CreateAsync();
         var old = await world.PutWellAsync("k", RouterWorld.Bytes(3 * Chunk));
         await world.PutWellAsync("k", [2]);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
 
         var opened = await world.Store.OpenReadAsync(old, 0, old.SizeBytes, default);
 
@@ -170,13 +170,13 @@ public sealed class ObjectStoreWritingTests
         foreach (string gone in new[] { "a", "b" })
         {
             await world.Store.DeleteObjectAsync(ObjectsWorld.Path(gone), ObjectsWorld.Deletion, default);
-            await world.ReclaimAsync();
+            await world.CollectGarbageAsync();
             (await world.ReadAsync("c")).ShouldBe(bytes);
             world.LiveBlobs.Count.ShouldBe(blobs);
         }
 
         await world.PutWellAsync("c", []);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(1);
     }
 
@@ -192,7 +192,7 @@ public sealed class ObjectStoreWritingTests
         copy.Error.ShouldBe(ObjectError.None);
         copy.Value!.ETag.ShouldBe("etag-2");
         (await world.ReadAsync("b")).ShouldBe([2]);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(1);
     }
 
@@ -224,7 +224,7 @@ public sealed class ObjectStoreWritingTests
 
         copy.Error.ShouldBe(ObjectError.PreconditionFailed);
         await world.Store.DeleteObjectAsync(ObjectsWorld.Path("a"), ObjectsWorld.Deletion, default);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(1);
         (await world.ReadAsync("b")).ShouldBe([2]);
     }
@@ -240,7 +240,7 @@ public sealed class ObjectStoreWritingTests
 
         await copy.ShouldThrowAsync<InvalidDataException>();
         await world.Store.DeleteObjectAsync(ObjectsWorld.Path("a"), ObjectsWorld.Deletion, default);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 

@@ -43,7 +43,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
 
     public ObjectStore Store { get; private set; } = null!;
 
-    public Reclaimer Reclaimer { get; private set; } = null!;
+    public GarbageCollector GarbageCollector { get; private set; } = null!;
 
     public IReadOnlyList<BlobId> LiveBlobs => Routing.Peers.LiveBlobs;
 
@@ -69,7 +69,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
         _metadata = mapping;
         Metadata = new ScriptedMetadataStore(_metadata);
         Store = new ObjectStore(Metadata, Routing.Router, _ids, Routing.Time, NullLogger<ObjectStore>.Instance);
-        Reclaimer = new Reclaimer(Metadata, Routing.Router, NullLogger<Reclaimer>.Instance);
+        GarbageCollector = new GarbageCollector(Metadata, Routing.Router, NullLogger<GarbageCollector>.Instance);
     }
 
     /// <summary>As restoring a backup does.</summary>
@@ -221,14 +221,14 @@ internal sealed class ObjectsWorld : IAsyncDisposable
         {
             Age();
             await ScanAsync();
-            await ReclaimAsync();
+            await CollectGarbageAsync();
         }
     }
 
     /// <summary>Reclaims until there is nothing to do, the background deleter's work included.</summary>
-    public async Task ReclaimAsync()
+    public async Task CollectGarbageAsync()
     {
-        for (int i = 0; i < 20 && await Reclaimer.RunOnceAsync(default) > 0; i++)
+        for (int i = 0; i < 20 && await GarbageCollector.RunOnceAsync(default) > 0; i++)
         {
         }
 

@@ -126,14 +126,14 @@ public sealed class OrphanScanTests
         await world.Store.DeleteObjectAsync(Path("large", "first"), ObjectsWorld.Deletion, default);
         await world.Store.DeleteObjectAsync(Path("copy"), ObjectsWorld.Deletion, default);
         (await world.Store.DeleteBucketAsync("first", default)).ShouldBe(ObjectError.None);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.Age();
 
         (await world.ScanAsync()).Of(OrphanVerdict.Held).Blobs.ShouldBe(5);
         (await world.ReadAsync("again")).ShouldBe(Large);
 
         await world.Store.DeleteObjectAsync(Path("again"), ObjectsWorld.Deletion, default);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -188,7 +188,7 @@ public sealed class OrphanScanTests
         world.Age();
 
         (await world.ScanAsync()).Of(OrphanVerdict.Queued).Blobs.ShouldBe(1);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -313,7 +313,7 @@ public sealed class OrphanScanTests
         }
 
         await LeakAsync(world, "a\0", Small);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.Age();
 
         var report = await world.ScanAsync();

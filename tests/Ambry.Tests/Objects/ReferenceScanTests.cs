@@ -35,7 +35,7 @@ public sealed class ReferenceScanTests
         world.Metadata.Before = null;
         (await world.Store.AbortUploadAsync(ObjectsWorld.Path("parts"), upload, default)).ShouldBe(ObjectError.None);
         await world.DeleteAsync("old");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBeGreaterThan(1, "something still holds what was deleted");
 
         await world.TakeBackAsync();
@@ -75,7 +75,7 @@ public sealed class ReferenceScanTests
 
         world.Metadata.HoldFault = null;
         await world.DeleteAsync("old");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         (await world.ReadAsync("new")).ShouldBe(Bytes);
     }
 
@@ -116,7 +116,7 @@ public sealed class ReferenceScanTests
 
         (await world.ReadAsync("new")).ShouldBeNull();
         await world.DeleteAsync("old");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 

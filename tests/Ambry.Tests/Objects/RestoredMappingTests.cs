@@ -116,7 +116,7 @@ public sealed class RestoredMappingTests(ITestOutputHelper output)
         using var backup = new MemoryStream();
         var header = new BackupHeader(MetadataSamples.Time, mapping.ShardCount, null, null);
         await MappingBackup.WriteAsync(backup, header, OpenAsync, NullLogger.Instance, default);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         return backup.ToArray();
 
         async ValueTask<IShardSnapshot> OpenAsync(int shard, CancellationToken token)
@@ -129,7 +129,7 @@ public sealed class RestoredMappingTests(ITestOutputHelper output)
 
     private static async Task ShouldBeWholeAsync(ObjectsWorld world, HashSet<Name> names, string after)
     {
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         names.Except(await WholeAsync(world)).ShouldBeEmpty(after);
     }
 
@@ -201,7 +201,7 @@ public sealed class RestoredMappingTests(ITestOutputHelper output)
                 break;
             case 7:
                 await world.Store.DeleteObjectAsync(Path(key), Deletion, default);
-                await world.ReclaimAsync();
+                await world.CollectGarbageAsync();
                 break;
             case 8:
                 var begun = new Upload(other, await world.BeginUploadAsync(other));
@@ -217,7 +217,7 @@ public sealed class RestoredMappingTests(ITestOutputHelper output)
                 await CompleteAsync(world, uploads[random.Next(uploads.Count)]);
                 break;
             default:
-                await world.Reclaimer.RunOnceAsync(default);
+                await world.GarbageCollector.RunOnceAsync(default);
                 break;
         }
     }

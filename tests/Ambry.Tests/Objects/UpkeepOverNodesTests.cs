@@ -40,7 +40,7 @@ public sealed class UpkeepOverNodesTests
         await first.PutAsync("gone", Small);
         (await first.Store.DeleteObjectAsync(Path("gone"), ObjectsWorld.Deletion, default)).Error
             .ShouldBe(ObjectError.None);
-        while (await first.Reclaimer.RunOnceAsync(default) > 0)
+        while (await first.GarbageCollector.RunOnceAsync(default) > 0)
         {
         }
 
@@ -103,12 +103,12 @@ public sealed class UpkeepOverNodesTests
             _catalogue = new ClusterBlobCatalogue(map, peers);
             Store = new ObjectStore(
                 metadata, _router, new SequentialIds(seed + 100), world.Time, NullLogger<ObjectStore>.Instance);
-            Reclaimer = new Reclaimer(metadata, _router, NullLogger<Reclaimer>.Instance);
+            GarbageCollector = new GarbageCollector(metadata, _router, NullLogger<GarbageCollector>.Instance);
         }
 
         public ObjectStore Store { get; }
 
-        public Reclaimer Reclaimer { get; }
+        public GarbageCollector GarbageCollector { get; }
 
         public static async Task<Site> OpenAsync(
             NodesWorld world, int nodes, string folder, bool createsBucket = true)

@@ -42,13 +42,13 @@ public sealed class UpkeepRandomTests(ITestOutputHelper output)
             await TryStepAsync(world, random, uploads);
         }
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.Age();
         var reached = await ReachedAsync(world, uploads);
         var before = await MappingRebuilderTests.AllAsync(world);
 
         var report = await world.ScanAsync();
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         (await world.ScanAsync()).Orphans.Blobs.ShouldBe(0, "one scan finds all of them");
 
         output.WriteLine($"{report.Examined} examined, {report.Deleted.Blobs} deleted, {reached.Count} held");
@@ -186,7 +186,7 @@ public sealed class UpkeepRandomTests(ITestOutputHelper output)
                 await EndAsync(world, random, uploads[random.Next(uploads.Count)]);
                 break;
             default:
-                await world.Reclaimer.RunOnceAsync(default);
+                await world.GarbageCollector.RunOnceAsync(default);
                 break;
         }
     }

@@ -31,7 +31,7 @@ public sealed class UploadSweepTests
             .ShouldBe(ObjectError.NoSuchUpload);
         (await world.Store.FindUploadAsync(ObjectsWorld.Path("left"), young, default)).Error.ShouldBe(ObjectError.None);
         (await world.Store.FindUploadAsync(ObjectsWorld.Path("slow"), slow, default)).Error.ShouldBe(ObjectError.None);
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(2);
     }
 }

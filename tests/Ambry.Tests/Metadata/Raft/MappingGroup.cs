@@ -79,8 +79,8 @@ public sealed class MappingGroup : IAsyncLifetime
 
         for (int shard = 0; shard < _store.ShardCount; shard++)
         {
-            var items = await _store.ReadReclaimQueueAsync(shard, 0, 10_000, None);
-            (await _store.AcknowledgeReclaimAsync(shard, [.. items.Select(item => item.Sequence)], None))
+            var items = await _store.ReadGarbageQueueAsync(shard, 0, 10_000, None);
+            (await _store.AcknowledgeGarbageAsync(shard, [.. items.Select(item => item.Sequence)], None))
                 .ShouldBe(MetadataError.None);
         }
     }

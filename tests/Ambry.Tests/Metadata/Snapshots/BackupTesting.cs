@@ -105,6 +105,6 @@ internal static class BackupTesting
     }
 
     private static bool IsDeletion(ShardItem item) =>
-        item.Key.Span[0] == StateKeys.ReclaimTable
-        && ReclaimCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
+        item.Key.Span[0] == StateKeys.GarbageTable
+        && GarbageCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
 }

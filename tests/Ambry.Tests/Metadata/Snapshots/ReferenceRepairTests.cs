@@ -45,9 +45,9 @@ public sealed class ReferenceRepairTests
             }
 
             there++;
-            (await ReclaimAsync(second)).ShouldNotContain(blob);
+            (await CollectGarbageAsync(second)).ShouldNotContain(blob);
             await second.DeleteObjectAsync(bucket, Copy(i), default, null, None);
-            (await ReclaimAsync(second)).ShouldBe([blob]);
+            (await CollectGarbageAsync(second)).ShouldBe([blob]);
         }
 
         there.ShouldBeGreaterThan(0);
@@ -75,10 +75,10 @@ public sealed class ReferenceRepairTests
         {
             var blob = sources[i].Handle.Id;
             await second.DeleteObjectAsync(bucket, Source(i), default, null, None);
-            (await ReclaimAsync(second)).ShouldBeEmpty();
+            (await CollectGarbageAsync(second)).ShouldBeEmpty();
             var owningKey = new OwningKey(bucket, Source(i), sources[i].ReferenceId);
             await second.ReleaseReferenceAsync(new ReferenceRelease(blob, owningKey, sharedParts[i]), None);
-            (await ReclaimAsync(second)).ShouldBe([blob]);
+            (await CollectGarbageAsync(second)).ShouldBe([blob]);
         }
     }
 
@@ -118,14 +118,14 @@ public sealed class ReferenceRepairTests
             await second.DeleteObjectAsync(bucket, Copy(i), default, null, None);
         }
 
-        (await ReclaimAsync(second)).ShouldBeEmpty("the old object may be a piece of what was copied");
+        (await CollectGarbageAsync(second)).ShouldBeEmpty("the old object may be a piece of what was copied");
         for (int i = 0; i < Count; i++)
         {
             await second.DeleteObjectAsync(bucket, Source(i), default, null, None);
             await second.AbortUploadAsync(bucket, uploads[i].Upload.Key, uploads[i].Upload.Id, None);
         }
 
-        var deleted = await ReclaimAsync(second);
+        var deleted = await CollectGarbageAsync(second);
         deleted.Intersect(sources.Select(source => source.Handle.Id)).ShouldBeEmpty();
         deleted.Intersect(uploads.Select(upload => upload.Part.Blob)).ShouldBeEmpty();
 
@@ -182,7 +182,7 @@ public sealed class ReferenceRepairTests
     }
 
     /// <summary>Does what the queues ask, and answers which blobs they give up.</summary>
-    private static async Task<List<BlobId>> ReclaimAsync(LocalMetadataStore store)
+    private static async Task<List<BlobId>> CollectGarbageAsync(LocalMetadataStore store)
     {
         var deleted = new List<BlobId>();
         int done;
@@ -191,7 +191,7 @@ public sealed class ReferenceRepairTests
             done = 0;
             for (int shard = 0; shard < store.ShardCount; shard++)
             {
-                foreach (var item in await store.ReadReclaimQueueAsync(shard, 0, 1000, None))
+                foreach (var item in await store.ReadGarbageQueueAsync(shard, 0, 1000, None))
                 {
                     done++;
                     if (item.DeleteBlob is { } blob)
@@ -203,7 +203,7 @@ public sealed class ReferenceRepairTests
                         await store.ReleaseReferenceAsync(item.ReleaseReference!, None);
                     }
 
-                    await store.AcknowledgeReclaimAsync(shard, [item.Sequence], None);
+                    await store.AcknowledgeGarbageAsync(shard, [item.Sequence], None);
                 }
             }
         }

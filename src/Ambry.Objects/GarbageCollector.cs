@@ -13,7 +13,7 @@ namespace Ambry.Objects;
 /// several processes have one, each works for the shards that it leads. Single driver: one <see cref="RunOnceAsync"/>
 /// at a time.
 /// </summary>
-public sealed class Reclaimer
+public sealed class GarbageCollector
 {
     /// <summary>Items of one page: bounds memory and the acknowledgement.</summary>
     private const int PageItems = 256;
@@ -36,7 +36,7 @@ public sealed class Reclaimer
     private readonly Pace? _pace;
     private readonly Func<int, bool>? _leads;
 
-    public Reclaimer(IMetadataStore metadata, IBlobRouter router, ILogger<Reclaimer> logger)
+    public GarbageCollector(IMetadataStore metadata, IBlobRouter router, ILogger<GarbageCollector> logger)
         : this(metadata, router, logger, TimeProvider.System, itemsPerSecond: 0, metrics: null)
     {
     }
@@ -44,10 +44,10 @@ public sealed class Reclaimer
     /// <param name="itemsPerSecond">0 for as many as it goes.</param>
     /// <param name="metrics">Null for none.</param>
     /// <param name="leads">Whether this process leads a shard; null when there is no other.</param>
-    public Reclaimer(
+    public GarbageCollector(
         IMetadataStore metadata,
         IBlobRouter router,
-        ILogger<Reclaimer> logger,
+        ILogger<GarbageCollector> logger,
         TimeProvider time,
         double itemsPerSecond,
         ObjectsMetrics? metrics,
@@ -119,7 +119,7 @@ public sealed class Reclaimer
 
         await shard.Watch.LookAsync(async () =>
         {
-            var first = await _metadata.ReadReclaimQueueAsync(shard.Number, 0, 1, token);
+            var first = await _metadata.ReadGarbageQueueAsync(shard.Number, 0, 1, token);
             return first.Count > 0 ? first[0].Sequence : null;
         });
         return shard.Watch.IsStandingIn;
@@ -127,7 +127,7 @@ public sealed class Reclaimer
 
     private async ValueTask<(int Finished, bool IsMore)> RunPageAsync(Progress shard, CancellationToken token)
     {
-        var items = await _metadata.ReadReclaimQueueAsync(shard.Number, shard.AfterSequence, PageItems, token);
+        var items = await _metadata.ReadGarbageQueueAsync(shard.Number, shard.AfterSequence, PageItems, token);
         bool isMore = items.Count == PageItems;
 
         // Remembered first: whatever goes wrong with these items, the next page is another one.
@@ -143,13 +143,13 @@ public sealed class Reclaimer
 
         var error = finished.Count == 0
             ? MetadataError.None
-            : await _metadata.AcknowledgeReclaimAsync(shard.Number, finished, token);
+            : await _metadata.AcknowledgeGarbageAsync(shard.Number, finished, token);
         int left = items.Count - (error == MetadataError.None ? finished.Count : 0);
         shard.Count(left, isEnd: !isMore);
         return (items.Count - left, isMore);
     }
 
-    private async Task<bool> TryFinishAsync(Progress shard, ReclaimItem item, CancellationToken token)
+    private async Task<bool> TryFinishAsync(Progress shard, GarbageItem item, CancellationToken token)
     {
         try
         {
@@ -162,7 +162,7 @@ public sealed class Reclaimer
         }
     }
 
-    private async ValueTask<bool> TryFinishAsync(ReclaimItem item, CancellationToken token)
+    private async ValueTask<bool> TryFinishAsync(GarbageItem item, CancellationToken token)
     {
         if (item.DeleteBlob is { } blob)
         {
@@ -177,7 +177,7 @@ public sealed class Reclaimer
                 return true;
             }
 
-            Log.ReclaimDeferred(_logger, blob, error);
+            Log.CollectionDeferred(_logger, blob, error);
             return false;
         }
 
@@ -192,11 +192,11 @@ public sealed class Reclaimer
     {
         if (shard.MarkFailed())
         {
-            Log.ReclaimFailed(_logger, shard.Number, fault);
+            Log.CollectionFailed(_logger, shard.Number, fault);
         }
         else
         {
-            Log.ReclaimStillFails(_logger, shard.Number, fault);
+            Log.CollectionStillFails(_logger, shard.Number, fault);
         }
     }
 

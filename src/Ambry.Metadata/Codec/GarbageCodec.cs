@@ -3,7 +3,7 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Codec;
 
 /// <summary>Entries of the reclaim queue; docs/formats.md, "Mapping: keys and values of a shard".</summary>
-internal static class ReclaimCodec
+internal static class GarbageCodec
 {
     private const byte Version = 1;
     private const byte DeleteBlob = 1;
@@ -29,23 +29,23 @@ internal static class ReclaimCodec
         return writer.ToArray();
     }
 
-    public static bool TryDecode(ReadOnlySpan<byte> source, int shard, ulong sequence, out ReclaimItem item)
+    public static bool TryDecode(ReadOnlySpan<byte> source, int shard, ulong sequence, out GarbageItem item)
     {
         var reader = new RecordReader(source);
         reader.Version(Version);
         switch (reader.Byte())
         {
             case DeleteBlob:
-                item = new ReclaimItem(shard, sequence, reader.Blob(), null);
+                item = new GarbageItem(shard, sequence, reader.Blob(), null);
                 break;
             case ReleaseReference:
                 var blob = reader.Blob();
                 var owningKey = FieldCodec.ReadOwningKey(ref reader);
-                item = new ReclaimItem(shard, sequence, null, new ReferenceRelease(blob, owningKey, reader.Id()));
+                item = new GarbageItem(shard, sequence, null, new ReferenceRelease(blob, owningKey, reader.Id()));
                 break;
             default:
                 reader.Fail();
-                item = new ReclaimItem(shard, sequence, null, null);
+                item = new GarbageItem(shard, sequence, null, null);
                 break;
         }
 

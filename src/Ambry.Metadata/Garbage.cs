@@ -8,6 +8,6 @@ namespace Ambry.Metadata;
 /// </summary>
 /// <param name="DeleteBlob">A blob that nobody holds any more.</param>
 /// <param name="ReleaseReference">A holder to take out of a holder set that lives in another shard.</param>
-public sealed record ReclaimItem(int Shard, ulong Sequence, BlobId? DeleteBlob, ReferenceRelease? ReleaseReference);
+public sealed record GarbageItem(int Shard, ulong Sequence, BlobId? DeleteBlob, ReferenceRelease? ReleaseReference);
 
 public sealed record ReferenceRelease(BlobId Blob, OwningKey OwningKey, Guid ReferenceId);

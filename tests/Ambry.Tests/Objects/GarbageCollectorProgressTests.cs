@@ -11,23 +11,23 @@ using Xunit;
 
 namespace Ambry.Tests.Objects;
 
-public sealed class ReclaimerProgressTests : IAsyncLifetime
+public sealed class GarbageCollectorProgressTests : IAsyncLifetime
 {
     private const int Shards = 3;
 
     private readonly MetadataSamples _samples = new(seed: 5);
     private readonly DeletingRouter _router = new();
-    private readonly ReclaimLog _log = new();
+    private readonly GarbageLog _log = new();
     private InMemoryMetadataStore _store = null!;
     private BucketRecord _bucket = null!;
-    private Reclaimer _reclaimer = null!;
+    private GarbageCollector _garbageCollector = null!;
 
     public async Task InitializeAsync()
     {
         _store = InMemoryMetadataStore.Create(new MetadataOptions { ShardCount = Shards });
         var made = await _store.CreateBucketAsync("bucket", "owner", "region", Shards, MetadataSamples.Time, default);
         _bucket = made.Bucket!;
-        _reclaimer = new Reclaimer(_store, _router, _log);
+        _garbageCollector = new GarbageCollector(_store, _router, _log);
     }
 
     public async Task DisposeAsync() => await _store.DisposeAsync();
@@ -37,10 +37,10 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
     {
         var displaced = await DisplaceAsync("a", 3);
 
-        (await _reclaimer.RunOnceAsync(default)).ShouldBe(3);
+        (await _garbageCollector.RunOnceAsync(default)).ShouldBe(3);
 
         _router.Deleted.ShouldBe(displaced);
-        (await _reclaimer.RunOnceAsync(default)).ShouldBe(0);
+        (await _garbageCollector.RunOnceAsync(default)).ShouldBe(0);
         (await QueuedAsync()).ShouldBe(0);
         _log.Lines.ShouldBeEmpty();
     }
@@ -58,7 +58,7 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
         int runs = 0;
         while (_router.Deleted.Count < good.Count && runs++ < 10)
         {
-            await _reclaimer.RunOnceAsync(default);
+            await _garbageCollector.RunOnceAsync(default);
         }
 
         _router.Deleted.ShouldBe(good);
@@ -68,7 +68,7 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
         _router.Refused.Clear();
         for (runs = 0; await QueuedAsync() > 0 && runs < 10; runs++)
         {
-            await _reclaimer.RunOnceAsync(default);
+            await _garbageCollector.RunOnceAsync(default);
         }
 
         (await QueuedAsync()).ShouldBe(0);
@@ -80,8 +80,8 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
     {
         await DisplaceAsync("a", 1_500);
 
-        (await _reclaimer.RunOnceAsync(default)).ShouldBe(1_024);
-        (await _reclaimer.RunOnceAsync(default)).ShouldBe(476);
+        (await _garbageCollector.RunOnceAsync(default)).ShouldBe(1_024);
+        (await _garbageCollector.RunOnceAsync(default)).ShouldBe(476);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
         var sync = new TaskCompletionSource();
         _router.Sync = sync.Task;
 
-        var run = _reclaimer.RunOnceAsync(default).AsTask();
+        var run = _garbageCollector.RunOnceAsync(default).AsTask();
 
         _router.Deleted.Count.ShouldBe(16);
         sync.SetResult();
@@ -108,9 +108,9 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
             displaced.AddRange(await DisplaceAsync(key, 2));
         }
 
-        var reclaimer = new Reclaimer(StoppedShard.Wrap(_store, number: 0), _router, _log);
-        (await reclaimer.RunOnceAsync(default)).ShouldBe(2 * (Shards - 1));
-        (await reclaimer.RunOnceAsync(default)).ShouldBe(0);
+        var garbageCollector = new GarbageCollector(StoppedShard.Wrap(_store, number: 0), _router, _log);
+        (await garbageCollector.RunOnceAsync(default)).ShouldBe(2 * (Shards - 1));
+        (await garbageCollector.RunOnceAsync(default)).ShouldBe(0);
 
         _router.Deleted.ShouldBe(displaced.Skip(2));
         _log.Lines.Count(line => line.Level == LogLevel.Error).ShouldBe(1);
@@ -129,7 +129,7 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
         };
 
         await Should.ThrowAsync<OperationCanceledException>(
-            async () => await _reclaimer.RunOnceAsync(source.Token));
+            async () => await _garbageCollector.RunOnceAsync(source.Token));
 
         _log.Lines.ShouldBeEmpty();
     }
@@ -166,13 +166,13 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
             await DisplaceAsync(key, 1);
             for (int shard = 0; shard < Shards; shard++)
             {
-                if ((await _store.ReadReclaimQueueAsync(shard, 0, 1, default)).Count > 0)
+                if ((await _store.ReadGarbageQueueAsync(shard, 0, 1, default)).Count > 0)
                 {
                     keys[shard] ??= key;
                 }
             }
 
-            await _reclaimer.RunOnceAsync(default);
+            await _garbageCollector.RunOnceAsync(default);
         }
 
         _router.Deleted.Clear();
@@ -184,7 +184,7 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
         int queued = 0;
         for (int shard = 0; shard < Shards; shard++)
         {
-            queued += (await _store.ReadReclaimQueueAsync(shard, 0, 10_000, default)).Count;
+            queued += (await _store.ReadGarbageQueueAsync(shard, 0, 10_000, default)).Count;
         }
 
         return queued;
@@ -205,7 +205,7 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
         }
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.Name == nameof(IMetadataStore.ReadReclaimQueueAsync) && (int)args![0]! == _number
+            targetMethod!.Name == nameof(IMetadataStore.ReadGarbageQueueAsync) && (int)args![0]! == _number
                 ? throw new IOException("The shard has stopped.")
                 : targetMethod.Invoke(_inner, args);
     }
@@ -270,7 +270,7 @@ public sealed class ReclaimerProgressTests : IAsyncLifetime
     }
 
     /// <summary>Remembers what was said.</summary>
-    private sealed class ReclaimLog : ILogger<Reclaimer>
+    private sealed class GarbageLog : ILogger<GarbageCollector>
     {
         public List<(LogLevel Level, string Text)> Lines { get; } = [];
 

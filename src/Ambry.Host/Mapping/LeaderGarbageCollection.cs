@@ -9,22 +9,22 @@ namespace Ambry.Host.Mapping;
 /// <summary>
 /// Deletes the blobs of deleted objects in a process that leads shards of the mapping and serves no S3. Single driver.
 /// </summary>
-internal sealed class MemberReclaiming(
+internal sealed class LeaderGarbageCollection(
     ProcessMapping mapping, IBlobRouter router, IMeterFactory meters, TimeProvider time, ILoggerFactory logs)
 {
-    private Reclaimer? _reclaimer;
+    private GarbageCollector? _garbageCollector;
 
     /// <summary>Waits until the mapping can be asked.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
-        _reclaimer ??= Create(await mapping.StoreAsync(token));
-        return await _reclaimer.RunOnceAsync(token);
+        _garbageCollector ??= Create(await mapping.StoreAsync(token));
+        return await _garbageCollector.RunOnceAsync(token);
     }
 
-    private Reclaimer Create(IMetadataStore store) => new(
+    private GarbageCollector Create(IMetadataStore store) => new(
         store,
         router,
-        logs.CreateLogger<Reclaimer>(),
+        logs.CreateLogger<GarbageCollector>(),
         time,
         itemsPerSecond: 0,
         new ObjectsMetrics(meters),

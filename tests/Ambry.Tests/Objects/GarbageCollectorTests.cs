@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Ambry.Tests.Objects;
 
-public sealed class ReclaimerTests
+public sealed class GarbageCollectorTests
 {
     [Fact]
     public async Task With_nothing_to_do_it_says_so()
@@ -17,7 +17,7 @@ public sealed class ReclaimerTests
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("k", [1]);
 
-        (await world.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
 
         world.LiveBlobs.Count.ShouldBe(1);
     }
@@ -34,12 +34,12 @@ public sealed class ReclaimerTests
                 ? PeerError.Unreachable
                 : PeerError.None;
 
-        (await world.Reclaimer.RunOnceAsync(default)).ShouldBe(1);
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(1);
         world.LiveBlobs.ShouldBe([stuck.Entry.Handle.Id]);
 
         world.Routing.Peers.FaultBefore = null;
         world.Routing.Time.Advance(TimeSpan.FromMinutes(10));
-        (await world.Reclaimer.RunOnceAsync(default)).ShouldBe(1);
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(1);
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -56,15 +56,15 @@ public sealed class ReclaimerTests
             call.Operation == PeerOperation.Delete && call.Id == stuck.Entry.Handle.Id
                 ? PeerError.Unreachable
                 : PeerError.None;
-        var reclaimer = new Reclaimer(
+        var garbageCollector = new GarbageCollector(
             world.Metadata,
             world.Routing.Router,
-            NullLogger<Reclaimer>.Instance,
+            NullLogger<GarbageCollector>.Instance,
             world.Routing.Time,
             itemsPerSecond: 1,
             new ObjectsMetrics(meters));
 
-        var run = reclaimer.RunOnceAsync(default).AsTask();
+        var run = garbageCollector.RunOnceAsync(default).AsTask();
         run.IsCompleted.ShouldBeFalse("one a second");
         while (!run.IsCompleted)
         {
@@ -74,7 +74,7 @@ public sealed class ReclaimerTests
         }
 
         (await run).ShouldBe(2);
-        reclaimer.QueueLengths.Sum().ShouldBe(1);
+        garbageCollector.QueueLengths.Sum().ShouldBe(1);
         meters.Sum("ambry.objects.reclaim.items", "done").ShouldBe(2);
         meters.Sum("ambry.objects.reclaim.items", "deferred").ShouldBe(1);
     }
@@ -88,16 +88,16 @@ public sealed class ReclaimerTests
         int deletes = 0;
         world.Routing.Peers.FaultBefore = call =>
             call.Operation == PeerOperation.Delete && ++deletes > 5 ? PeerError.Unreachable : PeerError.None;
-        (await world.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
         int left = world.LiveBlobs.Count;
         left.ShouldBeInRange(1, 5);
 
         world.Routing.Peers.FaultBefore = null;
         world.Routing.Time.Advance(TimeSpan.FromMinutes(10));
-        (await world.Reclaimer.RunOnceAsync(default)).ShouldBe(1);
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(1);
 
         world.LiveBlobs.ShouldBeEmpty();
-        (await world.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
     }
 
     [Fact]
@@ -107,18 +107,18 @@ public sealed class ReclaimerTests
         await world.PutWellAsync("a", [1]);
         (await world.CopyAsync("a", "b")).Error.ShouldBe(ObjectError.None);
         await world.PutWellAsync("b", [2]);
-        world.Metadata.Before = name => name == nameof(IMetadataStore.AcknowledgeReclaimAsync)
+        world.Metadata.Before = name => name == nameof(IMetadataStore.AcknowledgeGarbageAsync)
             ? throw new IOException("The process stops here.")
             : Task.CompletedTask;
-        (await world.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
         world.Metadata.Before = null;
 
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
 
         (await world.ReadAsync("a")).ShouldBe([1]);
         (await world.ReadAsync("b")).ShouldBe([2]);
         await DeleteAsync(world, "a", "b");
-        await world.ReclaimAsync();
+        await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -133,14 +133,14 @@ public sealed class ReclaimerTests
         await world.PutWellAsync("b", [2]);
         await DeleteAsync(world, "a");
 
-        (await other.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
-        (await one.Reclaimer.RunOnceAsync(default)).ShouldBe(1);
+        (await other.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
+        (await one.GarbageCollector.RunOnceAsync(default)).ShouldBe(1);
 
         await DeleteAsync(world, "b");
         other.Shards.UnionWith(one.Shards);
         one.Shards.Clear();
-        (await one.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
-        (await other.Reclaimer.RunOnceAsync(default)).ShouldBe(1);
+        (await one.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
+        (await other.GarbageCollector.RunOnceAsync(default)).ShouldBe(1);
         world.LiveBlobs.ShouldBeEmpty();
     }
 
@@ -158,14 +158,14 @@ public sealed class ReclaimerTests
         await DeleteAsync(world, keys);
         for (int minute = 0; minute < 15; minute++)
         {
-            (await standIn.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
+            (await standIn.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
             world.Routing.Time.Advance(TimeSpan.FromMinutes(1));
         }
 
-        (await standIn.Reclaimer.RunOnceAsync(default)).ShouldBe(keys.Length);
+        (await standIn.GarbageCollector.RunOnceAsync(default)).ShouldBe(keys.Length);
 
         world.LiveBlobs.ShouldBeEmpty();
-        (await standIn.Reclaimer.RunOnceAsync(default)).ShouldBe(0);
+        (await standIn.GarbageCollector.RunOnceAsync(default)).ShouldBe(0);
     }
 
     /// <summary>A process that leads some shards.</summary>
@@ -173,10 +173,10 @@ public sealed class ReclaimerTests
     {
         public Led(ObjectsWorld world)
         {
-            Reclaimer = new Reclaimer(
+            GarbageCollector = new GarbageCollector(
                 world.Metadata,
                 world.Routing.Router,
-                NullLogger<Reclaimer>.Instance,
+                NullLogger<GarbageCollector>.Instance,
                 world.Routing.Time,
                 itemsPerSecond: 0,
                 metrics: null,
@@ -185,7 +185,7 @@ public sealed class ReclaimerTests
 
         public HashSet<int> Shards { get; } = [];
 
-        public Reclaimer Reclaimer { get; }
+        public GarbageCollector GarbageCollector { get; }
     }
 
     private static async Task DeleteAsync(ObjectsWorld world, params string[] keys)
