@@ -63,14 +63,14 @@ internal static partial class Log
         LogLevel.Information,
         "An orphan scan looked at {Examined} blobs: {Orphans} without a holder, {Deleted} deleted; complete: "
         + "{Complete}.")]
-    public static partial void OrphansScanned(
+    public static partial void GarbageScanned(
         ILogger logger, long examined, long orphans, long deleted, bool complete);
 
     [LoggerMessage(6102, LogLevel.Debug, "The blob {Blob} of {CreatedAt} had no holder and is deleted.")]
-    public static partial void OrphanDeleted(ILogger logger, BlobId blob, DateTimeOffset createdAt);
+    public static partial void GarbageDeleted(ILogger logger, BlobId blob, DateTimeOffset createdAt);
 
     [LoggerMessage(6103, LogLevel.Warning, "The blob {Blob} has no holder and could not be deleted: {Error}.")]
-    public static partial void OrphanNotDeleted(ILogger logger, BlobId blob, RouterError error);
+    public static partial void GarbageNotDeleted(ILogger logger, BlobId blob, RouterError error);
 
     [LoggerMessage(6104, LogLevel.Information, "The blob {Blob} was held by a copy that never came to be; released.")]
     public static partial void ReferenceReleased(ILogger logger, BlobId blob);

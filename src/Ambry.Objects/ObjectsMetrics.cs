@@ -62,10 +62,10 @@ public sealed class ObjectsMetrics
     internal void Reclaimed(bool isDone) => _reclaimed.Add(
         1, new KeyValuePair<string, object?>("outcome", isDone ? "done" : "deferred"));
 
-    internal void Scanned(OrphanVerdict verdict) =>
+    internal void Scanned(GarbageScanResult verdict) =>
         _scanned.Add(1, new KeyValuePair<string, object?>("verdict", verdict.ToString()));
 
-    internal void OrphanDeleted(BlobKind kind, long bytes)
+    internal void GarbageDeleted(BlobKind kind, long bytes)
     {
         var tag = new KeyValuePair<string, object?>("kind", kind.ToString());
         _orphansDeleted.Add(1, tag);

@@ -116,8 +116,8 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
     {
         metrics.Watch(() => [1]);
         metrics.Reclaimed(isDone: true);
-        metrics.Scanned(OrphanVerdict.Held);
-        metrics.OrphanDeleted(BlobKind.Simple, 1);
+        metrics.Scanned(GarbageScanResult.Held);
+        metrics.GarbageDeleted(BlobKind.Simple, 1);
         metrics.Verified("sound");
     }
 

@@ -38,7 +38,7 @@ internal static class UpkeepRoutes
 
     private static (JobWork? Work, string Refusal) Orphans(AdminCall call, MappingUpkeep open)
     {
-        var options = new OrphanScanOptions { IsDryRun = !IsTrue(call, "delete") };
+        var options = new GarbageScanOptions { IsDryRun = !IsTrue(call, "delete") };
         if (call.Context.Request.Query["minAge"] is { Count: > 0 } given)
         {
             if (!Quantity.TryParseDuration(given.ToString(), out TimeSpan age) || age < TimeSpan.FromHours(1))

@@ -54,16 +54,16 @@ internal sealed class MappingUpkeep(
     };
 
     /// <summary>Looks for blobs that no name leads to, and deletes them unless it is a rehearsal.</summary>
-    public JobWork Orphans(OrphanScanOptions options) => async (job, token) =>
+    public JobWork Orphans(GarbageScanOptions options) => async (job, token) =>
     {
-        var scan = new OrphanScan(catalogue, mapping, router, time, logs.CreateLogger<OrphanScan>(), metrics);
-        var progress = new OrphanProgress();
+        var scan = new GarbageScan(catalogue, mapping, router, time, logs.CreateLogger<GarbageScan>(), metrics);
+        var progress = new GarbageScanProgress();
         await using (new Pulse(time, ProgressPeriod, () => Count(job, progress.ToReport())))
         {
             await scan.RunAsync(options, progress, token);
         }
 
-        OrphanReport report = progress.ToReport();
+        GarbageScanReport report = progress.ToReport();
         Count(job, report);
         foreach (FormerGeneration former in report.Former)
         {
@@ -96,10 +96,10 @@ internal sealed class MappingUpkeep(
     };
 
     /// <summary>That nobody judged a blob does not say that it has a name.</summary>
-    private string WhatIsLeft(OrphanReport report, OrphanScanOptions options)
+    private string WhatIsLeft(GarbageScanReport report, GarbageScanOptions options)
     {
         string deleted = $"{report.Deleted.Blobs} deleted, ";
-        if (report.Of(OrphanVerdict.Young).Blobs is var young and > 0)
+        if (report.Of(GarbageScanResult.Young).Blobs is var young and > 0)
         {
             TimeSpan named = new ObjectStoreOptions().PutDurationMax + options.ClockSkewMax;
             DateTimeOffset then = time.GetUtcNow() + (named > options.MinAge ? named : options.MinAge);
@@ -144,7 +144,7 @@ internal sealed class MappingUpkeep(
         };
     };
 
-    private static void Count(AdminJob job, OrphanReport report)
+    private static void Count(AdminJob job, GarbageScanReport report)
     {
         job.Count("examined", report.Examined);
         job.Count("orphaned bytes", report.Orphans.Bytes);
@@ -156,7 +156,7 @@ internal sealed class MappingUpkeep(
             job.Count("holders released", references.Released);
         }
 
-        foreach ((OrphanVerdict verdict, BlobTally tally) in report.Verdicts)
+        foreach ((GarbageScanResult verdict, BlobTally tally) in report.Verdicts)
         {
             job.Count($"blobs, {verdict}", tally.Blobs);
         }

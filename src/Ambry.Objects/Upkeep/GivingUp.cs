@@ -6,7 +6,7 @@ namespace Ambry.Objects.Upkeep;
 /// When blobs of former generations may be judged as if this mapping had written them. What it was restored from is the
 /// only other place where their names may be, so there has to be time to go back to that. Pure.
 /// </summary>
-internal sealed class GivingUp(OrphanScanOptions options, MappingIdentity identity, DateTimeOffset now)
+internal sealed class GivingUp(GarbageScanOptions options, MappingIdentity identity, DateTimeOffset now)
 {
     /// <summary>A mapping that writes to the same data nodes does so once in this time, or is taken for gone.</summary>
     private static readonly TimeSpan DayMin = TimeSpan.FromHours(24);
@@ -15,7 +15,7 @@ internal sealed class GivingUp(OrphanScanOptions options, MappingIdentity identi
     private readonly TimeSpan _ageMin = options.MinAge > DayMin ? options.MinAge : DayMin;
 
     /// <summary>How the scan looks that tells who wrote what, up to almost now.</summary>
-    public OrphanScanOptions Rehearsal => new()
+    public GarbageScanOptions Rehearsal => new()
     {
         MinAge = TimeSpan.FromHours(1),
         ClockSkewMax = options.ClockSkewMax,
@@ -44,7 +44,7 @@ internal sealed class GivingUp(OrphanScanOptions options, MappingIdentity identi
 
     /// <param name="found">By a scan that gave nothing up.</param>
     /// <exception cref="IOException">A generation is none, or writes on.</exception>
-    public void Check(OrphanReport found)
+    public void Check(GarbageScanReport found)
     {
         if (!found.IsComplete)
         {

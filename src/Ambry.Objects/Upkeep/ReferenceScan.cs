@@ -17,7 +17,7 @@ internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, I
     private const int Walks = 2;
 
     /// <summary>Null when a shard did not answer: then some were not judged, and none of those released.</summary>
-    public async ValueTask<ReferenceTally?> RunAsync(OrphanScanOptions options, CancellationToken token)
+    public async ValueTask<ReferenceTally?> RunAsync(GarbageScanOptions options, CancellationToken token)
     {
         var tally = default(ReferenceTally);
         var batch = new Dictionary<Guid, Kept>();

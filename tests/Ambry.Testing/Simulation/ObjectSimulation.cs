@@ -309,7 +309,7 @@ public sealed class ObjectSimulation
     {
         _durables.Time.Advance(TimeSpan.FromDays(2));
         var scan = new ReferenceScan(world.Metadata, _durables.Time, NullLogger.Instance);
-        var found = await scan.RunAsync(new OrphanScanOptions { IsDryRun = false }, default);
+        var found = await scan.RunAsync(new GarbageScanOptions { IsDryRun = false }, default);
         SimModel.Demand(found is { } tally && tally.Found == tally.Released, "holders without a name stay");
         _model.Trace($"released {found!.Value.Released} holders");
         _model.LeakyBlobs.Clear();

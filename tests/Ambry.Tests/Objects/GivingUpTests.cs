@@ -32,7 +32,7 @@ public sealed class GivingUpTests
         (await RefusalAsync(world, Guid.Empty)).ShouldContain("no old blob is of a former generation");
         world.LiveBlobs.Count.ShouldBe(6);
 
-        var report = await world.NewScan().RunAsync(GiveUp(former.Id), new OrphanProgress(), default);
+        var report = await world.NewScan().RunAsync(GiveUp(former.Id), new GarbageScanProgress(), default);
 
         report.Deleted.ShouldBe(new BlobTally(1, Small.Length));
         (await world.ReadAsync("named")).ShouldBe(Large);
@@ -69,7 +69,7 @@ public sealed class GivingUpTests
         (await RefusalAsync(world, former)).ShouldContain("made anew out of blobs");
     }
 
-    private static OrphanScanOptions GiveUp(Guid generation)
+    private static GarbageScanOptions GiveUp(Guid generation)
     {
         var options = Unpaced();
         options.GivenUp = new HashSet<Guid> { generation };
@@ -78,7 +78,8 @@ public sealed class GivingUpTests
 
     private static async Task<string> RefusalAsync(ObjectsWorld world, Guid generation) =>
         (await Should.ThrowAsync<IOException>(
-            async () => await world.NewScan().RunAsync(GiveUp(generation), new OrphanProgress(), default))).Message;
+            async () =>
+                await world.NewScan().RunAsync(GiveUp(generation), new GarbageScanProgress(), default))).Message;
 
     /// <summary>The bytes are durable, and the gateway dies before it can say their name.</summary>
     private static async Task LeakAsync(ObjectsWorld world, string key, byte[] bytes)

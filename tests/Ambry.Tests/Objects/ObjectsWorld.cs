@@ -92,8 +92,8 @@ internal sealed class ObjectsWorld : IAsyncDisposable
         await Routing.PutAsync(bytes, new PutBlobOptions(1, 1, annotation));
     }
 
-    public OrphanScan NewScan() => new(
-        Catalogue, Metadata, Routing.Router, Routing.Time, NullLogger<OrphanScan>.Instance);
+    public GarbageScan NewScan() => new(
+        Catalogue, Metadata, Routing.Router, Routing.Time, NullLogger<GarbageScan>.Instance);
 
     public async Task SetVersioningAsync(VersioningMode mode)
     {
@@ -105,10 +105,10 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     /// <summary>Everything there is is old afterwards, and nobody may name it any more.</summary>
     public void Age() => Routing.Time.Advance(TimeSpan.FromHours(25));
 
-    public async Task<OrphanReport> ScanAsync(bool isDryRun = false) => await NewScan().RunAsync(
-        Unpaced(isDryRun), new OrphanProgress(), default);
+    public async Task<GarbageScanReport> ScanAsync(bool isDryRun = false) => await NewScan().RunAsync(
+        Unpaced(isDryRun), new GarbageScanProgress(), default);
 
-    public static OrphanScanOptions Unpaced(bool isDryRun = false) => new()
+    public static GarbageScanOptions Unpaced(bool isDryRun = false) => new()
     {
         IsDryRun = isDryRun,
         BlobsPerSecond = 0,

@@ -76,12 +76,12 @@ public sealed class RestoredMappingTests(ITestOutputHelper output)
         var options = Unpaced(isDryRun: true);
         options.GivenUp = former.Select(generation => generation.Id).ToHashSet();
 
-        var told = await world.NewScan().RunAsync(options, new OrphanProgress(), default);
+        var told = await world.NewScan().RunAsync(options, new GarbageScanProgress(), default);
         options.IsDryRun = false;
-        var done = await world.NewScan().RunAsync(options, new OrphanProgress(), default);
+        var done = await world.NewScan().RunAsync(options, new GarbageScanProgress(), default);
 
         output.WriteLine($"{told.Orphans} of {former[0].Written}, {whole.Count} names are whole");
-        told.Of(OrphanVerdict.OtherMapping).Blobs.ShouldBe(0);
+        told.Of(GarbageScanResult.OtherMapping).Blobs.ShouldBe(0);
         done.Deleted.Blobs.ShouldBeGreaterThanOrEqualTo(told.Orphans.Blobs, "what only orphans held goes too");
         await ShouldBeWholeAsync(world, whole, "what had no name was deleted");
         await DeleteAllAsync(world, random, whole);

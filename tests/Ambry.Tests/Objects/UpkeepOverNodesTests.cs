@@ -51,8 +51,9 @@ public sealed class UpkeepOverNodesTests
         var scanned = await first.ScanAsync();
         scanned.IsComplete.ShouldBeTrue();
         scanned.Deleted.Blobs.ShouldBe(6, "five chunks and their list");
-        scanned.Of(OrphanVerdict.Held).Blobs.ShouldBe(8);
-        scanned.Verdicts.Keys.ShouldBeSubsetOf([OrphanVerdict.Held, OrphanVerdict.Orphan, OrphanVerdict.Gone]);
+        scanned.Of(GarbageScanResult.Held).Blobs.ShouldBe(8);
+        scanned.Verdicts.Keys
+            .ShouldBeSubsetOf([GarbageScanResult.Held, GarbageScanResult.Orphan, GarbageScanResult.Gone]);
         await world.RunAsync(rounds: 3);
         (await first.ScanAsync()).Orphans.Blobs.ShouldBe(0);
 
@@ -150,9 +151,9 @@ public sealed class UpkeepOverNodesTests
                 async () => await store.PutObjectAsync(Path(key), Request(bytes), default));
         }
 
-        public async Task<OrphanReport> ScanAsync() => await new OrphanScan(
-            _catalogue, _metadata, _router, _world.Time, NullLogger<OrphanScan>.Instance)
-            .RunAsync(ObjectsWorld.Unpaced(), new OrphanProgress(), default);
+        public async Task<GarbageScanReport> ScanAsync() => await new GarbageScan(
+            _catalogue, _metadata, _router, _world.Time, NullLogger<GarbageScan>.Instance)
+            .RunAsync(ObjectsWorld.Unpaced(), new GarbageScanProgress(), default);
 
         public async Task<VerifyReport> VerifyAsync() => await new MappingVerifier(
             _metadata, _router, _world.Time, NullLogger<MappingVerifier>.Instance)

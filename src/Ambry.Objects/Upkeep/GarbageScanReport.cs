@@ -4,7 +4,7 @@ using Ambry.Router;
 namespace Ambry.Objects.Upkeep;
 
 /// <summary>What an orphan scan found out about one blob.</summary>
-public enum OrphanVerdict
+public enum GarbageScanResult
 {
     /// <summary>Deleted or expired, as enough replicas say.</summary>
     Gone,
@@ -50,7 +50,7 @@ public enum OrphanVerdict
 /// <param name="SizeBytes">Of the blob's own content.</param>
 /// <param name="Generation">The mapping's id that it was written with; empty where it was not looked at.</param>
 public readonly record struct ScannedBlob(
-    BlobId Id, DateTimeOffset CreatedAt, long SizeBytes, OrphanVerdict Verdict, string Bucket, Guid Generation);
+    BlobId Id, DateTimeOffset CreatedAt, long SizeBytes, GarbageScanResult Verdict, string Bucket, Guid Generation);
 
 /// <summary>Blobs and their bytes.</summary>
 public readonly record struct BlobTally(long Blobs, long Bytes)
@@ -66,14 +66,14 @@ public readonly record struct FormerGeneration(
 /// <param name="Verdicts">Of the blobs examined.</param>
 /// <param name="Deleted">Orphans that are deleted; none in a dry run.</param>
 /// <param name="Listed">The first orphans, and the first of each kind that could not be decided.</param>
-/// <param name="Former">Who wrote what is of <see cref="OrphanVerdict.OtherMapping"/>, the oldest first.</param>
+/// <param name="Former">Who wrote what is of <see cref="GarbageScanResult.OtherMapping"/>, the oldest first.</param>
 /// <param name="Positions">How far each partition was scanned; where a later scan may go on.</param>
 /// <param name="SkippedPartitions">Those whose replicas did not answer.</param>
 /// <param name="IsComplete">Every partition was walked to the end it had.</param>
-public sealed record OrphanReport(
+public sealed record GarbageScanReport(
     bool IsDryRun,
     long Examined,
-    IReadOnlyDictionary<OrphanVerdict, BlobTally> Verdicts,
+    IReadOnlyDictionary<GarbageScanResult, BlobTally> Verdicts,
     BlobTally Deleted,
     IReadOnlyList<ScannedBlob> Listed,
     IReadOnlyList<FormerGeneration> Former,
@@ -86,7 +86,7 @@ public sealed record OrphanReport(
     public ReferenceTally? References { get; init; }
 
     /// <summary>In a dry run what would be deleted; else what was, or should have been.</summary>
-    public BlobTally Orphans => Verdicts.GetValueOrDefault(OrphanVerdict.Orphan);
+    public BlobTally Orphans => Verdicts.GetValueOrDefault(GarbageScanResult.Orphan);
 
-    public BlobTally Of(OrphanVerdict verdict) => Verdicts.GetValueOrDefault(verdict);
+    public BlobTally Of(GarbageScanResult verdict) => Verdicts.GetValueOrDefault(verdict);
 }

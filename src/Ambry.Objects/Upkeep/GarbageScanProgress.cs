@@ -7,11 +7,11 @@ namespace Ambry.Objects.Upkeep;
 /// How far an orphan scan has come: written by the scan, read by whoever wants to know. Given to another scan, that one
 /// goes on where this one stopped. Thread safe, under <c>_gate</c>.
 /// </summary>
-public sealed class OrphanProgress
+public sealed class GarbageScanProgress
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<OrphanVerdict, BlobTally> _verdicts = [];
-    private readonly Dictionary<OrphanVerdict, int> _listedOf = [];
+    private readonly Dictionary<GarbageScanResult, BlobTally> _verdicts = [];
+    private readonly Dictionary<GarbageScanResult, int> _listedOf = [];
     private readonly List<ScannedBlob> _listed = [];
     private readonly Dictionary<Guid, FormerGeneration> _former = [];
     private readonly Dictionary<PartitionId, CataloguePosition> _positions = [];
@@ -23,12 +23,12 @@ public sealed class OrphanProgress
     private bool _isDryRun;
     private bool _isComplete;
 
-    public OrphanProgress()
+    public GarbageScanProgress()
     {
     }
 
     /// <summary>For a scan that goes on where an earlier process stopped.</summary>
-    public OrphanProgress(IEnumerable<CataloguePosition> positions)
+    public GarbageScanProgress(IEnumerable<CataloguePosition> positions)
     {
         foreach (var position in positions)
         {
@@ -36,14 +36,14 @@ public sealed class OrphanProgress
         }
     }
 
-    public OrphanReport ToReport()
+    public GarbageScanReport ToReport()
     {
         lock (_gate)
         {
-            return new OrphanReport(
+            return new GarbageScanReport(
                 _isDryRun,
                 _examined,
-                new Dictionary<OrphanVerdict, BlobTally>(_verdicts),
+                new Dictionary<GarbageScanResult, BlobTally>(_verdicts),
                 _deleted,
                 [.. _listed],
                 [.. _former.Values.OrderBy(generation => generation.FirstAt)],
@@ -89,13 +89,13 @@ public sealed class OrphanProgress
         {
             _examined++;
             _verdicts[blob.Verdict] = _verdicts.GetValueOrDefault(blob.Verdict).Add(blob.SizeBytes);
-            if (blob.Verdict == OrphanVerdict.OtherMapping)
+            if (blob.Verdict == GarbageScanResult.OtherMapping)
             {
                 CountFormerLocked(blob);
             }
 
-            if (blob.Verdict is OrphanVerdict.Gone or OrphanVerdict.Young or OrphanVerdict.Held or OrphanVerdict.Queued
-                or OrphanVerdict.Foreign)
+            if (blob.Verdict is GarbageScanResult.Gone or GarbageScanResult.Young or GarbageScanResult.Held or GarbageScanResult.Queued
+                or GarbageScanResult.Foreign)
             {
                 return;
             }

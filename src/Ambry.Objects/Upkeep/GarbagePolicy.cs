@@ -10,8 +10,8 @@ namespace Ambry.Objects.Upkeep;
 /// its writer may not name it any more. That is final: every other hold on a blob is got from one that is there. What
 /// cannot be decided is no orphan. One task at a time.
 /// </summary>
-internal sealed class OrphanJudge(
-    IMetadataStore mapping, IBlobRouter router, TimeProvider time, OrphanScanOptions options, MappingIdentity identity)
+internal sealed class GarbagePolicy(
+    IMetadataStore mapping, IBlobRouter router, TimeProvider time, GarbageScanOptions options, MappingIdentity identity)
 {
     private const int OwningKeysMax = 64;
     private const int OwningKeyBlobsMax = 10_000;
@@ -20,33 +20,33 @@ internal sealed class OrphanJudge(
     private readonly Dictionary<(uint Bucket, ObjectKey Key), OwningKey> _owningKeys = [];
 
     /// <param name="isFinal">Whatever may change is asked anew: before a deletion.</param>
-    public async ValueTask<ScannedBlob> JudgeAsync(CatalogueBlob blob, bool isFinal, CancellationToken token)
+    public async ValueTask<ScannedBlob> DecideAsync(CatalogueBlob blob, bool isFinal, CancellationToken token)
     {
         if (blob.Id.Account != ObjectStore.Account || blob.Id.Container != ObjectStore.Container)
         {
-            return Verdict(blob, OrphanVerdict.Foreign);
+            return Verdict(blob, GarbageScanResult.Foreign);
         }
 
         if (!IsOld(blob.CreatedAt))
         {
-            return Verdict(blob, OrphanVerdict.Young);
+            return Verdict(blob, GarbageScanResult.Young);
         }
 
         var read = await router.GetPropertiesAsync(blob.Id, token);
         if (read.Properties is not { } properties)
         {
             return Verdict(
-                blob, read.Error == RouterError.NotFound ? OrphanVerdict.Gone : OrphanVerdict.BlobUnreadable);
+                blob, read.Error == RouterError.NotFound ? GarbageScanResult.Gone : GarbageScanResult.BlobUnreadable);
         }
 
         if (!BlobAnnotation.TryDecode(read.UserMetadata, out var annotation) || annotation is null)
         {
-            return Verdict(blob, OrphanVerdict.Unannotated);
+            return Verdict(blob, GarbageScanResult.Unannotated);
         }
 
         var verdict = WithoutAsking(annotation, properties.CreatedAt)
             ?? await AskAsync(blob.Id, annotation, isFinal, token);
-        if (isFinal && verdict == OrphanVerdict.Orphan)
+        if (isFinal && verdict == GarbageScanResult.Orphan)
         {
             verdict = await ConfirmAsync(annotation.MappingId, token);
         }
@@ -54,23 +54,23 @@ internal sealed class OrphanJudge(
         return Verdict(blob, verdict, annotation.BucketName) with { Generation = annotation.MappingId };
     }
 
-    private static ScannedBlob Verdict(in CatalogueBlob blob, OrphanVerdict verdict, string bucket = "") =>
+    private static ScannedBlob Verdict(in CatalogueBlob blob, GarbageScanResult verdict, string bucket = "") =>
         new(blob.Id, blob.CreatedAt, blob.SizeBytes, verdict, bucket, Guid.Empty);
 
     private bool IsOld(DateTimeOffset createdAt) => time.GetUtcNow() - createdAt >= options.MinAge;
 
-    private OrphanVerdict? WithoutAsking(BlobAnnotation annotation, DateTimeOffset createdAt)
+    private GarbageScanResult? WithoutAsking(BlobAnnotation annotation, DateTimeOffset createdAt)
     {
         if (annotation.MappingId == Guid.Empty)
         {
-            return OrphanVerdict.Unannotated;
+            return GarbageScanResult.Unannotated;
         }
 
         bool isOwn = identity.Covers(annotation.MappingId);
         bool isGivenUp = !isOwn && createdAt < identity.BornAt && options.GivenUp.Contains(annotation.MappingId);
-        return !isOwn && !isGivenUp ? OrphanVerdict.OtherMapping
-            : isOwn && createdAt < identity.BornAt ? OrphanVerdict.BeforeMapping
-            : !IsOld(createdAt) || !IsGivenUp(annotation, time.GetUtcNow()) ? OrphanVerdict.Young
+        return !isOwn && !isGivenUp ? GarbageScanResult.OtherMapping
+            : isOwn && createdAt < identity.BornAt ? GarbageScanResult.BeforeMapping
+            : !IsOld(createdAt) || !IsGivenUp(annotation, time.GetUtcNow()) ? GarbageScanResult.Young
             : null;
     }
 
@@ -78,25 +78,25 @@ internal sealed class OrphanJudge(
     /// Asked last: a mapping that was put back to an earlier state meanwhile does not know the ids of those who wrote
     /// since.
     /// </summary>
-    private async ValueTask<OrphanVerdict> ConfirmAsync(Guid id, CancellationToken token)
+    private async ValueTask<GarbageScanResult> ConfirmAsync(Guid id, CancellationToken token)
     {
         try
         {
             var now = await mapping.GetIdentityAsync(token);
             return now.Covers(id) || (now.BornAt == identity.BornAt && options.GivenUp.Contains(id))
-                ? OrphanVerdict.Orphan
-                : OrphanVerdict.OtherMapping;
+                ? GarbageScanResult.Orphan
+                : GarbageScanResult.OtherMapping;
         }
         catch (IOException)
         {
-            return OrphanVerdict.MappingUnavailable;
+            return GarbageScanResult.MappingUnavailable;
         }
     }
 
     private bool IsGivenUp(BlobAnnotation annotation, DateTimeOffset now) =>
         annotation.NamedBefore + options.ClockSkewMax <= now;
 
-    private async ValueTask<OrphanVerdict> AskAsync(
+    private async ValueTask<GarbageScanResult> AskAsync(
         BlobId blob, BlobAnnotation annotation, bool isFinal, CancellationToken token)
     {
         var bucket = new BucketId(annotation.BucketId);
@@ -108,8 +108,8 @@ internal sealed class OrphanJudge(
             var hold = await mapping.FindHoldsAsync(bucket, key, blob, token);
             if (hold.Error != MetadataError.None || hold.Kind != HoldKind.Free)
             {
-                return hold.Error != MetadataError.None ? OrphanVerdict.MappingUnavailable
-                    : hold.Kind == HoldKind.Queued ? OrphanVerdict.Queued : OrphanVerdict.Held;
+                return hold.Error != MetadataError.None ? GarbageScanResult.MappingUnavailable
+                    : hold.Kind == HoldKind.Queued ? GarbageScanResult.Queued : GarbageScanResult.Held;
             }
         }
 
@@ -117,13 +117,13 @@ internal sealed class OrphanJudge(
         return await AskCompositesAsync(blob, annotation, isFinal, token);
     }
 
-    private async ValueTask<OrphanVerdict> AskCompositesAsync(
+    private async ValueTask<GarbageScanResult> AskCompositesAsync(
         BlobId blob, BlobAnnotation annotation, bool isFinal, CancellationToken token)
     {
         var owningKey = await OwningKeyOfAsync(annotation, isFinal, token);
         if (owningKey.Error != MetadataError.None)
         {
-            return OrphanVerdict.MappingUnavailable;
+            return GarbageScanResult.MappingUnavailable;
         }
 
         var search = new CompositeSearch(_facts);
@@ -133,13 +133,13 @@ internal sealed class OrphanJudge(
             var found = await search.FindAsync(composite, blob, annotation, token);
             if (found == Containment.Yes)
             {
-                return OrphanVerdict.Held;
+                return GarbageScanResult.Held;
             }
 
             isUnknown |= found == Containment.Unknown;
         }
 
-        return isUnknown ? OrphanVerdict.CompositeUnreadable : OrphanVerdict.Orphan;
+        return isUnknown ? GarbageScanResult.CompositeUnreadable : GarbageScanResult.Orphan;
     }
 
     /// <summary>

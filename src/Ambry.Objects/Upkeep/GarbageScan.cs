@@ -7,11 +7,11 @@ namespace Ambry.Objects.Upkeep;
 
 /// <summary>
 /// Finds blobs that no name holds, and deletes them: what failed puts, lost answers and lost races left behind. It
-/// walks one replica of each partition, in bounded memory, and asks <see cref="OrphanJudge"/> about each old blob,
+/// walks one replica of each partition, in bounded memory, and asks <see cref="GarbagePolicy"/> about each old blob,
 /// twice before a deletion. A composite is deleted without what it lists: each chunk is judged by itself. Holders that
 /// no name has are released too: <see cref="ReferenceScan"/>. One run at a time.
 /// </summary>
-public sealed class OrphanScan
+public sealed class GarbageScan
 {
     /// <summary>Pages without progress before a partition is left for another time.</summary>
     private const int StallsMax = 3;
@@ -25,12 +25,12 @@ public sealed class OrphanScan
     private readonly ObjectsMetrics _metrics;
 
     /// <param name="metrics">Null for none.</param>
-    public OrphanScan(
+    public GarbageScan(
         IBlobCatalogue catalogue,
         IMetadataStore mapping,
         IBlobRouter router,
         TimeProvider time,
-        ILogger<OrphanScan> logger,
+        ILogger<GarbageScan> logger,
         ObjectsMetrics? metrics = null)
     {
         _catalogue = catalogue;
@@ -49,8 +49,8 @@ public sealed class OrphanScan
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     /// <exception cref="IOException">The mapping cannot say which it is, or a generation must not be given up: nothing
     /// was done.</exception>
-    public async ValueTask<OrphanReport> RunAsync(
-        OrphanScanOptions options, OrphanProgress progress, CancellationToken token)
+    public async ValueTask<GarbageScanReport> RunAsync(
+        GarbageScanOptions options, GarbageScanProgress progress, CancellationToken token)
     {
         options.Validate();
         var identity = await _mapping.GetIdentityAsync(token);
@@ -62,7 +62,7 @@ public sealed class OrphanScan
         var run = new Run(
             options,
             progress,
-            new OrphanJudge(_mapping, _router, _time, options, identity),
+            new GarbagePolicy(_mapping, _router, _time, options, identity),
             new Pace(_time, options.BlobsPerSecond),
             new Pace(_time, options.BytesPerSecond));
         progress.Begin(options.IsDryRun);
@@ -86,17 +86,17 @@ public sealed class OrphanScan
 
         progress.End();
         var report = progress.ToReport();
-        Log.OrphansScanned(_logger, report.Examined, report.Orphans.Blobs, report.Deleted.Blobs, report.IsComplete);
+        Log.GarbageScanned(_logger, report.Examined, report.Orphans.Blobs, report.Deleted.Blobs, report.IsComplete);
         return report;
     }
 
     /// <summary>Looks through everything first: who still writes is no former generation of this mapping.</summary>
     private async ValueTask CheckGivenUpAsync(
-        OrphanScanOptions options, MappingIdentity identity, CancellationToken token)
+        GarbageScanOptions options, MappingIdentity identity, CancellationToken token)
     {
         var rule = new GivingUp(options, identity, _time.GetUtcNow());
         rule.Check(await _mapping.IsRebuiltAsync(token));
-        rule.Check(await RunAsync(rule.Rehearsal, new OrphanProgress(), token));
+        rule.Check(await RunAsync(rule.Rehearsal, new GarbageScanProgress(), token));
     }
 
     private async ValueTask<bool> TryWalkAsync(Run run, PartitionId partition, CancellationToken token)
@@ -153,8 +153,8 @@ public sealed class OrphanScan
     private async ValueTask ExamineAsync(Run run, CatalogueBlob blob, CancellationToken token)
     {
         await run.Blobs.SpendAsync(1, token);
-        var scanned = await run.Judge.JudgeAsync(blob, isFinal: false, token);
-        if (scanned.Verdict == OrphanVerdict.Orphan && !run.Options.IsDryRun)
+        var scanned = await run.Judge.DecideAsync(blob, isFinal: false, token);
+        if (scanned.Verdict == GarbageScanResult.Orphan && !run.Options.IsDryRun)
         {
             scanned = await DeleteAsync(run, blob, token);
         }
@@ -166,8 +166,8 @@ public sealed class OrphanScan
     /// <summary>Looks once more, and deletes what is still an orphan.</summary>
     private async ValueTask<ScannedBlob> DeleteAsync(Run run, CatalogueBlob blob, CancellationToken token)
     {
-        var scanned = await run.Judge.JudgeAsync(blob, isFinal: true, token);
-        if (scanned.Verdict != OrphanVerdict.Orphan)
+        var scanned = await run.Judge.DecideAsync(blob, isFinal: true, token);
+        if (scanned.Verdict != GarbageScanResult.Orphan)
         {
             return scanned;
         }
@@ -179,17 +179,17 @@ public sealed class OrphanScan
             : RouterError.Unavailable;
         if (error is not (RouterError.None or RouterError.NotFound))
         {
-            Log.OrphanNotDeleted(_logger, blob.Id, error);
-            return scanned with { Verdict = OrphanVerdict.DeleteFailed };
+            Log.GarbageNotDeleted(_logger, blob.Id, error);
+            return scanned with { Verdict = GarbageScanResult.DeleteFailed };
         }
 
-        Log.OrphanDeleted(_logger, blob.Id, blob.CreatedAt);
-        _metrics.OrphanDeleted(blob.Id.Kind, blob.SizeBytes);
+        Log.GarbageDeleted(_logger, blob.Id, blob.CreatedAt);
+        _metrics.GarbageDeleted(blob.Id.Kind, blob.SizeBytes);
         run.Progress.CountDeleted(blob.SizeBytes);
         await run.Bytes.SpendAsync(blob.SizeBytes, token);
         return scanned;
     }
 
     private sealed record Run(
-        OrphanScanOptions Options, OrphanProgress Progress, OrphanJudge Judge, Pace Blobs, Pace Bytes);
+        GarbageScanOptions Options, GarbageScanProgress Progress, GarbagePolicy Judge, Pace Blobs, Pace Bytes);
 }

@@ -10,7 +10,7 @@ using static Ambry.Tests.Objects.ObjectsWorld;
 
 namespace Ambry.Tests.Objects;
 
-public sealed class OrphanScanTests
+public sealed class GarbageScanTests
 {
     private static readonly byte[] Small = RouterWorld.Bytes(100, seed: 1);
     private static readonly byte[] Large = RouterWorld.Bytes((3 * RouterWorld.ChunkBytes) + 5, seed: 2);
@@ -25,7 +25,7 @@ public sealed class OrphanScanTests
 
         var report = await world.ScanAsync();
 
-        report.Of(OrphanVerdict.Held).Blobs.ShouldBe(6);
+        report.Of(GarbageScanResult.Held).Blobs.ShouldBe(6);
         report.Examined.ShouldBe(6);
         (report.Orphans.Blobs, report.Deleted.Blobs, report.IsComplete).ShouldBe((0, 0, true));
         (await world.ReadAsync("large")).ShouldBe(Large);
@@ -45,7 +45,7 @@ public sealed class OrphanScanTests
         (dry.Orphans.Blobs, dry.Deleted.Blobs, dry.IsDryRun).ShouldBe((6, 0, true));
         dry.Orphans.Bytes.ShouldBeGreaterThan(Large.Length + Small.Length);
         dry.Listed.Count.ShouldBe(6);
-        dry.Listed.ShouldAllBe(blob => blob.Verdict == OrphanVerdict.Orphan && blob.Bucket == ObjectsWorld.Bucket);
+        dry.Listed.ShouldAllBe(blob => blob.Verdict == GarbageScanResult.Orphan && blob.Bucket == ObjectsWorld.Bucket);
         world.LiveBlobs.Count.ShouldBe(11, "a dry run deletes nothing");
 
         var report = await world.ScanAsync();
@@ -53,7 +53,7 @@ public sealed class OrphanScanTests
         (report.Orphans, report.Deleted).ShouldBe((dry.Orphans, dry.Orphans));
         world.LiveBlobs.Count.ShouldBe(5);
         (await world.ReadAsync("kept")).ShouldBe(Large);
-        (await world.ScanAsync()).Of(OrphanVerdict.Gone).Blobs.ShouldBe(6);
+        (await world.ScanAsync()).Of(GarbageScanResult.Gone).Blobs.ShouldBe(6);
     }
 
     [Fact]
@@ -66,11 +66,11 @@ public sealed class OrphanScanTests
         options.ClockSkewMax = TimeSpan.FromHours(2);
 
         world.Routing.Time.Advance(TimeSpan.FromHours(14) - TimeSpan.FromSeconds(1));
-        (await world.NewScan().RunAsync(options, new OrphanProgress(), default))
-            .Of(OrphanVerdict.Young).Blobs.ShouldBe(1, "12 hours to be named, 2 for clocks");
+        (await world.NewScan().RunAsync(options, new GarbageScanProgress(), default))
+            .Of(GarbageScanResult.Young).Blobs.ShouldBe(1, "12 hours to be named, 2 for clocks");
 
         world.Routing.Time.Advance(TimeSpan.FromSeconds(1));
-        (await world.NewScan().RunAsync(options, new OrphanProgress(), default)).Deleted.Blobs.ShouldBe(1);
+        (await world.NewScan().RunAsync(options, new GarbageScanProgress(), default)).Deleted.Blobs.ShouldBe(1);
     }
 
     [Fact]
@@ -91,13 +91,13 @@ public sealed class OrphanScanTests
     public async Task Chunks_of_a_put_under_way_are_kept_however_old()
     {
         await using var world = await ObjectsWorld.CreateAsync();
-        OrphanReport? during = null;
+        GarbageScanReport? during = null;
         var content = new SlowEnd(Large, () =>
         {
             world.Routing.Time.Advance(TimeSpan.FromHours(11));
             var options = Unpaced();
             options.MinAge = TimeSpan.FromHours(1);
-            var scan = world.NewScan().RunAsync(options, new OrphanProgress(), default);
+            var scan = world.NewScan().RunAsync(options, new GarbageScanProgress(), default);
             scan.IsCompleted.ShouldBeTrue("nothing here waits");
             during = scan.AsTask().GetAwaiter().GetResult();
         });
@@ -106,7 +106,7 @@ public sealed class OrphanScanTests
             Path("slow"), Request(world.Content(content, Large.Length)), default);
 
         put.Error.ShouldBe(ObjectError.None);
-        during!.Of(OrphanVerdict.Young).Blobs.ShouldBeGreaterThan(0);
+        during!.Of(GarbageScanResult.Young).Blobs.ShouldBeGreaterThan(0);
         during.Deleted.Blobs.ShouldBe(0);
         (await world.ReadAsync("slow")).ShouldBe(Large);
     }
@@ -129,7 +129,7 @@ public sealed class OrphanScanTests
         await world.CollectGarbageAsync();
         world.Age();
 
-        (await world.ScanAsync()).Of(OrphanVerdict.Held).Blobs.ShouldBe(5);
+        (await world.ScanAsync()).Of(GarbageScanResult.Held).Blobs.ShouldBe(5);
         (await world.ReadAsync("again")).ShouldBe(Large);
 
         await world.Store.DeleteObjectAsync(Path("again"), ObjectsWorld.Deletion, default);
@@ -152,11 +152,11 @@ public sealed class OrphanScanTests
 
         var report = await world.ScanAsync();
 
-        report.Of(OrphanVerdict.Held).Blobs.ShouldBe(6);
+        report.Of(GarbageScanResult.Held).Blobs.ShouldBe(6);
         report.Deleted.Blobs.ShouldBe(5, "a part that was never recorded: four chunks and their list");
         (await world.CompleteAsync("movie", upload, [first, third])).Error.ShouldBe(ObjectError.None);
         world.Age();
-        (await world.ScanAsync()).Of(OrphanVerdict.Held).Blobs.ShouldBe(7, "and now the list over the parts");
+        (await world.ScanAsync()).Of(GarbageScanResult.Held).Blobs.ShouldBe(7, "and now the list over the parts");
         (await world.ReadAsync("movie")).ShouldBe([.. Large, .. Small]);
     }
 
@@ -176,7 +176,7 @@ public sealed class OrphanScanTests
         (await world.ScanAsync()).Deleted.Blobs.ShouldBe(1);
 
         (await world.ReadAsync("movie")).ShouldBe(Large);
-        (await world.ScanAsync()).Of(OrphanVerdict.Held).Blobs.ShouldBe(6);
+        (await world.ScanAsync()).Of(GarbageScanResult.Held).Blobs.ShouldBe(6);
     }
 
     [Fact]
@@ -187,7 +187,7 @@ public sealed class OrphanScanTests
         await world.Store.DeleteObjectAsync(Path("small"), ObjectsWorld.Deletion, default);
         world.Age();
 
-        (await world.ScanAsync()).Of(OrphanVerdict.Queued).Blobs.ShouldBe(1);
+        (await world.ScanAsync()).Of(GarbageScanResult.Queued).Blobs.ShouldBe(1);
         await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
@@ -202,7 +202,7 @@ public sealed class OrphanScanTests
 
         var report = await world.ScanAsync();
 
-        report.Of(OrphanVerdict.MappingUnavailable).Blobs.ShouldBe(5);
+        report.Of(GarbageScanResult.MappingUnavailable).Blobs.ShouldBe(5);
         report.Listed.Count.ShouldBe(5);
         report.Deleted.Blobs.ShouldBe(0);
     }
@@ -216,7 +216,7 @@ public sealed class OrphanScanTests
         int asked = 0;
         world.Metadata.HoldFault = () => ++asked > 1 ? MetadataError.Unavailable : MetadataError.None;
 
-        (await world.ScanAsync()).Of(OrphanVerdict.MappingUnavailable).Blobs.ShouldBe(1);
+        (await world.ScanAsync()).Of(GarbageScanResult.MappingUnavailable).Blobs.ShouldBe(1);
 
         asked.ShouldBe(2);
         world.LiveBlobs.Count.ShouldBe(1);
@@ -233,8 +233,8 @@ public sealed class OrphanScanTests
 
         var report = await world.ScanAsync();
 
-        report.Of(OrphanVerdict.Foreign).Blobs.ShouldBe(5);
-        report.Of(OrphanVerdict.Unannotated).Blobs.ShouldBe(5);
+        report.Of(GarbageScanResult.Foreign).Blobs.ShouldBe(5);
+        report.Of(GarbageScanResult.Unannotated).Blobs.ShouldBe(5);
         report.Deleted.Blobs.ShouldBe(0);
     }
 
@@ -250,7 +250,7 @@ public sealed class OrphanScanTests
 
         var report = await world.ScanAsync();
 
-        report.Of(OrphanVerdict.OtherMapping).Blobs.ShouldBe(6);
+        report.Of(GarbageScanResult.OtherMapping).Blobs.ShouldBe(6);
         report.Deleted.Blobs.ShouldBe(0);
     }
 
@@ -274,8 +274,8 @@ public sealed class OrphanScanTests
         var during = await world.ScanAsync();
 
         asked.ShouldBeGreaterThan(0);
-        (during.Deleted.Blobs, during.Of(OrphanVerdict.OtherMapping).Blobs).ShouldBe((0, 5));
-        (await world.ScanAsync()).Of(OrphanVerdict.OtherMapping).Blobs.ShouldBe(5);
+        (during.Deleted.Blobs, during.Of(GarbageScanResult.OtherMapping).Blobs).ShouldBe((0, 5));
+        (await world.ScanAsync()).Of(GarbageScanResult.OtherMapping).Blobs.ShouldBe(5);
         world.LiveBlobs.Count.ShouldBe(5);
     }
 
@@ -288,7 +288,7 @@ public sealed class OrphanScanTests
         int before = world.Metadata.IdentitiesAsked;
         world.Metadata.IdentityFault = () => world.Metadata.IdentitiesAsked > before + 1;
 
-        (await world.ScanAsync()).Of(OrphanVerdict.MappingUnavailable).Blobs.ShouldBe(1);
+        (await world.ScanAsync()).Of(GarbageScanResult.MappingUnavailable).Blobs.ShouldBe(1);
 
         world.LiveBlobs.Count.ShouldBe(1);
         world.Metadata.IdentityFault = null;
@@ -319,7 +319,7 @@ public sealed class OrphanScanTests
         var report = await world.ScanAsync();
 
         report.Deleted.Blobs.ShouldBe(1);
-        report.Of(OrphanVerdict.Held).Blobs.ShouldBe(keys.Length * (1 + 5 + 5));
+        report.Of(GarbageScanResult.Held).Blobs.ShouldBe(keys.Length * (1 + 5 + 5));
     }
 
     [Fact]
@@ -335,8 +335,8 @@ public sealed class OrphanScanTests
 
         var report = await world.ScanAsync();
 
-        report.Of(OrphanVerdict.CompositeUnreadable).Blobs.ShouldBe(4);
-        report.Of(OrphanVerdict.BlobUnreadable).Blobs.ShouldBe(1);
+        report.Of(GarbageScanResult.CompositeUnreadable).Blobs.ShouldBe(4);
+        report.Of(GarbageScanResult.BlobUnreadable).Blobs.ShouldBe(1);
         report.Deleted.Blobs.ShouldBe(0);
     }
 
@@ -368,7 +368,7 @@ public sealed class OrphanScanTests
 
         world.Age();
         using var stop = new CancellationTokenSource();
-        var progress = new OrphanProgress();
+        var progress = new GarbageScanProgress();
         world.Nodes.BeforePage = () =>
         {
             if (world.Nodes.Requests == 4)
@@ -389,7 +389,7 @@ public sealed class OrphanScanTests
         world.LiveBlobs.ShouldBeEmpty();
 
         // Elsewhere, from the positions alone: nothing old is looked at again.
-        var resumed = await world.NewScan().RunAsync(Unpaced(), new OrphanProgress(report.Positions), default);
+        var resumed = await world.NewScan().RunAsync(Unpaced(), new GarbageScanProgress(report.Positions), default);
         resumed.Examined.ShouldBe(0);
     }
 
@@ -415,7 +415,7 @@ public sealed class OrphanScanTests
     [Fact]
     public void Options_out_of_range_are_refused()
     {
-        foreach (var change in new Action<OrphanScanOptions>[]
+        foreach (var change in new Action<GarbageScanOptions>[]
         {
             options => options.MinAge = TimeSpan.FromMinutes(59),
             options => options.ClockSkewMax = TimeSpan.FromMinutes(9),
@@ -426,7 +426,7 @@ public sealed class OrphanScanTests
             options => options.PageRecords = PeerLimits.MaxEntriesPerResponse + 1,
         })
         {
-            var options = new OrphanScanOptions();
+            var options = new GarbageScanOptions();
             options.Validate();
             change(options);
             Should.Throw<ArgumentOutOfRangeException>(options.Validate);

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 namespace Ambry.Objects.Upkeep;
 
 /// <summary>What an orphan scan takes for old, how fast it goes, and what it may remember.</summary>
-public sealed class OrphanScanOptions
+public sealed class GarbageScanOptions
 {
     /// <summary>A younger blob is left alone. A day; at least an hour.</summary>
     public TimeSpan MinAge { get; set; } = TimeSpan.FromHours(24);
@@ -19,8 +19,8 @@ public sealed class OrphanScanOptions
     public bool IsDryRun { get; set; } = true;
 
     /// <summary>
-    /// Generations that <see cref="OrphanReport.Former"/> names, of before this mapping was restored: what they wrote
-    /// and no name has is taken for orphans too. It may be all that is left of objects newer than the backup.
+    /// Generations that <see cref="GarbageScanReport.Former"/> names, of before this mapping was restored: what they
+    /// wrote and no name has is taken for orphans too. It may be all that is left of objects newer than the backup.
     /// </summary>
     public IReadOnlySet<Guid> GivenUp { get; set; } = new HashSet<Guid>();
 
