@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 
 namespace Ambry.Objects;

@@ -5,7 +5,7 @@ namespace Ambry.Objects;
 
 /// <summary>
 /// Gives a blob a second key: first the reference, then the key. A crash in between leaves a reference that
-/// <see cref="Upkeep.ReferenceScan"/> releases a day later, so the key must be committed before that. Thread safe.
+/// <see cref="Consistency.ReferenceScan"/> releases a day later, so the key must be committed before that. Thread safe.
 /// </summary>
 internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, ILogger logger)
 {

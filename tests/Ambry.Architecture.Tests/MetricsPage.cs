@@ -9,7 +9,7 @@ using Ambry.Host.Metrics;
 using Ambry.Metadata;
 using Ambry.Network;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Replication;
 using Ambry.Router;

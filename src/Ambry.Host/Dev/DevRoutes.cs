@@ -17,7 +17,7 @@ internal static class DevRoutes
             CompactRoute.Create(token => TryCompactAsync(store(), readiness, token)),
             BackupRoute.Create(() => store()?.Mapping),
             .. MappingRoutes.Create(() => store()?.Mapping, () => store()?.Jobs),
-            .. UpkeepRoutes.Create(() => store()?.Upkeep, () => store()?.Jobs),
+            .. ConsistencyRoutes.Create(() => store()?.Consistency, () => store()?.Jobs),
             .. JobRoutes.Create(() => store()?.Jobs, TimeProvider.System),
             .. CredentialRoutes.Create(() => store()?.Mapping.Settings, () => store()!.Seal, TimeProvider.System),
             BucketRoutes.Create(() => store()?.Mapping),

@@ -52,7 +52,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
 
     public LocalMetadataStore Mapping => _metadata;
 
-    public MappingUpkeep Upkeep { get; private set; } = null!;
+    public ConsistencyJobs Consistency { get; private set; } = null!;
 
     /// <summary>Why this store should not be sent requests, in one line; null when it should.</summary>
     public string? Fault => _metadata.IsReady ? FaultOfReplicas() : "the mapping has stopped; the log says why";
@@ -125,7 +125,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
             { AbandonedUploadsAfter = options.AbandonedUploadsAfter },
             _metadata);
         Gateway = front.Gateway;
-        Upkeep = front.Upkeep;
+        Consistency = front.Consistency;
         Jobs = _parts.Own(new AdminJobs(time, ids, logs.CreateLogger("Ambry.Host.Jobs")));
         FollowSettings(accounts, time, logs);
         KeepSecrets(disk, ring, accounts, time, logs);
@@ -181,7 +181,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
         FileDisk disk, KeyRingFile ring, CredentialBook accounts, TimeProvider time, ILoggerFactory logs)
     {
         ILogger logger = logs.CreateLogger("Ambry.Host.Credentials");
-        var upkeep = new SecretUpkeep(Seal, ring, logger)
+        var consistency = new SecretMaintenance(Seal, ring, logger)
         {
             RootKeys = Credentials.FromEnvironment ? null : new RootKeyFile(disk, accounts, logger),
             Accounts = accounts,
@@ -189,7 +189,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
             Alone = () => _metadata,
         };
         _parts.Drive(
-            "secrets", upkeep.RunOnceAsync, SecretUpkeep.Pace, time, logs.CreateLogger("Ambry.Host.Workers"));
+            "secrets", consistency.RunOnceAsync, SecretMaintenance.Pace, time, logs.CreateLogger("Ambry.Host.Workers"));
     }
 
     private async Task StartWorkersAsync(BlobRouter router, TimeProvider time, ILogger logger)

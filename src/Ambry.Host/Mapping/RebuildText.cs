@@ -1,5 +1,5 @@
 using System.Globalization;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 
 namespace Ambry.Host.Mapping;
 

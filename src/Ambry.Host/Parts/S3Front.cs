@@ -5,7 +5,7 @@ using Ambry.Host.Credentials;
 using Ambry.Host.Mapping;
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.S3.Auth;
@@ -61,8 +61,8 @@ internal static class S3Front
             parts.Drive("uploads", sweep.RunOnceAsync, SweepPace, time, logs.CreateLogger("Ambry.Host.Workers"));
         }
 
-        var upkeep = new MappingUpkeep(mapping, setup.Router, setup.Catalogue, metrics, time, logs);
-        return new OpenFront(gateway, upkeep);
+        var consistency = new ConsistencyJobs(mapping, setup.Router, setup.Catalogue, metrics, time, logs);
+        return new OpenFront(gateway, consistency);
     }
 
     /// <summary>Drives what deletes the blobs of deleted objects.</summary>
@@ -97,5 +97,5 @@ internal sealed record S3FrontSetup(
     public TimeSpan AbandonedUploadsAfter { get; init; }
 }
 
-/// <param name="Upkeep">Compares names with blobs.</param>
-internal sealed record OpenFront(S3Gateway Gateway, MappingUpkeep Upkeep);
+/// <param name="Consistency">Compares names with blobs.</param>
+internal sealed record OpenFront(S3Gateway Gateway, ConsistencyJobs Consistency);

@@ -267,7 +267,7 @@ internal sealed class ServerNode : IAsyncDisposable
             Mapping.Follow(CredentialRecord.Prefix, accounts.RefreshAsync);
         }
 
-        var upkeep = new SecretUpkeep(Seal, ring, logger)
+        var consistency = new SecretMaintenance(Seal, ring, logger)
         {
             RootKeys = rootKeys,
             Accounts = accounts,
@@ -282,7 +282,11 @@ internal sealed class ServerNode : IAsyncDisposable
 
         Mapping.Drive(_parts);
         _parts.Drive(
-            "secrets", upkeep.RunOnceAsync, SecretUpkeep.Pace, _time, _logs.CreateLogger("Ambry.Host.Workers"));
+            "secrets",
+            consistency.RunOnceAsync,
+            SecretMaintenance.Pace,
+            _time,
+            _logs.CreateLogger("Ambry.Host.Workers"));
         return accounts;
     }
 

@@ -14,7 +14,7 @@ internal static class ServerRoutes
             .. ClusterMapRoutes.Create(() => node()?.Maps, () => node()?.SharedMap),
             BackupRoute.Create(() => node()?.Mapping.Store),
             .. MappingRoutes.Create(() => node()?.Mapping.Store, () => node()?.Jobs),
-            .. UpkeepRoutes.Create(() => node()?.Gateway?.Front?.Upkeep, () => node()?.Jobs),
+            .. ConsistencyRoutes.Create(() => node()?.Gateway?.Front?.Consistency, () => node()?.Jobs),
             .. JobRoutes.Create(() => node()?.Jobs, TimeProvider.System),
             .. CredentialRoutes.Create(() => node()?.Mapping.Settings, () => node()!.Seal, TimeProvider.System),
             BucketRoutes.Create(() => node()?.Mapping.Store),

@@ -1,5 +1,5 @@
 using Ambry.Metadata;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Tests.Router;
 using Shouldly;
 using Xunit;

@@ -1,6 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Tests.Router;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Testing.Metadata;

@@ -2,7 +2,7 @@ using System.Text;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Ambry.Tests.Metadata;

@@ -1,5 +1,5 @@
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;

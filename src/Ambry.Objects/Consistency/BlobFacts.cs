@@ -1,7 +1,7 @@
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// What blobs say of themselves, remembered as long as there is room: annotations and lists of parts, which never

@@ -8,7 +8,7 @@ namespace Ambry.Host.Credentials;
 /// What a process does with secrets while it runs: it takes over key files that were changed, and, where it has the
 /// mapping alone, seals what an earlier release wrote and removes it from the files. One driver.
 /// </summary>
-internal sealed class SecretUpkeep(SecretSeal seal, KeyRingFile ringFile, ILogger logger)
+internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, ILogger logger)
 {
     /// <summary>As often as certificates are looked for.</summary>
     public static readonly LoopPace Pace = LoopPace.AfterEveryRun(TimeSpan.FromSeconds(10));

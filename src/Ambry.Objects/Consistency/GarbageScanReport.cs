@@ -1,7 +1,7 @@
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>What an orphan scan found out about one blob.</summary>
 public enum GarbageScanResult

@@ -3,14 +3,14 @@ using System.Text;
 using Ambry.Host.Jobs;
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Mapping;
 
 /// <summary>The long jobs that compare names with blobs. Each runs once at a time, as a job does.</summary>
-internal sealed class MappingUpkeep(
+internal sealed class ConsistencyJobs(
     IMetadataStore mapping,
     IBlobRouter router,
     IBlobCatalogue catalogue,

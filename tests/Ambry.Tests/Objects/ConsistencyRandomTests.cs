@@ -1,6 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Tests.Router;
@@ -16,7 +16,7 @@ namespace Ambry.Tests.Objects;
 /// had its effect. Then all of it grows old, and a scan must take exactly what nothing reaches; then the mapping is
 /// lost and made anew.
 /// </summary>
-public sealed class UpkeepRandomTests(ITestOutputHelper output)
+public sealed class ConsistencyRandomTests(ITestOutputHelper output)
 {
     private static readonly string[] Keys = ["a", "b", "c", "d", "e"];
     private static readonly string[] Buckets = [ObjectsWorld.Bucket, "second"];

@@ -4,7 +4,7 @@ using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>Where an ETag came from.</summary>
 internal enum ETagSource

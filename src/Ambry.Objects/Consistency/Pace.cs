@@ -1,4 +1,4 @@
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Keeps work to a rate: what was spent is waited for afterwards, once it amounts to something, so that an idle while

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Finds blobs that no name holds, and deletes them: what failed puts, lost answers and lost races left behind. It

@@ -1,7 +1,7 @@
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// How far an orphan scan has come: written by the scan, read by whoever wants to know. Given to another scan, that one

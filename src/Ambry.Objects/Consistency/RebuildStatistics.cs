@@ -1,11 +1,11 @@
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Which buckets there were. A bucket is told from an earlier one of its name by the time of its creation; where blobs
 /// do not say that, by its number, which rises. The newest one of a name counts: a bucket is empty when it is deleted,
 /// so what is left of an earlier one was deleted, or is kept for a copy elsewhere. Not thread safe.
 /// </summary>
-internal sealed class RebuildCensus
+internal sealed class RebuildStatistics
 {
     private readonly Dictionary<string, BucketFacts> _buckets = new(StringComparer.Ordinal);
 

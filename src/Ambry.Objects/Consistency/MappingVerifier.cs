@@ -2,7 +2,7 @@ using Ambry.Metadata;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Compares every name with its blob while both are served: versions, parts of uploads under way, and whether the blob

@@ -1,6 +1,6 @@
 using Ambry.Protocol;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>How a rebuild goes about it.</summary>
 public sealed class RebuildOptions

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Makes the mapping anew when all of it is lost, out of what is stored with the blobs. It changes no blob, fills an
@@ -45,11 +45,11 @@ public sealed class MappingRebuilder
         }
 
         var run = new RebuildRun(options, new Pace(_time, options.BlobsPerSecond));
-        await WalkAsync(run, CountInCensus, token);
+        await WalkAsync(run, CountInStatistics, token);
         var error = options.IsDryRun || await _metadata.MarkRebuiltAsync(token) == MetadataError.None
             ? await CreateBucketsAsync(run, token)
             : RebuildError.MappingUnavailable;
-        int passes = (int)Math.Max(1, (run.Census.Roots + options.KeysPerPass - 1) / options.KeysPerPass);
+        int passes = (int)Math.Max(1, (run.Statistics.Roots + options.KeysPerPass - 1) / options.KeysPerPass);
         for (int pass = 0; pass < passes && error == RebuildError.None; pass++)
         {
             var winners = new RebuildWinners(pass, passes);
@@ -69,13 +69,13 @@ public sealed class MappingRebuilder
             _logger, report.Buckets.Sum(b => b.Objects), report.Buckets.Count, report.IsComplete, report.Error);
         return report;
 
-        void CountInCensus(BlobAnnotation root, CatalogueBlob blob) => run.Census.Add(root, blob.CreatedAt);
+        void CountInStatistics(BlobAnnotation root, CatalogueBlob blob) => run.Statistics.Add(root, blob.CreatedAt);
     }
 
     private static void Compete(
         RebuildRun run, RebuildWinners winners, BlobAnnotation root, CatalogueBlob blob)
     {
-        if (run.Census.IsCurrent(root) && winners.Add(root, blob.CreatedAt, blob.Id) is { } lost)
+        if (run.Statistics.IsCurrent(root) && winners.Add(root, blob.CreatedAt, blob.Id) is { } lost)
         {
             run.CountUnused(
                 blob.Id, lost == VersionMode.On ? UnusedBlob.OlderVersion : UnusedBlob.Older, root.BucketName);
@@ -199,7 +199,7 @@ public sealed class MappingRebuilder
         }
 
         found(annotation, blob);
-        if (!run.IsCensus && !run.Census.IsCurrent(annotation))
+        if (!run.IsCounting && !run.Statistics.IsCurrent(annotation))
         {
             run.CountUnused(blob.Id, UnusedBlob.EarlierBucket, annotation.BucketName);
         }
@@ -207,7 +207,7 @@ public sealed class MappingRebuilder
 
     private async ValueTask<RebuildError> CreateBucketsAsync(RebuildRun run, CancellationToken token)
     {
-        foreach (var facts in run.Census.Buckets)
+        foreach (var facts in run.Statistics.Buckets)
         {
             run.AddBucket(facts.Name, facts.Owner);
             if (run.Options.IsDryRun)

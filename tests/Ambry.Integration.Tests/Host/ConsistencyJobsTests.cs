@@ -8,7 +8,7 @@ namespace Ambry.Integration.Tests.Host;
 /// <summary>
 /// The jobs that compare names with blobs, by their routes, in a store that is killed and then loses its mapping.
 /// </summary>
-public sealed class MappingUpkeepTests
+public sealed class ConsistencyJobsTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly byte[] Small = TestContent.Bytes(1, 100);

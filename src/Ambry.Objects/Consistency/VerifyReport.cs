@@ -1,6 +1,6 @@
 using Ambry.Protocol;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>What a verification compares, and how fast.</summary>
 public sealed class VerifyOptions

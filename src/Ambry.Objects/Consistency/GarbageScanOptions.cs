@@ -1,6 +1,6 @@
 using Ambry.Protocol;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>What an orphan scan takes for old, how fast it goes, and what it may remember.</summary>
 public sealed class GarbageScanOptions

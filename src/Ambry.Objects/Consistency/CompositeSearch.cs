@@ -1,7 +1,7 @@
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>Whether a composite is made of a blob.</summary>
 internal enum Containment

@@ -3,7 +3,7 @@ using Ambry.ClusterMap;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Objects;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 using Ambry.Router;
 using Ambry.Server;
 using Ambry.Testing;
@@ -17,7 +17,7 @@ using Xunit;
 namespace Ambry.Tests.Objects;
 
 /// <summary>The whole way down: real stores on simulated disks, and the mapping of one member with its files.</summary>
-public sealed class UpkeepOverNodesTests
+public sealed class ConsistencyOverNodesTests
 {
     private const string Bucket = "bucket";
 

@@ -1,7 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Protocol;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>What one rebuild has found so far. Not thread safe.</summary>
 internal sealed class RebuildRun(RebuildOptions options, Pace pace)
@@ -18,12 +18,12 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
 
     public Pace Pace => pace;
 
-    public RebuildCensus Census { get; } = new();
+    public RebuildStatistics Statistics { get; } = new();
 
     public Dictionary<string, BucketRecord> Records { get; } = new(StringComparer.Ordinal);
 
     /// <summary>In the first pass, which only finds out what buckets there were.</summary>
-    public bool IsCensus { get; private set; } = true;
+    public bool IsCounting { get; private set; } = true;
 
     private bool _counts;
     private int _passesBegun;
@@ -31,7 +31,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
     /// <summary>What is of no use is counted in one pass alone, for each sees all blobs.</summary>
     public void BeginPass(bool isFirst)
     {
-        IsCensus = isFirst;
+        IsCounting = isFirst;
         _counts = _passesBegun++ == 0;
     }
 
@@ -78,7 +78,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
     public void CountUnused(BlobId blob, UnusedBlob reason, string bucket)
     {
         bool isOfOnePass = reason is UnusedBlob.Older or UnusedBlob.OlderVersion or UnusedBlob.Refused;
-        if (IsCensus || !(isOfOnePass || _counts))
+        if (IsCounting || !(isOfOnePass || _counts))
         {
             return;
         }

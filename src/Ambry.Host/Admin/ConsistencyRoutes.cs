@@ -1,6 +1,6 @@
 using Ambry.Host.Jobs;
 using Ambry.Host.Mapping;
-using Ambry.Objects.Upkeep;
+using Ambry.Objects.Consistency;
 
 namespace Ambry.Host.Admin;
 
@@ -8,16 +8,16 @@ namespace Ambry.Host.Admin;
 /// POST /mapping/verify?bucket=…&amp;content=true, POST /mapping/orphans?delete=true&amp;minAge=2d&amp;giveUp=ID,ID
 /// and POST /mapping/rebuild begin jobs that compare names with blobs.
 /// </summary>
-internal static class UpkeepRoutes
+internal static class ConsistencyRoutes
 {
     private const StringSplitOptions Words = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
     private const string NoGateway =
         "names and blobs are compared by a process that serves S3: ask a gateway, when it is ready";
 
-    /// <param name="upkeep">Null until it is ready, and where no S3 is served.</param>
+    /// <param name="consistency">Null until it is ready, and where no S3 is served.</param>
     /// <param name="jobs">Null until the process is open.</param>
-    public static IEnumerable<AdminRoute> Create(Func<MappingUpkeep?> upkeep, Func<AdminJobs?> jobs)
+    public static IEnumerable<AdminRoute> Create(Func<ConsistencyJobs?> consistency, Func<AdminJobs?> jobs)
     {
         yield return Starting("verify", (call, open) => (open.Verify(new VerifyOptions
         {
@@ -30,13 +30,13 @@ internal static class UpkeepRoutes
             IsDryRun = IsTrue(call, "dryRun"),
         }), ""));
 
-        AdminRoute Starting(string kind, Func<AdminCall, MappingUpkeep, (JobWork? Work, string Refusal)> work) =>
-            JobRoutes.Starting($"/mapping/{kind}", kind, jobs, call => upkeep() is { } open
+        AdminRoute Starting(string kind, Func<AdminCall, ConsistencyJobs, (JobWork? Work, string Refusal)> work) =>
+            JobRoutes.Starting($"/mapping/{kind}", kind, jobs, call => consistency() is { } open
                 ? work(call, open)
                 : (null, NoGateway));
     }
 
-    private static (JobWork? Work, string Refusal) Orphans(AdminCall call, MappingUpkeep open)
+    private static (JobWork? Work, string Refusal) Orphans(AdminCall call, ConsistencyJobs open)
     {
         var options = new GarbageScanOptions { IsDryRun = !IsTrue(call, "delete") };
         if (call.Context.Request.Query["minAge"] is { Count: > 0 } given)

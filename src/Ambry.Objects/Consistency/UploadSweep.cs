@@ -1,7 +1,7 @@
 using Ambry.Metadata;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Aborts uploads that nobody goes on with, so that their parts do not take space for ever: those that were begun, and

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Ambry.Protocol;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// The newest blob of each name, of those names that this pass is about. Names are kept as 128 bits of a hash, so that

@@ -1,6 +1,6 @@
 using Ambry.Metadata;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// When blobs of former generations may be judged as if this mapping had written them. What it was restored from is the

@@ -2,7 +2,7 @@ using Ambry.Metadata;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Finds holders of blobs that no name has, and releases them: what a process left that stopped between the holder and

@@ -2,7 +2,7 @@ using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Decides whether anybody needs a blob. It is an orphan when its home, the shard of the name it was written for, says

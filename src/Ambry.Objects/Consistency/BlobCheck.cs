@@ -1,7 +1,7 @@
 using Ambry.Protocol;
 using Ambry.Router;
 
-namespace Ambry.Objects.Upkeep;
+namespace Ambry.Objects.Consistency;
 
 /// <summary>Null inside when nothing is wrong.</summary>
 internal readonly record struct CheckedBlob(MappingFaultKind? Fault, BlobId Blob)
