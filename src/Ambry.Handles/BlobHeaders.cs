@@ -16,7 +16,7 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
     public static void ApplyInfo(HandleCall call, FoundBlob blob)
     {
         var headers = call.Http.Response.Headers;
-        var note = blob.Annotation;
+        var note = blob.BlobMetadata;
         headers[HandleHeaders.BlobSize] = Text(blob.Properties.SizeBytes);
         headers[HandleHeaders.ServiceId] = note.ServiceId;
         headers[HandleHeaders.CreationTime] = Time(note.CreatedAt);
@@ -33,7 +33,7 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
 
     public static void ApplyUserMetadata(HandleCall call, FoundBlob blob)
     {
-        foreach (var item in blob.Annotation.UserMetadata)
+        foreach (var item in blob.BlobMetadata.UserMetadata)
         {
             call.Http.Response.Headers[HandleHeaders.UserMetadataPrefix + item.Key] = item.Value;
         }
@@ -43,11 +43,11 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
     public void ApplyContent(HandleCall call, FoundBlob blob)
     {
         var headers = call.Http.Response.Headers;
-        headers.ContentType = blob.Annotation.ContentType;
+        headers.ContentType = blob.BlobMetadata.ContentType;
         headers.AcceptRanges = "bytes";
         headers.XContentTypeOptions = "nosniff";
-        SetUnlessEmpty(headers, HeaderNames.ContentEncoding, blob.Annotation.ContentEncoding);
-        ApplyDisposition(headers, blob.Annotation);
+        SetUnlessEmpty(headers, HeaderNames.ContentEncoding, blob.BlobMetadata.ContentEncoding);
+        ApplyDisposition(headers, blob.BlobMetadata);
         ApplyCaching(call, blob);
     }
 
@@ -55,8 +55,8 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
     public void ApplyCaching(HandleCall call, FoundBlob blob)
     {
         var headers = call.Http.Response.Headers;
-        headers.LastModified = Time(blob.Annotation.CreatedAt);
-        bool isCacheable = blob.Place.Container.Cacheable && !blob.Annotation.IsPrivate
+        headers.LastModified = Time(blob.BlobMetadata.CreatedAt);
+        bool isCacheable = blob.Place.Container.Cacheable && !blob.BlobMetadata.IsPrivate
             && blob.Scope == Router.ReadScope.Live;
         if (!isCacheable)
         {
@@ -77,7 +77,7 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
         headers.Expires = Time(now.AddSeconds(seconds));
     }
 
-    private static void ApplyDisposition(IHeaderDictionary headers, HandleAnnotation note)
+    private static void ApplyDisposition(IHeaderDictionary headers, HandleBlobMetadata note)
     {
         bool isActive = ActiveTypes.Contains(note.ContentType.Split(';')[0].Trim().ToLowerInvariant());
         if (note.Filename.Length == 0)
@@ -92,7 +92,7 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
     }
 
     private static long TtlSeconds(FoundBlob blob) => blob.Properties.ExpiresAt is { } expiresAt
-        ? Math.Max(0, (long)Math.Round((expiresAt - blob.Annotation.CreatedAt).TotalSeconds))
+        ? Math.Max(0, (long)Math.Round((expiresAt - blob.BlobMetadata.CreatedAt).TotalSeconds))
         : -1;
 
     private static void SetUnlessEmpty(IHeaderDictionary headers, string name, string value)

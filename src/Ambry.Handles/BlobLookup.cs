@@ -96,12 +96,12 @@ internal sealed class BlobLookup(
 
     private FoundBlob ToBlob(BlobId id, HandlePlace place, BlobPropertiesResult found, ReadScope scope)
     {
-        if (HandleAnnotation.TryDecode(found.UserMetadata.Span, out var annotation))
+        if (HandleBlobMetadata.TryDecode(found.UserMetadata.Span, out var blobMetadata))
         {
-            return new FoundBlob(id, place, found.Properties!, annotation!, scope);
+            return new FoundBlob(id, place, found.Properties!, blobMetadata!, scope);
         }
 
-        Log.BadAnnotation(logger, id, found.UserMetadata.Length);
+        Log.BadBlobMetadata(logger, id, found.UserMetadata.Length);
         throw HandleErrorMap.ToException(RouterError.Corrupt);
     }
 
@@ -116,4 +116,4 @@ internal sealed class BlobLookup(
 
 /// <summary>A blob that a request may see.</summary>
 internal sealed record FoundBlob(
-    BlobId Id, HandlePlace Place, BlobProperties Properties, HandleAnnotation Annotation, ReadScope Scope);
+    BlobId Id, HandlePlace Place, BlobProperties Properties, HandleBlobMetadata BlobMetadata, ReadScope Scope);

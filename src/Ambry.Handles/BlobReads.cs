@@ -67,7 +67,7 @@ internal sealed class BlobReads(IBlobRouter router, BlobLookup lookup, BlobHeade
 
     private static bool IsUnchanged(HandleCall call, FoundBlob blob) =>
         S3Dates.TryParseHttp(call.Http.Request.Headers.IfModifiedSince.ToString(), out var since)
-        && blob.Annotation.CreatedAt.ToUnixTimeSeconds() <= since.ToUnixTimeSeconds();
+        && blob.BlobMetadata.CreatedAt.ToUnixTimeSeconds() <= since.ToUnixTimeSeconds();
 
     private static ByteRange RangeOf(HandleCall call, FoundBlob blob)
     {
@@ -75,7 +75,7 @@ internal sealed class BlobReads(IBlobRouter router, BlobLookup lookup, BlobHeade
         var request = call.Http.Request.Headers;
 
         // Blobs have no tags: only a date can say that the client resumes the same one.
-        bool isSame = IfRange.Permits(request.IfRange.ToString(), "\0", blob.Annotation.CreatedAt);
+        bool isSame = IfRange.Permits(request.IfRange.ToString(), "\0", blob.BlobMetadata.CreatedAt);
         var range = RangeHeader.Parse(isSame ? request.Range.ToString() : null, size);
         return range.Kind != ByteRangeKind.Unsatisfiable
             ? range

@@ -35,7 +35,7 @@ internal sealed class BlobUploads(IBlobRouter router, UploadHeads heads, HandleK
         response.Headers.CacheControl = "no-store";
         response.Headers[HandleHeaders.BlobSize] = put.SizeBytes.ToString(CultureInfo.InvariantCulture);
         response.Headers[HandleHeaders.CreationTime] =
-            head.Annotation.CreatedAt.ToString(HandleHeaders.TimeFormat, CultureInfo.InvariantCulture);
+            head.BlobMetadata.CreatedAt.ToString(HandleHeaders.TimeFormat, CultureInfo.InvariantCulture);
     }
 
     private static void CheckLength(HandleCall call, UploadHead head)

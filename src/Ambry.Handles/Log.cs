@@ -23,5 +23,5 @@ internal static partial class Log
     public static partial void HandleClientGone(ILogger logger, string requestId, string operation);
 
     [LoggerMessage(8504, LogLevel.Error, "The {Length} bytes beside blob {Id} are no annotation of the handle API.")]
-    public static partial void BadAnnotation(ILogger logger, BlobId id, int length);
+    public static partial void BadBlobMetadata(ILogger logger, BlobId id, int length);
 }

@@ -15,7 +15,7 @@ internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accou
     public UploadHead Read(HandleFields fields)
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds());
-        var annotation = new HandleAnnotation
+        var blobMetadata = new HandleBlobMetadata
         {
             CreatedAt = now,
             ServiceId = fields.Require(HandleHeaders.ServiceId, TextLengthMax),
@@ -27,10 +27,10 @@ internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accou
             UserMetadata = ReadUserMetadata(fields),
         };
         var place = accounts.Resolve(
-            fields[HandleHeaders.TargetAccount], fields[HandleHeaders.TargetContainer], annotation.IsPrivate);
+            fields[HandleHeaders.TargetAccount], fields[HandleHeaders.TargetContainer], blobMetadata.IsPrivate);
         bool isChunk = fields.Flag(HandleHeaders.ChunkUpload);
         var lifetime = isChunk ? LifetimeOfChunk(fields) : LifetimeIn(place, fields);
-        return new UploadHead(annotation, place, now + lifetime)
+        return new UploadHead(blobMetadata, place, now + lifetime)
         {
             SizeBytes = fields.Number(HandleHeaders.BlobSize, 0, long.MaxValue),
             ChunkSession = isChunk
@@ -72,11 +72,11 @@ internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accou
 
             string name = field.Key[HandleHeaders.UserMetadataPrefix.Length..];
             bytes += name.Length + field.Value.Length;
-            if (name.Length == 0 || items.Count == HandleAnnotation.ItemsMax || bytes > options.UserMetadataBytesMax)
+            if (name.Length == 0 || items.Count == HandleBlobMetadata.ItemsMax || bytes > options.UserMetadataBytesMax)
             {
                 throw new HandleException(
                     HandleFault.InvalidArguments,
-                    $"{HandleHeaders.UserMetadataPrefix}* are at most {HandleAnnotation.ItemsMax} named fields of "
+                    $"{HandleHeaders.UserMetadataPrefix}* are at most {HandleBlobMetadata.ItemsMax} named fields of "
                     + $"{options.UserMetadataBytesMax} bytes together.");
             }
 
@@ -89,7 +89,7 @@ internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accou
 
 /// <summary>A blob to be.</summary>
 /// <param name="ExpiresAt">Null for a permanent one.</param>
-internal sealed record UploadHead(HandleAnnotation Annotation, HandlePlace Place, DateTimeOffset? ExpiresAt)
+internal sealed record UploadHead(HandleBlobMetadata BlobMetadata, HandlePlace Place, DateTimeOffset? ExpiresAt)
 {
     /// <summary>The size that the client announced; null when it did not.</summary>
     public long? SizeBytes { get; init; }
@@ -98,5 +98,5 @@ internal sealed record UploadHead(HandleAnnotation Annotation, HandlePlace Place
     public string? ChunkSession { get; init; }
 
     public PutBlobOptions ToOptions(long? sizeHint) =>
-        new(Place.Account.Id, Place.Container.Id, Annotation.Encode(), sizeHint, ExpiresAt);
+        new(Place.Account.Id, Place.Container.Id, BlobMetadata.Encode(), sizeHint, ExpiresAt);
 }

@@ -17,7 +17,8 @@ internal sealed class BlobSharedParts(
 
     /// <summary>Conflict when the source has let go of its blob, or that is made of more than a list has room
     /// for.</summary>
-    public async ValueTask<Lent> LendAsync(StoredObject source, BlobAnnotation annotation, CancellationToken token)
+    public async ValueTask<Lent> LendAsync(
+        StoredObject source, ObjectBlobMetadata blobMetadata, CancellationToken token)
     {
         var entry = source.Entry;
         var bucket = await metadata.FindRecordAsync(source.Path.Bucket, token);
@@ -37,7 +38,7 @@ internal sealed class BlobSharedParts(
             return new Lent(isGone ? ObjectError.Conflict : error);
         }
 
-        var encoded = (annotation with { Loan = release }).Encode();
+        var encoded = (blobMetadata with { Loan = release }).Encode();
         var options = new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, encoded) { IsSharedPart = true };
         var list = await router.StitchAsync(options, pieces, token);
         if (list.Error != RouterError.None)

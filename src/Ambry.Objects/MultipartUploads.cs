@@ -61,14 +61,14 @@ internal sealed class MultipartUploads(
         var upload = located.Upload;
         var begun = await pending.BeginAsync(located.Bucket, upload.Key, upload.Owner, upload.Id, token);
         var write = new PartWrite(begun, partNumber, content, clock.Now);
-        var options = PendingBlobs.ToOptions(write.Annotation, content.LengthBytes, write.Describe);
+        var options = PendingBlobs.ToOptions(write.BlobMetadata, content.LengthBytes, write.Describe);
         var put = await router.PutAsync(options, content.Stream, token);
         if (put.Error != RouterError.None)
         {
             return ObjectErrorMap.From(put.Error);
         }
 
-        if (pending.IsTooLate(write.Annotation, put.Id))
+        if (pending.IsTooLate(write.BlobMetadata, put.Id))
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
             return ObjectError.Unavailable;
@@ -77,7 +77,7 @@ internal sealed class MultipartUploads(
         var part = write.ToRecord(put);
         var error = await metadata.PutPartAsync(
             located.Bucket, located.Upload.Key, located.Upload.Id, part, CancellationToken.None);
-        await pending.RescueAsync(write.Annotation, put.Id, error);
+        await pending.RescueAsync(write.BlobMetadata, put.Id, error);
         if (error.HadNoEffect())
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
@@ -101,20 +101,20 @@ internal sealed class MultipartUploads(
         }
 
         var begun = await pending.BeginAsync(bucket, upload.Key, upload.Owner, upload.Id, token);
-        var annotation = begun with
+        var blobMetadata = begun with
         {
             PartNumber = partNumber,
             ETag = digest.ETag,
             LastModified = clock.Now(),
             Checksums = [.. digest.Checksums.Select(sum => EntryTranslation.ToRecord(sum)!)],
         };
-        var lent = await sharedParts.LendAsync(source, annotation, token);
+        var lent = await sharedParts.LendAsync(source, blobMetadata, token);
         if (lent.Release is not { } release)
         {
             return lent.Error;
         }
 
-        if (pending.IsTooLate(annotation, lent.List.Id))
+        if (pending.IsTooLate(blobMetadata, lent.List.Id))
         {
             await sharedParts.TakeBackAsync(lent.List.Id, release);
             return ObjectError.Unavailable;
@@ -124,9 +124,9 @@ internal sealed class MultipartUploads(
             partNumber,
             lent.List.Id,
             lent.List.SizeBytes,
-            annotation.ETag,
-            annotation.LastModified,
-            annotation.Checksums);
+            blobMetadata.ETag,
+            blobMetadata.LastModified,
+            blobMetadata.Checksums);
         var error = await metadata.PutPartAsync(bucket, upload.Key, upload.Id, part, CancellationToken.None);
         if (error.HadNoEffect())
         {
@@ -211,10 +211,10 @@ internal sealed class MultipartUploads(
 
         var entry = DescribeCompleted(located.Upload, request);
         var begun = await pending.BeginAsync(located.Bucket, located.Upload.Key, entry.Owner, entry.ReferenceId, token);
-        var annotation = Complete(begun, located.Upload, entry);
+        var blobMetadata = Complete(begun, located.Upload, entry);
         var parts = request.Parts.Select(part => new BlobPart(part.Record.Blob, part.SizeBytes)).ToList();
         var stitched = await router.StitchAsync(
-            new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, annotation.Encode()), parts, token);
+            new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, blobMetadata.Encode()), parts, token);
         if (stitched.Error != RouterError.None)
         {
             return ObjectErrorMap.From(stitched.Error);
@@ -229,7 +229,7 @@ internal sealed class MultipartUploads(
             entry,
             EntryTranslation.ToRecord(request.Condition),
             CancellationToken.None);
-        await pending.RescueAsync(annotation, stitched.Id, result.Error);
+        await pending.RescueAsync(blobMetadata, stitched.Id, result.Error);
 
         // Refused, or another Complete of the same upload was first: the parts are not ours to delete, the list over
         // them is.
@@ -274,7 +274,7 @@ internal sealed class MultipartUploads(
     private static string? ChecksumOf(StoredPart part, CompleteUploadRequest request) =>
         part.Checksums.FirstOrDefault(sum => sum.Algorithm == request.Checksum?.Algorithm)?.Value;
 
-    private static BlobAnnotation Complete(BlobAnnotation begun, UploadRecord upload, ObjectEntry entry) =>
+    private static ObjectBlobMetadata Complete(ObjectBlobMetadata begun, UploadRecord upload, ObjectEntry entry) =>
         begun with
         {
             UploadId = upload.Id,

@@ -39,7 +39,7 @@ internal sealed class ObjectAppends(
         var key = new ObjectKey(current.Path.Key);
         var begun = await pending.BeginAsync(bucket, key, current.Owner, ids.NextId(), token);
         var write = new PartWrite(begun, Math.Max(current.Parts.Count, 1) + 1, request.Content, clock.Now);
-        var options = PendingBlobs.ToOptions(write.Annotation, request.Content.LengthBytes, write.Describe);
+        var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
         var put = await router.PutAsync(options, request.Content.Stream, token);
         if (put.Error != RouterError.None)
         {
@@ -117,7 +117,7 @@ internal sealed class ObjectAppends(
         CancellationToken token)
     {
         var entry = Describe(appending, summaries);
-        var annotation = appending.Begun with
+        var blobMetadata = appending.Begun with
         {
             IsAppended = true,
             ETag = entry.ETag,
@@ -127,7 +127,7 @@ internal sealed class ObjectAppends(
             Checksums = entry.Checksum is { } checksum ? [checksum] : [],
         };
         var stitched = await router.StitchAsync(
-            new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, annotation.Encode()),
+            new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, blobMetadata.Encode()),
             [.. parts, new BlobPart(appending.Added.Blob, appending.Added.SizeBytes)],
             token);
         if (stitched.Error != RouterError.None)
@@ -143,7 +143,7 @@ internal sealed class ObjectAppends(
             absorbs,
             keepsTags: true,
             CancellationToken.None);
-        await pending.RescueAsync(annotation, stitched.Id, result.Error);
+        await pending.RescueAsync(blobMetadata, stitched.Id, result.Error);
         if (result.Error.HadNoEffect())
         {
             await pending.DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
@@ -183,7 +183,7 @@ internal sealed class ObjectAppends(
         BucketRecord Bucket,
         ObjectKey Key,
         StoredObject Current,
-        BlobAnnotation Begun,
+        ObjectBlobMetadata Begun,
         PartRecord Added,
         Func<StoredPart, int, ContentDigest> Combine);
 

@@ -7,40 +7,40 @@ namespace Ambry.Objects;
 /// One object on its way in: its blob and its name say the same, because both are made of one description. Used by one
 /// put.
 /// </summary>
-internal sealed class ObjectWrite(BlobAnnotation begun, PutObjectRequest request, Func<DateTimeOffset> now)
+internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest request, Func<DateTimeOffset> now)
 {
     /// <summary>Complete once <see cref="Describe"/> was called.</summary>
-    public BlobAnnotation Annotation { get; private set; } = begun with
+    public ObjectBlobMetadata BlobMetadata { get; private set; } = begun with
     {
         Headers = EntryTranslation.ToRecords(request.Headers),
         UserMetadata = EntryTranslation.ToRecords(request.UserMetadata),
     };
 
     /// <summary>The content was read to its end: adds what is known of it then.</summary>
-    public BlobAnnotation Describe()
+    public ObjectBlobMetadata Describe()
     {
         var digest = request.Content.Digest();
         var checksum = EntryTranslation.ToRecord(digest.Checksums.Count > 0 ? digest.Checksums[0] : null);
-        Annotation = Annotation with
+        BlobMetadata = BlobMetadata with
         {
             ETag = digest.ETag,
             LastModified = now(),
             Checksums = checksum is null ? [] : [checksum],
         };
-        return Annotation;
+        return BlobMetadata;
     }
 
     public ObjectEntry ToEntry(PutBlobResult put) => new()
     {
-        ReferenceId = Annotation.ReferenceId,
+        ReferenceId = BlobMetadata.ReferenceId,
         Handle = new BlobReference(put.Id),
         SizeBytes = put.SizeBytes,
-        ETag = Annotation.ETag,
-        LastModified = Annotation.LastModified,
-        Owner = Annotation.Owner,
-        Headers = Annotation.Headers,
-        UserMetadata = Annotation.UserMetadata,
+        ETag = BlobMetadata.ETag,
+        LastModified = BlobMetadata.LastModified,
+        Owner = BlobMetadata.Owner,
+        Headers = BlobMetadata.Headers,
+        UserMetadata = BlobMetadata.UserMetadata,
         Tags = EntryTranslation.ToRecords(request.Tags),
-        Checksum = Annotation.Checksums.Count > 0 ? Annotation.Checksums[0] : null,
+        Checksum = BlobMetadata.Checksums.Count > 0 ? BlobMetadata.Checksums[0] : null,
     };
 }

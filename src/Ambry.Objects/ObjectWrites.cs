@@ -31,14 +31,14 @@ internal sealed class ObjectWrites(
 
         var begun = await pending.BeginAsync(bucket, key, request.Owner, ids.NextId(), token);
         var write = new ObjectWrite(begun, request, clock.Now);
-        var options = PendingBlobs.ToOptions(write.Annotation, request.Content.LengthBytes, write.Describe);
+        var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
         var put = await router.PutAsync(options, request.Content.Stream, token);
         if (put.Error != RouterError.None)
         {
             return ObjectErrorMap.From(put.Error);
         }
 
-        if (pending.IsTooLate(write.Annotation, put.Id))
+        if (pending.IsTooLate(write.BlobMetadata, put.Id))
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
             return ObjectError.Unavailable;
@@ -47,7 +47,7 @@ internal sealed class ObjectWrites(
         // Not cancellable: a client that hangs up now must not leave the outcome open.
         var result = await metadata.CommitObjectAsync(
             bucket, key, write.ToEntry(put), EntryTranslation.ToRecord(request.Condition), CancellationToken.None);
-        await pending.RescueAsync(write.Annotation, put.Id, result.Error);
+        await pending.RescueAsync(write.BlobMetadata, put.Id, result.Error);
         if (result.Error.HadNoEffect())
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);

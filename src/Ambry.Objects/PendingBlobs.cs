@@ -17,7 +17,7 @@ internal sealed class PendingBlobs(
     private StrongBox<Guid>? _mappingId;
 
     /// <summary>What every blob of one write carries.</summary>
-    public async ValueTask<BlobAnnotation> BeginAsync(
+    public async ValueTask<ObjectBlobMetadata> BeginAsync(
         BucketRecord bucket, ObjectKey key, string owner, Guid referenceId, CancellationToken token) => new()
         {
             BucketId = bucket.Id.Value,
@@ -33,17 +33,17 @@ internal sealed class PendingBlobs(
         };
 
     public static PutBlobOptions ToOptions(
-        BlobAnnotation annotation, long? lengthBytes, Func<BlobAnnotation> describe) =>
+        ObjectBlobMetadata blobMetadata, long? lengthBytes, Func<ObjectBlobMetadata> describe) =>
         new(ObjectStore.Account, ObjectStore.Container, default, lengthBytes)
         {
-            ChunkMetadata = annotation.ForChunk().Encode(),
+            ChunkMetadata = blobMetadata.ForChunk().Encode(),
             Describe = () => describe().Encode(),
         };
 
     /// <summary>Whether it is too late to name a blob. The caller discards it.</summary>
-    public bool IsTooLate(BlobAnnotation annotation, BlobId blob)
+    public bool IsTooLate(ObjectBlobMetadata blobMetadata, BlobId blob)
     {
-        if (clock.Now() < annotation.NamedBefore)
+        if (clock.Now() < blobMetadata.NamedBefore)
         {
             return false;
         }
@@ -56,9 +56,9 @@ internal sealed class PendingBlobs(
     /// A process that stood still between the last look at the clock and the naming may have named what an orphan scan
     /// took: its bytes are kept for a while after, so it is taken back.
     /// </summary>
-    public async ValueTask RescueAsync(BlobAnnotation annotation, BlobId blob, MetadataError outcome)
+    public async ValueTask RescueAsync(ObjectBlobMetadata blobMetadata, BlobId blob, MetadataError outcome)
     {
-        if (outcome is not (MetadataError.None or MetadataError.Unavailable) || clock.Now() < annotation.NamedBefore)
+        if (outcome is not (MetadataError.None or MetadataError.Unavailable) || clock.Now() < blobMetadata.NamedBefore)
         {
             return;
         }

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Ambry.Metadata;
 using Ambry.Protocol;
-using static Ambry.Objects.AnnotationFields;
+using static Ambry.Objects.BlobMetadataFields;
 
 namespace Ambry.Objects;
 

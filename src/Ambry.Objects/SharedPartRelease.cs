@@ -54,8 +54,8 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
             return true;
         }
 
-        if (read.Error != RouterError.None || !BlobAnnotation.TryDecode(read.UserMetadata, out var annotation)
-            || annotation?.Loan is not { } release)
+        if (read.Error != RouterError.None || !ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata)
+            || blobMetadata?.Loan is not { } release)
         {
             Log.CollectionDeferred(
                 logger, sharedPart, read.Error == RouterError.None ? RouterError.Corrupt : read.Error);

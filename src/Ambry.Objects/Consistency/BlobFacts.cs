@@ -10,20 +10,20 @@ namespace Ambry.Objects.Consistency;
 internal sealed class BlobFacts(IBlobRouter router)
 {
     /// <summary>About 10 MiB.</summary>
-    private const int AnnotationsMax = 20_000;
+    private const int BlobMetadataMax = 20_000;
 
     /// <summary>About 10 MiB, or one list that is longer.</summary>
     private const int PartsMax = 256 * 1024;
 
-    private readonly Dictionary<BlobId, BlobAnnotation?> _annotations = [];
+    private readonly Dictionary<BlobId, ObjectBlobMetadata?> _blobMetadataCache = [];
     private readonly Dictionary<BlobId, IReadOnlyList<BlobPart>> _lists = [];
     private int _parts;
 
     /// <summary>Null inside when the blob has none that is known; the error when it could not be read.</summary>
-    public async ValueTask<(RouterError Error, BlobAnnotation? Annotation)> AnnotationOfAsync(
+    public async ValueTask<(RouterError Error, ObjectBlobMetadata? BlobMetadata)> BlobMetadataOfAsync(
         BlobId blob, CancellationToken token)
     {
-        if (_annotations.TryGetValue(blob, out var known))
+        if (_blobMetadataCache.TryGetValue(blob, out var known))
         {
             return (RouterError.None, known);
         }
@@ -34,15 +34,15 @@ internal sealed class BlobFacts(IBlobRouter router)
             return (read.Error, null);
         }
 
-        BlobAnnotation.TryDecode(read.UserMetadata, out var annotation);
-        if (_annotations.Count >= AnnotationsMax)
+        ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata);
+        if (_blobMetadataCache.Count >= BlobMetadataMax)
         {
-            _annotations.Clear();
+            _blobMetadataCache.Clear();
         }
 
         // What a name shows is long, and nobody asks for it here.
-        _annotations[blob] = annotation is null ? null : annotation with { Headers = [], UserMetadata = [] };
-        return (RouterError.None, _annotations[blob]);
+        _blobMetadataCache[blob] = blobMetadata is null ? null : blobMetadata with { Headers = [], UserMetadata = [] };
+        return (RouterError.None, _blobMetadataCache[blob]);
     }
 
     public async ValueTask<(RouterError Error, IReadOnlyList<BlobPart> Parts)> PartsOfAsync(

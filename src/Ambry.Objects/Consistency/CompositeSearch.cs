@@ -22,9 +22,9 @@ internal sealed class CompositeSearch(BlobFacts facts)
 {
     /// <param name="wanted">What the blob says of itself.</param>
     public async ValueTask<Containment> FindAsync(
-        BlobId composite, BlobId blob, BlobAnnotation wanted, CancellationToken token)
+        BlobId composite, BlobId blob, ObjectBlobMetadata wanted, CancellationToken token)
     {
-        var (_, made) = await facts.AnnotationOfAsync(composite, token);
+        var (_, made) = await facts.BlobMetadataOfAsync(composite, token);
         if (!MayContain(made, wanted))
         {
             return Containment.No;
@@ -52,20 +52,20 @@ internal sealed class CompositeSearch(BlobFacts facts)
     /// A composite is made by the writer of its chunks, or of the parts of one upload, or of all that was written for a
     /// name that was appended to. One that does not say so may be made of anything.
     /// </summary>
-    private static bool MayContain(BlobAnnotation? made, BlobAnnotation wanted) =>
+    private static bool MayContain(ObjectBlobMetadata? made, ObjectBlobMetadata wanted) =>
         made is null || made.MappingId == Guid.Empty || made.IsAppended
         || made.ReferenceId == wanted.ReferenceId || made.UploadId == wanted.ReferenceId;
 
     /// <summary>Where parts are in no order: a chunk and its part have one writer and one number.</summary>
     private async ValueTask<Containment> FindInAnyAsync(
-        List<BlobPart> nested, BlobId blob, BlobAnnotation wanted, CancellationToken token)
+        List<BlobPart> nested, BlobId blob, ObjectBlobMetadata wanted, CancellationToken token)
     {
         bool isUnknown = false;
         foreach (var part in nested)
         {
-            var (error, annotation) = await facts.AnnotationOfAsync(part.Id, token);
-            bool isOther = error == RouterError.None && annotation is not null
-                && (annotation.ReferenceId != wanted.ReferenceId || annotation.PartNumber != wanted.PartNumber);
+            var (error, blobMetadata) = await facts.BlobMetadataOfAsync(part.Id, token);
+            bool isOther = error == RouterError.None && blobMetadata is not null
+                && (blobMetadata.ReferenceId != wanted.ReferenceId || blobMetadata.PartNumber != wanted.PartNumber);
             var found = isOther ? Containment.No : await ListsAsync(part.Id, blob, token);
             if (found == Containment.Yes)
             {
@@ -86,18 +86,18 @@ internal sealed class CompositeSearch(BlobFacts facts)
         while (low <= high)
         {
             int middle = low + ((high - low) / 2);
-            var (error, annotation) = await facts.AnnotationOfAsync(parts[middle].Id, token);
-            if (error != RouterError.None || annotation is null || annotation.PartNumber == 0)
+            var (error, blobMetadata) = await facts.BlobMetadataOfAsync(parts[middle].Id, token);
+            if (error != RouterError.None || blobMetadata is null || blobMetadata.PartNumber == 0)
             {
                 return Containment.Unknown;
             }
 
-            if (annotation.PartNumber == number)
+            if (blobMetadata.PartNumber == number)
             {
                 return await ListsAsync(parts[middle].Id, blob, token);
             }
 
-            (low, high) = annotation.PartNumber < number ? (middle + 1, high) : (low, middle - 1);
+            (low, high) = blobMetadata.PartNumber < number ? (middle + 1, high) : (low, middle - 1);
         }
 
         return Containment.No;

@@ -39,19 +39,19 @@ internal sealed class GarbagePolicy(
                 blob, read.Error == RouterError.NotFound ? GarbageScanResult.Gone : GarbageScanResult.BlobUnreadable);
         }
 
-        if (!BlobAnnotation.TryDecode(read.UserMetadata, out var annotation) || annotation is null)
+        if (!ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) || blobMetadata is null)
         {
             return Verdict(blob, GarbageScanResult.Unannotated);
         }
 
-        var verdict = WithoutAsking(annotation, properties.CreatedAt)
-            ?? await AskAsync(blob.Id, annotation, isFinal, token);
+        var verdict = WithoutAsking(blobMetadata, properties.CreatedAt)
+            ?? await AskAsync(blob.Id, blobMetadata, isFinal, token);
         if (isFinal && verdict == GarbageScanResult.Orphan)
         {
-            verdict = await ConfirmAsync(annotation.MappingId, token);
+            verdict = await ConfirmAsync(blobMetadata.MappingId, token);
         }
 
-        return Verdict(blob, verdict, annotation.BucketName) with { Generation = annotation.MappingId };
+        return Verdict(blob, verdict, blobMetadata.BucketName) with { Generation = blobMetadata.MappingId };
     }
 
     private static ScannedBlob Verdict(in CatalogueBlob blob, GarbageScanResult verdict, string bucket = "") =>
@@ -59,18 +59,18 @@ internal sealed class GarbagePolicy(
 
     private bool IsOld(DateTimeOffset createdAt) => time.GetUtcNow() - createdAt >= options.MinAge;
 
-    private GarbageScanResult? WithoutAsking(BlobAnnotation annotation, DateTimeOffset createdAt)
+    private GarbageScanResult? WithoutAsking(ObjectBlobMetadata blobMetadata, DateTimeOffset createdAt)
     {
-        if (annotation.MappingId == Guid.Empty)
+        if (blobMetadata.MappingId == Guid.Empty)
         {
             return GarbageScanResult.Unannotated;
         }
 
-        bool isOwn = identity.Covers(annotation.MappingId);
-        bool isGivenUp = !isOwn && createdAt < identity.BornAt && options.GivenUp.Contains(annotation.MappingId);
+        bool isOwn = identity.Covers(blobMetadata.MappingId);
+        bool isGivenUp = !isOwn && createdAt < identity.BornAt && options.GivenUp.Contains(blobMetadata.MappingId);
         return !isOwn && !isGivenUp ? GarbageScanResult.OtherMapping
             : isOwn && createdAt < identity.BornAt ? GarbageScanResult.BeforeMapping
-            : !IsOld(createdAt) || !IsGivenUp(annotation, time.GetUtcNow()) ? GarbageScanResult.Young
+            : !IsOld(createdAt) || !IsGivenUp(blobMetadata, time.GetUtcNow()) ? GarbageScanResult.Young
             : null;
     }
 
@@ -93,17 +93,17 @@ internal sealed class GarbagePolicy(
         }
     }
 
-    private bool IsGivenUp(BlobAnnotation annotation, DateTimeOffset now) =>
-        annotation.NamedBefore + options.ClockSkewMax <= now;
+    private bool IsGivenUp(ObjectBlobMetadata blobMetadata, DateTimeOffset now) =>
+        blobMetadata.NamedBefore + options.ClockSkewMax <= now;
 
     private async ValueTask<GarbageScanResult> AskAsync(
-        BlobId blob, BlobAnnotation annotation, bool isFinal, CancellationToken token)
+        BlobId blob, ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
     {
-        var bucket = new BucketId(annotation.BucketId);
-        var key = new ObjectKey(annotation.Key);
+        var bucket = new BucketId(blobMetadata.BucketId);
+        var key = new ObjectKey(blobMetadata.Key);
 
         // Of itself first, of composites then: a blob moves from an upload, or a name, into a composite, never back.
-        if (!annotation.IsChunk)
+        if (!blobMetadata.IsChunk)
         {
             var hold = await mapping.FindHoldsAsync(bucket, key, blob, token);
             if (hold.Error != MetadataError.None || hold.Kind != HoldKind.Free)
@@ -114,13 +114,13 @@ internal sealed class GarbagePolicy(
         }
 
         // A whole object too becomes a part, of the one that it is when something was appended.
-        return await AskCompositesAsync(blob, annotation, isFinal, token);
+        return await AskCompositesAsync(blob, blobMetadata, isFinal, token);
     }
 
     private async ValueTask<GarbageScanResult> AskCompositesAsync(
-        BlobId blob, BlobAnnotation annotation, bool isFinal, CancellationToken token)
+        BlobId blob, ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
     {
-        var owningKey = await OwningKeyOfAsync(annotation, isFinal, token);
+        var owningKey = await OwningKeyOfAsync(blobMetadata, isFinal, token);
         if (owningKey.Error != MetadataError.None)
         {
             return GarbageScanResult.MappingUnavailable;
@@ -130,7 +130,7 @@ internal sealed class GarbagePolicy(
         bool isUnknown = false;
         foreach (var composite in owningKey.Composites)
         {
-            var found = await search.FindAsync(composite, blob, annotation, token);
+            var found = await search.FindAsync(composite, blob, blobMetadata, token);
             if (found == Containment.Yes)
             {
                 return GarbageScanResult.Held;
@@ -147,16 +147,16 @@ internal sealed class GarbagePolicy(
     /// given up by then.
     /// </summary>
     private async ValueTask<OwningKey> OwningKeyOfAsync(
-        BlobAnnotation annotation, bool isFinal, CancellationToken token)
+        ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
     {
-        var at = (annotation.BucketId, new ObjectKey(annotation.Key));
-        if (!isFinal && _owningKeys.TryGetValue(at, out var known) && IsGivenUp(annotation, known.AskedAt))
+        var at = (blobMetadata.BucketId, new ObjectKey(blobMetadata.Key));
+        if (!isFinal && _owningKeys.TryGetValue(at, out var known) && IsGivenUp(blobMetadata, known.AskedAt))
         {
             return known;
         }
 
         var askedAt = time.GetUtcNow();
-        var referenceIds = await mapping.ListReferencesAsync(new BucketId(annotation.BucketId), at.Item2, token);
+        var referenceIds = await mapping.ListReferencesAsync(new BucketId(blobMetadata.BucketId), at.Item2, token);
         var owningKey = new OwningKey(
             referenceIds.Error, askedAt, [.. referenceIds.Blobs.Where(blob => blob.Kind == BlobKind.Composite)]);
         if (_owningKeys.Count >= OwningKeysMax)

@@ -69,11 +69,11 @@ public sealed class MappingRebuilder
             _logger, report.Buckets.Sum(b => b.Objects), report.Buckets.Count, report.IsComplete, report.Error);
         return report;
 
-        void CountInStatistics(BlobAnnotation root, CatalogueBlob blob) => run.Statistics.Add(root, blob.CreatedAt);
+        void CountInStatistics(ObjectBlobMetadata root, CatalogueBlob blob) => run.Statistics.Add(root, blob.CreatedAt);
     }
 
     private static void Compete(
-        RebuildRun run, RebuildWinners winners, BlobAnnotation root, CatalogueBlob blob)
+        RebuildRun run, RebuildWinners winners, ObjectBlobMetadata root, CatalogueBlob blob)
     {
         if (run.Statistics.IsCurrent(root) && winners.Add(root, blob.CreatedAt, blob.Id) is { } lost)
         {
@@ -83,7 +83,7 @@ public sealed class MappingRebuilder
     }
 
     private async ValueTask WalkAsync(
-        RebuildRun run, Action<BlobAnnotation, CatalogueBlob> found, CancellationToken token)
+        RebuildRun run, Action<ObjectBlobMetadata, CatalogueBlob> found, CancellationToken token)
     {
         foreach (var partition in _catalogue.Partitions)
         {
@@ -128,7 +128,7 @@ public sealed class MappingRebuilder
     }
 
     private async ValueTask<bool> TryWalkAsync(
-        RebuildRun run, CataloguePosition position, Action<BlobAnnotation, CatalogueBlob> found,
+        RebuildRun run, CataloguePosition position, Action<ObjectBlobMetadata, CatalogueBlob> found,
         CancellationToken token)
     {
         while (true)
@@ -154,7 +154,7 @@ public sealed class MappingRebuilder
     }
 
     private async ValueTask ExamineAsync(
-        RebuildRun run, CatalogueBlob blob, Action<BlobAnnotation, CatalogueBlob> found, CancellationToken token)
+        RebuildRun run, CatalogueBlob blob, Action<ObjectBlobMetadata, CatalogueBlob> found, CancellationToken token)
     {
         // Chunks are reached through their composite.
         bool isOfUse = run.IsOfSharedParts ? blob.Id.Kind == BlobKind.Loan : blob.Id.Kind != BlobKind.Chunk;
@@ -181,27 +181,27 @@ public sealed class MappingRebuilder
             return;
         }
 
-        if (!BlobAnnotation.TryDecode(read.UserMetadata, out var annotation) || annotation is null)
+        if (!ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) || blobMetadata is null)
         {
             run.CountUnused(blob.Id, UnusedBlob.Unannotated, "");
             return;
         }
 
-        if (annotation.Loan is { } sharedPart)
+        if (blobMetadata.Loan is { } sharedPart)
         {
             run.AddSharedPart(sharedPart);
         }
 
-        if (annotation.PartNumber > 0 || annotation.IsChunk)
+        if (blobMetadata.PartNumber > 0 || blobMetadata.IsChunk)
         {
-            run.CountUnused(blob.Id, UnusedBlob.Part, annotation.BucketName);
+            run.CountUnused(blob.Id, UnusedBlob.Part, blobMetadata.BucketName);
             return;
         }
 
-        found(annotation, blob);
-        if (!run.IsCounting && !run.Statistics.IsCurrent(annotation))
+        found(blobMetadata, blob);
+        if (!run.IsCounting && !run.Statistics.IsCurrent(blobMetadata))
         {
-            run.CountUnused(blob.Id, UnusedBlob.EarlierBucket, annotation.BucketName);
+            run.CountUnused(blob.Id, UnusedBlob.EarlierBucket, blobMetadata.BucketName);
         }
     }
 
@@ -237,16 +237,16 @@ public sealed class MappingRebuilder
             var read = await _router.GetPropertiesAsync(blob, token);
             var made = default(RebuiltEntry);
             if (read.Properties is { } properties
-                && BlobAnnotation.TryDecode(read.UserMetadata, out var annotation) && annotation is not null)
+                && ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) && blobMetadata is not null)
             {
-                made = await maker.MakeAsync(blob, annotation, properties, token);
-                var error = made.Entry is null ? MetadataError.None : await CommitAsync(run, annotation, made.Entry);
+                made = await maker.MakeAsync(blob, blobMetadata, properties, token);
+                var error = made.Entry is null ? MetadataError.None : await CommitAsync(run, blobMetadata, made.Entry);
                 if (error is not (MetadataError.None or MetadataError.PreconditionFailed))
                 {
                     return RebuildError.MappingUnavailable;
                 }
 
-                Count(run, blob, annotation, made, error);
+                Count(run, blob, blobMetadata, made, error);
             }
             else
             {
@@ -258,20 +258,21 @@ public sealed class MappingRebuilder
     }
 
     private static void Count(
-        RebuildRun run, BlobId blob, BlobAnnotation annotation, RebuiltEntry made, MetadataError error)
+        RebuildRun run, BlobId blob, ObjectBlobMetadata blobMetadata, RebuiltEntry made, MetadataError error)
     {
         if (made.Entry is null || error != MetadataError.None)
         {
             run.CountUnused(
-                blob, made.Entry is null ? UnusedBlob.Unreadable : UnusedBlob.Refused, annotation.BucketName);
+                blob, made.Entry is null ? UnusedBlob.Unreadable : UnusedBlob.Refused, blobMetadata.BucketName);
             return;
         }
 
-        run.CountObject(annotation.BucketName, made.Entry, made.ETag);
+        run.CountObject(blobMetadata.BucketName, made.Entry, made.ETag);
     }
 
     /// <summary>Only where nothing is: a name put over another one would cost the other's blob.</summary>
-    private async ValueTask<MetadataError> CommitAsync(RebuildRun run, BlobAnnotation annotation, ObjectEntry entry)
+    private async ValueTask<MetadataError> CommitAsync(
+        RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectEntry entry)
     {
         if (run.Options.IsDryRun)
         {
@@ -279,8 +280,8 @@ public sealed class MappingRebuilder
         }
 
         var result = await _metadata.CommitObjectAsync(
-            run.Records[annotation.BucketName],
-            new ObjectKey(annotation.Key),
+            run.Records[blobMetadata.BucketName],
+            new ObjectKey(blobMetadata.Key),
             entry,
             new WriteCondition(IfNoneMatch: "*"),
             CancellationToken.None);

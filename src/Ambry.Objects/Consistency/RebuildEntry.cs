@@ -23,16 +23,16 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
     private const int HashBlockBytes = 4 * 1024 * 1024;
 
     public async ValueTask<RebuiltEntry> MakeAsync(
-        BlobId blob, BlobAnnotation annotation, BlobProperties properties, CancellationToken token)
+        BlobId blob, ObjectBlobMetadata blobMetadata, BlobProperties properties, CancellationToken token)
     {
-        var checksum = annotation.Checksums.Count > 0 ? annotation.Checksums[0] : null;
+        var checksum = blobMetadata.Checksums.Count > 0 ? blobMetadata.Checksums[0] : null;
         var (error, parts) = await PartsOfAsync(blob, checksum?.Algorithm, token);
         if (error != RouterError.None)
         {
             return new RebuiltEntry(error, null, ETagSource.Unknown);
         }
 
-        string etag = annotation.ETag;
+        string etag = blobMetadata.ETag;
         var source = ETagSource.Stored;
         if (etag.Length == 0)
         {
@@ -41,17 +41,17 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
 
         var entry = new ObjectEntry
         {
-            ReferenceId = annotation.ReferenceId,
+            ReferenceId = blobMetadata.ReferenceId,
             Handle = new BlobReference(blob),
             SizeBytes = properties.SizeBytes,
             ETag = etag,
-            LastModified = annotation.LastModified == default ? properties.CreatedAt : annotation.LastModified,
-            Owner = annotation.Owner,
-            Headers = annotation.Headers,
-            UserMetadata = annotation.UserMetadata,
+            LastModified = blobMetadata.LastModified == default ? properties.CreatedAt : blobMetadata.LastModified,
+            Owner = blobMetadata.Owner,
+            Headers = blobMetadata.Headers,
+            UserMetadata = blobMetadata.UserMetadata,
             Checksum = checksum,
             Parts = parts,
-            UploadId = annotation.UploadId == Guid.Empty ? null : annotation.UploadId,
+            UploadId = blobMetadata.UploadId == Guid.Empty ? null : blobMetadata.UploadId,
         };
         return error == RouterError.None
             ? new RebuiltEntry(RouterError.None, entry, source)
@@ -82,11 +82,11 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
                 return (read.Error, []);
             }
 
-            BlobAnnotation.TryDecode(read.UserMetadata, out var annotation);
+            ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata);
             parts.Add(new PartSummary(
-                annotation is { PartNumber: > 0 } ? annotation.PartNumber : parts.Count + 1,
+                blobMetadata is { PartNumber: > 0 } ? blobMetadata.PartNumber : parts.Count + 1,
                 part.SizeBytes,
-                annotation?.Checksums.FirstOrDefault(sum => sum.Algorithm == algorithm)?.Value));
+                blobMetadata?.Checksums.FirstOrDefault(sum => sum.Algorithm == algorithm)?.Value));
         }
 
         return (RouterError.None, parts);

@@ -14,7 +14,7 @@ internal sealed class RebuildStatistics
     /// <summary>In order of their names.</summary>
     public IEnumerable<BucketFacts> Buckets => _buckets.Values.OrderBy(b => b.Name, StringComparer.Ordinal);
 
-    public void Add(BlobAnnotation root, DateTimeOffset createdAt)
+    public void Add(ObjectBlobMetadata root, DateTimeOffset createdAt)
     {
         Roots++;
         if (!_buckets.TryGetValue(root.BucketName, out var facts))
@@ -26,7 +26,7 @@ internal sealed class RebuildStatistics
     }
 
     /// <summary>Whether an object belongs to the bucket that its name stands for now.</summary>
-    public bool IsCurrent(BlobAnnotation root) =>
+    public bool IsCurrent(ObjectBlobMetadata root) =>
         _buckets.TryGetValue(root.BucketName, out var facts) && facts.IsCurrent(root);
 
     /// <summary>What is known of the buckets of one name.</summary>
@@ -46,7 +46,7 @@ internal sealed class RebuildStatistics
         /// <summary>As stored, or that of its oldest object.</summary>
         public DateTimeOffset CreatedAt => _newest == default ? _oldestObject : _newest;
 
-        public void Add(BlobAnnotation root, DateTimeOffset createdAt)
+        public void Add(ObjectBlobMetadata root, DateTimeOffset createdAt)
         {
             if (IsNewer(root))
             {
@@ -70,11 +70,11 @@ internal sealed class RebuildStatistics
             }
         }
 
-        public bool IsCurrent(BlobAnnotation root) => root.BucketCreatedAt != default
+        public bool IsCurrent(ObjectBlobMetadata root) => root.BucketCreatedAt != default
             ? root.BucketCreatedAt == _newest
             : _newest == default ? root.BucketId == _highest : _currentNumbers.Contains(root.BucketId);
 
-        private bool IsNewer(BlobAnnotation root) => root.BucketCreatedAt != default
+        private bool IsNewer(ObjectBlobMetadata root) => root.BucketCreatedAt != default
             ? root.BucketCreatedAt > _newest
             : _newest == default && root.BucketId > _highest;
     }

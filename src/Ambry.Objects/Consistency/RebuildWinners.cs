@@ -18,7 +18,7 @@ internal sealed class RebuildWinners(int pass, int passes)
     /// </summary>
     /// <returns>How its bucket was when the blob was written that lost against another one; null when none did.
     /// </returns>
-    public VersionMode? Add(BlobAnnotation root, DateTimeOffset createdAt, BlobId blob)
+    public VersionMode? Add(ObjectBlobMetadata root, DateTimeOffset createdAt, BlobId blob)
     {
         var name = HashOf(root);
         if ((int)(uint)(name % (uint)passes) != pass)
@@ -48,7 +48,7 @@ internal sealed class RebuildWinners(int pass, int passes)
         return best.Mode;
     }
 
-    private static UInt128 HashOf(BlobAnnotation root)
+    private static UInt128 HashOf(ObjectBlobMetadata root)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(Encoding.UTF8.GetBytes(root.BucketName));

@@ -260,10 +260,10 @@ public sealed class ObjectStoreMultipartTests
         var parts = await PutPartsAsync(world, upload);
         var complete = await world.CompleteAsync("k", upload, parts);
 
-        var part = AnnotationOf(world, parts[1].Record.Blob);
+        var part = BlobMetadataOf(world, parts[1].Record.Blob);
         UploadIds.Format(part.ReferenceId).ShouldBe(upload);
         part.PartNumber.ShouldBe(2);
-        var list = AnnotationOf(world, complete.Value!.Entry.Handle.Id);
+        var list = BlobMetadataOf(world, complete.Value!.Entry.Handle.Id);
         list.ReferenceId.ShouldBe(complete.Value.Entry.ReferenceId);
         list.PartNumber.ShouldBe(0);
         list.ETag.ShouldBe("complete-2");
@@ -273,11 +273,11 @@ public sealed class ObjectStoreMultipartTests
     private static Comparer<BlobId> ById { get; } =
         Comparer<BlobId>.Create((left, right) => string.CompareOrdinal(left.ToString(), right.ToString()));
 
-    private static BlobAnnotation AnnotationOf(ObjectsWorld world, BlobId blob)
+    private static ObjectBlobMetadata BlobMetadataOf(ObjectsWorld world, BlobId blob)
     {
         var stored = world.Routing.Peers.Find(blob).ShouldNotBeNull();
-        BlobAnnotation.TryDecode(stored.UserMetadata, out var annotation).ShouldBeTrue();
-        return annotation!;
+        ObjectBlobMetadata.TryDecode(stored.UserMetadata, out var blobMetadata).ShouldBeTrue();
+        return blobMetadata!;
     }
 
     private static async Task<StoredPart[]> PutPartsAsync(ObjectsWorld world, string upload) =>

@@ -252,14 +252,14 @@ public sealed class ObjectStoreWritingTests
 
         var stored = world.Routing.Peers.Find(put.Entry.Handle.Id).ShouldNotBeNull();
 
-        BlobAnnotation.TryDecode(stored.UserMetadata, out var annotation).ShouldBeTrue();
-        annotation!.BucketName.ShouldBe(ObjectsWorld.Bucket);
-        annotation.Key.ToArray().ShouldBe(ObjectsWorld.Path("folder/k").Key.ToArray());
-        annotation.ReferenceId.ShouldBe(put.Entry.ReferenceId);
-        annotation.PartNumber.ShouldBe(0);
-        annotation.Owner.ShouldBe("owner");
-        annotation.Headers.ShouldBe([new NameValue("Content-Type", "text/plain")]);
-        annotation.UserMetadata.ShouldBe([new NameValue("colour", "blue")]);
+        ObjectBlobMetadata.TryDecode(stored.UserMetadata, out var blobMetadata).ShouldBeTrue();
+        blobMetadata!.BucketName.ShouldBe(ObjectsWorld.Bucket);
+        blobMetadata.Key.ToArray().ShouldBe(ObjectsWorld.Path("folder/k").Key.ToArray());
+        blobMetadata.ReferenceId.ShouldBe(put.Entry.ReferenceId);
+        blobMetadata.PartNumber.ShouldBe(0);
+        blobMetadata.Owner.ShouldBe("owner");
+        blobMetadata.Headers.ShouldBe([new NameValue("Content-Type", "text/plain")]);
+        blobMetadata.UserMetadata.ShouldBe([new NameValue("colour", "blue")]);
     }
 
     private static ScriptedStream Unread(byte[] bytes) =>

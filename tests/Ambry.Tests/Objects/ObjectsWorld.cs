@@ -84,12 +84,12 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     {
         byte[] name = Encoding.UTF8.GetBytes(key);
         byte[] bucket = Encoding.UTF8.GetBytes(Bucket);
-        byte[] annotation =
+        byte[] blobMetadata =
         [
             1, 1, 0, 0, 0, 0, 0, 0, 0, .. _ids.NextId().ToByteArray(),
             (byte)name.Length, 0, .. name, (byte)bucket.Length, 0, .. bucket, 1, 0, (byte)'o', 0, 0, 0, 0, 0, 0,
         ];
-        await Routing.PutAsync(bytes, new PutBlobOptions(1, 1, annotation));
+        await Routing.PutAsync(bytes, new PutBlobOptions(1, 1, blobMetadata));
     }
 
     public GarbageScan NewScan() => new(

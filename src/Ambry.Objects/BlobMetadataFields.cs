@@ -6,7 +6,7 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>The pieces that annotations are written in. Pure.</summary>
-internal static class AnnotationFields
+internal static class BlobMetadataFields
 {
     /// <summary>As many as the mapping takes.</summary>
     private const int MaxItems = 512;

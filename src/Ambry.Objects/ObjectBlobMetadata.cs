@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Ambry.Metadata;
-using static Ambry.Objects.AnnotationFields;
+using static Ambry.Objects.BlobMetadataFields;
 
 namespace Ambry.Objects;
 
@@ -22,7 +22,7 @@ internal enum VersionMode : byte
 /// of a name can be told from one that nobody holds: which name it was written for and what that name carried. Chunks
 /// carry it without the latter. Layout: docs/formats.md, "Blob annotation". Pure.
 /// </summary>
-internal sealed record BlobAnnotation
+internal sealed record ObjectBlobMetadata
 {
     private const byte FirstVersion = 1;
     private const byte FormatVersion = 2;
@@ -87,7 +87,7 @@ internal sealed record BlobAnnotation
     public ReferenceRelease? Loan { get; init; }
 
     /// <summary>What a chunk carries: enough to look for a holder.</summary>
-    public BlobAnnotation ForChunk() => new()
+    public ObjectBlobMetadata ForChunk() => new()
     {
         BucketId = BucketId,
         BucketName = BucketName,
@@ -134,18 +134,18 @@ internal sealed record BlobAnnotation
     }
 
     /// <summary>False when the bytes are not an annotation of a known version.</summary>
-    public static bool TryDecode(ReadOnlyMemory<byte> source, out BlobAnnotation? annotation)
+    public static bool TryDecode(ReadOnlyMemory<byte> source, out ObjectBlobMetadata? blobMetadata)
     {
-        annotation = source.Length == 0 ? null : source.Span[0] switch
+        blobMetadata = source.Length == 0 ? null : source.Span[0] switch
         {
             FirstVersion => DecodeFirst(source),
             FormatVersion => Decode(source),
             _ => null,
         };
-        return annotation is not null;
+        return blobMetadata is not null;
     }
 
-    private static BlobAnnotation? Decode(ReadOnlyMemory<byte> source)
+    private static ObjectBlobMetadata? Decode(ReadOnlyMemory<byte> source)
     {
         if (source.Length < FixedLength || (source.Span[81] & ~KnownFlags) != 0)
         {
@@ -188,7 +188,7 @@ internal sealed record BlobAnnotation
         };
     }
 
-    private static BlobAnnotation? DecodeFirst(ReadOnlyMemory<byte> source)
+    private static ObjectBlobMetadata? DecodeFirst(ReadOnlyMemory<byte> source)
     {
         int at = FirstFixedLength;
         if (source.Length < FirstFixedLength || !TryReadBytes(source, ref at, out var key)
@@ -210,9 +210,10 @@ internal sealed record BlobAnnotation
     }
 
     /// <summary>What both versions have in the same order: owner, ETag, headers, user metadata.</summary>
-    private static bool TryReadCommon(ReadOnlyMemory<byte> source, ref int at, out BlobAnnotation common)
+    private static bool TryReadCommon(ReadOnlyMemory<byte> source, ref int at, out ObjectBlobMetadata common)
     {
-        common = new BlobAnnotation { BucketId = 0, BucketName = "", Key = default, Owner = "", ReferenceId = default };
+        common =
+            new ObjectBlobMetadata { BucketId = 0, BucketName = "", Key = default, Owner = "", ReferenceId = default };
         if (!TryReadText(source, ref at, out string owner) || !TryReadText(source, ref at, out string etag)
             || !TryReadItems(source, ref at, out var headers) || !TryReadItems(source, ref at, out var userMetadata))
         {

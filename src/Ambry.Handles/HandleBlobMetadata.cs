@@ -8,7 +8,7 @@ namespace Ambry.Handles;
 /// What the handle API keeps beside a blob's bytes. There is one encoding of each value: what decodes encodes to the
 /// same bytes again. Layout: docs/formats.md, "Handle annotation". Immutable.
 /// </summary>
-internal sealed record HandleAnnotation
+internal sealed record HandleBlobMetadata
 {
     /// <summary>More items than headers fit into a request.</summary>
     public const int ItemsMax = 256;
@@ -67,9 +67,9 @@ internal sealed record HandleAnnotation
     }
 
     /// <summary>False when the bytes are not an annotation of a known version, whole and nothing behind it.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> source, out HandleAnnotation? annotation)
+    public static bool TryDecode(ReadOnlySpan<byte> source, out HandleBlobMetadata? blobMetadata)
     {
-        annotation = null;
+        blobMetadata = null;
         if (source.Length < FixedBytes || source[0] != Magic || source[1] != FormatVersion || source[2] > PrivateFlag)
         {
             return false;
@@ -85,7 +85,7 @@ internal sealed record HandleAnnotation
             return false;
         }
 
-        annotation = new HandleAnnotation
+        blobMetadata = new HandleBlobMetadata
         {
             CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(created),
             IsPrivate = source[2] == PrivateFlag,

@@ -6,9 +6,9 @@ using Xunit;
 
 namespace Ambry.Tests.Objects;
 
-public sealed class BlobAnnotationTests
+public sealed class ObjectBlobMetadataTests
 {
-    private static readonly BlobAnnotation Full = new()
+    private static readonly ObjectBlobMetadata Full = new()
     {
         BucketId = 0xDEADBEEF,
         BucketName = "bucket-é",
@@ -40,7 +40,7 @@ public sealed class BlobAnnotationTests
     // Milliseconds of the first moment there is.
     private const string Never = "0028d3ed7cc7ffff";
 
-    private static readonly BlobAnnotation Bare = new()
+    private static readonly ObjectBlobMetadata Bare = new()
     {
         BucketId = 1,
         BucketName = "b",
@@ -52,15 +52,15 @@ public sealed class BlobAnnotationTests
     [Fact]
     public void What_was_encoded_is_decoded()
     {
-        foreach (var annotation in new[] { Full, Bare, Full.ForChunk(), Bare with { Loan = Loan, IsAppended = true } })
+        foreach (var blobMetadata in new[] { Full, Bare, Full.ForChunk(), Bare with { Loan = Loan, IsAppended = true } })
         {
-            BlobAnnotation.TryDecode(annotation.Encode(), out var decoded).ShouldBeTrue();
+            ObjectBlobMetadata.TryDecode(blobMetadata.Encode(), out var decoded).ShouldBeTrue();
 
-            decoded!.Key.ToArray().ShouldBe(annotation.Key.ToArray());
-            decoded.Headers.ShouldBe(annotation.Headers);
-            decoded.UserMetadata.ShouldBe(annotation.UserMetadata);
-            decoded.Checksums.ShouldBe(annotation.Checksums);
-            var rest = annotation with
+            decoded!.Key.ToArray().ShouldBe(blobMetadata.Key.ToArray());
+            decoded.Headers.ShouldBe(blobMetadata.Headers);
+            decoded.UserMetadata.ShouldBe(blobMetadata.UserMetadata);
+            decoded.Checksums.ShouldBe(blobMetadata.Checksums);
+            var rest = blobMetadata with
             {
                 Key = decoded.Key,
                 Headers = decoded.Headers,
@@ -101,14 +101,14 @@ public sealed class BlobAnnotationTests
             "01" + "01000000" + "02000000" + "00112233445566778899aabbccddeeff"
             + "01006b" + "010062" + "01006f" + "010065" + "0100" + "010068" + "010076" + "0000");
 
-        BlobAnnotation.TryDecode(bytes, out var read).ShouldBeTrue();
+        ObjectBlobMetadata.TryDecode(bytes, out var read).ShouldBeTrue();
         (read!.BucketId, read.PartNumber, read.ReferenceId, read.BucketName).ShouldBe((1u, 2, Full.ReferenceId, "b"));
         (read.Owner, read.ETag, read.MappingId, read.IsChunk).ShouldBe(("o", "e", Guid.Empty, false));
         read.Headers.ShouldBe([new NameValue("h", "v")]);
         read.NamedBefore.ShouldBe(default);
         for (int length = 0; length < bytes.Length; length++)
         {
-            BlobAnnotation.TryDecode(bytes.AsMemory(0, length), out _).ShouldBeFalse($"{length} bytes");
+            ObjectBlobMetadata.TryDecode(bytes.AsMemory(0, length), out _).ShouldBeFalse($"{length} bytes");
         }
     }
 
@@ -128,10 +128,10 @@ public sealed class BlobAnnotationTests
         var bytes = Full.Encode();
         for (int length = 0; length < bytes.Length; length++)
         {
-            BlobAnnotation.TryDecode(bytes[..length], out _).ShouldBeFalse($"{length} bytes");
+            ObjectBlobMetadata.TryDecode(bytes[..length], out _).ShouldBeFalse($"{length} bytes");
         }
 
-        BlobAnnotation.TryDecode((byte[])[.. bytes.Span, 0], out _).ShouldBeFalse();
+        ObjectBlobMetadata.TryDecode((byte[])[.. bytes.Span, 0], out _).ShouldBeFalse();
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class BlobAnnotationTests
             {
                 byte[] bytes = [.. good];
                 bytes[at] = (byte)value;
-                refused += BlobAnnotation.TryDecode(bytes, out _) ? 0 : 1;
+                refused += ObjectBlobMetadata.TryDecode(bytes, out _) ? 0 : 1;
             }
         }
 
@@ -155,10 +155,10 @@ public sealed class BlobAnnotationTests
     [Fact]
     public void More_items_than_any_name_can_carry_are_refused()
     {
-        BlobAnnotation.TryDecode(WithHeaders(512).Encode(), out _).ShouldBeTrue();
-        BlobAnnotation.TryDecode(WithHeaders(513).Encode(), out _).ShouldBeFalse();
+        ObjectBlobMetadata.TryDecode(WithHeaders(512).Encode(), out _).ShouldBeTrue();
+        ObjectBlobMetadata.TryDecode(WithHeaders(513).Encode(), out _).ShouldBeFalse();
 
-        static BlobAnnotation WithHeaders(int count) =>
+        static ObjectBlobMetadata WithHeaders(int count) =>
             Bare with { Headers = [.. Enumerable.Repeat(new NameValue("a", "b"), count)] };
     }
 }

@@ -2,9 +2,9 @@ using Ambry.Handles;
 
 namespace Ambry.Integration.Tests.Handles;
 
-public sealed class HandleAnnotationTests
+public sealed class HandleBlobMetadataTests
 {
-    private static readonly HandleAnnotation Full = new()
+    private static readonly HandleBlobMetadata Full = new()
     {
         CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(1_795_435_200_250),
         IsPrivate = true,
@@ -19,14 +19,14 @@ public sealed class HandleAnnotationTests
     [Fact]
     public void What_was_encoded_is_decoded()
     {
-        HandleAnnotation.TryDecode(Full.Encode(), out var read).ShouldBeTrue();
+        HandleBlobMetadata.TryDecode(Full.Encode(), out var read).ShouldBeTrue();
         read!.UserMetadata.ShouldBe(Full.UserMetadata);
         (read with { UserMetadata = Full.UserMetadata }).ShouldBe(Full);
     }
 
     [Fact]
     public void The_bytes_of_a_small_one_stay_as_they_are() =>
-        new HandleAnnotation
+        new HandleBlobMetadata
         {
             CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(0x0102030405),
             ServiceId = "s",
@@ -44,10 +44,10 @@ public sealed class HandleAnnotationTests
         byte[] bytes = Full.Encode();
         for (int length = 0; length < bytes.Length; length++)
         {
-            HandleAnnotation.TryDecode(bytes.AsSpan(0, length), out _).ShouldBeFalse($"{length} bytes");
+            HandleBlobMetadata.TryDecode(bytes.AsSpan(0, length), out _).ShouldBeFalse($"{length} bytes");
         }
 
-        HandleAnnotation.TryDecode([.. bytes, 0], out _).ShouldBeFalse();
+        HandleBlobMetadata.TryDecode([.. bytes, 0], out _).ShouldBeFalse();
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class HandleAnnotationTests
             {
                 byte[] changed = [.. bytes];
                 changed[i] ^= (byte)(1 << bit);
-                if (HandleAnnotation.TryDecode(changed, out var read))
+                if (HandleBlobMetadata.TryDecode(changed, out var read))
                 {
                     read!.Encode().ShouldBe(changed, $"bit {bit} of byte {i}");
                 }
@@ -76,17 +76,17 @@ public sealed class HandleAnnotationTests
     {
         byte[] bytes = Full.Encode();
         bytes[at] += 2;
-        HandleAnnotation.TryDecode(bytes, out _).ShouldBeFalse();
+        HandleBlobMetadata.TryDecode(bytes, out _).ShouldBeFalse();
     }
 
     [Fact]
     public void More_items_than_there_can_be_are_refused()
     {
-        var items = Enumerable.Range(0, HandleAnnotation.ItemsMax + 1)
+        var items = Enumerable.Range(0, HandleBlobMetadata.ItemsMax + 1)
             .Select(i => new KeyValuePair<string, string>($"{i}", ""));
         byte[] bytes = (Full with { UserMetadata = [.. items] }).Encode();
-        HandleAnnotation.TryDecode(bytes, out _).ShouldBeFalse();
+        HandleBlobMetadata.TryDecode(bytes, out _).ShouldBeFalse();
         bytes = (Full with { UserMetadata = [.. items.Skip(1)] }).Encode();
-        HandleAnnotation.TryDecode(bytes, out _).ShouldBeTrue();
+        HandleBlobMetadata.TryDecode(bytes, out _).ShouldBeTrue();
     }
 }
