@@ -21,5 +21,5 @@ public static class ReplicaEligibility
     /// <summary>
     /// Whether "I do not have it" is evidence. A replica that is not level may lack what others hold.
     /// </summary>
-    public static bool MayTestifyAbsence(ReplicaState state) => state is ReplicaState.Leader or ReplicaState.Standby;
+    public static bool MayVoteNotFound(ReplicaState state) => state is ReplicaState.Leader or ReplicaState.Standby;
 }

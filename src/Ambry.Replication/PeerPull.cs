@@ -37,7 +37,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
     public TokenProgress Progress { get; } = new(durable);
 
     /// <summary>Whether this store has, durably, what the peer had when it first answered.</summary>
-    public bool IsLevel
+    public bool IsInSync
     {
         get
         {

@@ -173,14 +173,14 @@ internal sealed class ReplicaLedger(PartitionId partition, ReplicationServices s
         ObserveState(Local.State);
         ReplicaBinding? bound = Bound;
         DataCenterId here = Local.Place.DataCenter;
-        DataNodeId[] awaited = [.. alive.Select(peer => peer.Node).Where(node => !IsLevelWith(node))];
+        DataNodeId[] awaited = [.. alive.Select(peer => peer.Node).Where(node => !IsInSyncWith(node))];
         DataNodeId[] local = [.. alive.Where(peer => peer.DataCenter == here).Select(peer => peer.Node)];
         DataNodeId[] awaitedHere = [.. awaited.Intersect(local)];
         return awaitedHere.Length > 0 || local.Any(node => bound?.PullFrom(node)?.IsSettled == true)
             ? awaitedHere
             : awaited;
 
-        bool IsLevelWith(DataNodeId node) => bound?.PullFrom(node)?.IsLevel == true;
+        bool IsInSyncWith(DataNodeId node) => bound?.PullFrom(node)?.IsInSync == true;
     }
 
     /// <summary>

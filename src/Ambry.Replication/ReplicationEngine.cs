@@ -108,7 +108,7 @@ public sealed class ReplicationEngine
     /// <summary>
     /// Whether a new replica has, durably, all that its peers in this data centre had when each first answered it.
     /// </summary>
-    public bool IsLevel(PartitionId partition) => Find(partition) is { } ledger && ledger.Awaited().Count == 0;
+    public bool IsInSync(PartitionId partition) => Find(partition) is { } ledger && ledger.Awaited().Count == 0;
 
     /// <summary>The peers that a replica which is not level waits for.</summary>
     public IReadOnlyList<DataNodeId> AwaitedBy(PartitionId partition) => Find(partition)?.Awaited() ?? [];

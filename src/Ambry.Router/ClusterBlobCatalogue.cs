@@ -23,7 +23,7 @@ public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient 
             [
                 .. found.Replicas
                     .Where(replica => ReplicaEligibility.Allows(replica.State, ReplicaOperation.Get))
-                    .OrderBy(replica => ReplicaEligibility.MayTestifyAbsence(replica.State) ? 0 : 1)
+                    .OrderBy(replica => ReplicaEligibility.MayVoteNotFound(replica.State) ? 0 : 1)
                     .ThenBy(replica => replica.DataCenter == view.LocalDataCenter ? 0 : 1)
                     .Select(replica => replica.Node),
             ]

@@ -45,7 +45,7 @@ internal sealed class BlobRequests(
         try
         {
             using StoreReadResult result = await replica.Store!.GetAsync(request, token);
-            error = Testify(replica, request.Id, result.Error, standing);
+            error = Vote(replica, request.Id, result.Error, standing);
             if (error != PeerError.None)
             {
                 RepairIfDamaged(replica, request.Id, result.Error);
@@ -143,8 +143,8 @@ internal sealed class BlobRequests(
         Standing standing = StandingOf(replica, id);
         try
         {
-            error = Testify(replica, id, await change(replica.Store!), standing);
-            error = ReplicaLifeCycle.TestifyChange(standing.State, operation, error);
+            error = Vote(replica, id, await change(replica.Store!), standing);
+            error = ReplicaLifeCycle.VoteChange(standing.State, operation, error);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -166,9 +166,9 @@ internal sealed class BlobRequests(
     /// What the node answers where the store answered <paramref name="error"/>: that a blob does not exist only when
     /// the replica has not passed it over.
     /// </summary>
-    private PeerError Testify(HostedReplica replica, BlobId id, StoreError error, Standing before)
+    private PeerError Vote(HostedReplica replica, BlobId id, StoreError error, Standing before)
     {
-        PeerError said = replica.Testify(error, before.State);
+        PeerError said = replica.Vote(error, before.State);
         return said == PeerError.NotFound && (before.MayLack || replication?.MayLack(id) == true)
             ? PeerError.NotLevel
             : said;

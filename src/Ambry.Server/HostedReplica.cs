@@ -117,7 +117,7 @@ internal sealed class HostedReplica(
     public void OnNotOpened(string reason) => _openError = reason;
 
     /// <summary>Its store has caught up; nothing happens when that was replaced meanwhile.</summary>
-    public bool OnLevel(BlobStore store)
+    public bool OnInSync(BlobStore store)
     {
         lock (_gate)
         {
@@ -204,8 +204,8 @@ internal sealed class HostedReplica(
     /// <summary>What the node answers where the store answered <paramref name="error"/>.</summary>
     /// <param name="before">The state when the store was asked: it may have become level since, and the store was not
     /// when it answered.</param>
-    public PeerError Testify(StoreError error, ReplicaState before) =>
-        ReplicaLifeCycle.Testify(before, ReplicaLifeCycle.Testify(State, PeerErrorMap.Of(error)));
+    public PeerError Vote(StoreError error, ReplicaState before) =>
+        ReplicaLifeCycle.Vote(before, ReplicaLifeCycle.Vote(State, PeerErrorMap.Of(error)));
 
     /// <param name="gaps">Blobs that it is missing.</param>
     public ReplicaStatus ToStatus(IReadOnlyList<ReplicaGap> gaps)
@@ -221,7 +221,7 @@ internal sealed class HostedReplica(
             State = State,
             MountPath = place.MountPath,
             Wish = place.State,
-            IsLevel = store is not null && !_isBehind && gaps.Count == 0,
+            IsInSync = store is not null && !_isBehind && gaps.Count == 0,
             Gaps = gaps,
             IsDrained = _isDrained,
             IsSealed = store?.IsSealed ?? false,

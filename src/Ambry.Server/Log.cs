@@ -82,7 +82,7 @@ internal static partial class Log
     public static partial void ReplicaBehind(ILogger logger, PartitionId partition, string mountPath);
 
     [LoggerMessage(4541, LogLevel.Information, "The replica of {Partition} has caught up with its peers")]
-    public static partial void ReplicaLevel(ILogger logger, PartitionId partition);
+    public static partial void ReplicaInSync(ILogger logger, PartitionId partition);
 
     [LoggerMessage(4542, LogLevel.Warning,
         "The replica of {Partition} cannot catch up before {Peers} answer; mark them OFFLINE if they are gone")]

@@ -47,9 +47,9 @@ internal static class ReplicaLifeCycle
     /// What a replica says where its store has no live blob: only one that is level knows. What one that still pulls
     /// calls deleted or expired may have been undeleted, or be kept for longer, by a record that it has not got to.
     /// </summary>
-    public static PeerError Testify(ReplicaState state, PeerError error) =>
+    public static PeerError Vote(ReplicaState state, PeerError error) =>
         error is PeerError.NotFound or PeerError.Deleted or PeerError.Expired
-            && !ReplicaEligibility.MayTestifyAbsence(state)
+            && !ReplicaEligibility.MayVoteNotFound(state)
             ? PeerError.NotLevel
             : error;
 
@@ -59,10 +59,10 @@ internal static class ReplicaLifeCycle
     /// count towards a quorum.
     /// </summary>
     /// <param name="state">Of the replica before it did it.</param>
-    public static PeerError TestifyChange(ReplicaState state, ReplicaOperation operation, PeerError error) =>
+    public static PeerError VoteChange(ReplicaState state, ReplicaOperation operation, PeerError error) =>
         operation is ReplicaOperation.Delete or ReplicaOperation.Undelete
             && error is PeerError.None or PeerError.Deleted or PeerError.NotDeleted
-            && !ReplicaEligibility.MayTestifyAbsence(state)
+            && !ReplicaEligibility.MayVoteNotFound(state)
             ? PeerError.NotLevel
             : error;
 

@@ -85,7 +85,7 @@ public sealed class ReplicaLifeCycleWorker
 
         switch (replica.State)
         {
-            case ReplicaState.Bootstrap when _replication?.IsLevel(replica.Partition) == true:
+            case ReplicaState.Bootstrap when _replication?.IsInSync(replica.Partition) == true:
                 return await LevelAsync(replica, token);
             case ReplicaState.Bootstrap:
                 TellWaits(replica);
@@ -105,19 +105,19 @@ public sealed class ReplicaLifeCycleWorker
         {
             // With the disk held the store stays the one that is level.
             if (replica.Store is not { Status.State: StoreState.Running } store || _disk.Disk is not { } disk
-                || !replica.IsBehind || _replication?.IsLevel(replica.Partition) != true)
+                || !replica.IsBehind || _replication?.IsInSync(replica.Partition) != true)
             {
                 return false;
             }
 
             await new ReplicaMarks(disk, replica.Folder).ClearAsync(ReplicaMarks.Bootstrap, token);
-            bool isLevel = replica.OnLevel(store);
-            if (isLevel)
+            bool isInSync = replica.OnInSync(store);
+            if (isInSync)
             {
-                Log.ReplicaLevel(_logger, replica.Partition);
+                Log.ReplicaInSync(_logger, replica.Partition);
             }
 
-            return isLevel;
+            return isInSync;
         }
         catch (IOException e)
         {

@@ -19,7 +19,7 @@ public sealed record ReplicaStatus(
     /// <summary>
     /// Whether it has all that its peers had when it began to catch up, and has passed nothing over since.
     /// </summary>
-    public bool IsLevel { get; init; }
+    public bool IsInSync { get; init; }
 
     /// <summary>Blobs that peers have and that could not be taken over.</summary>
     public IReadOnlyList<ReplicaGap> Gaps { get; init; } = [];

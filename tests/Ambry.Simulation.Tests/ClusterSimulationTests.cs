@@ -71,7 +71,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
 
     [Fact]
     public void A_replica_that_testifies_before_it_is_level_is_found_out() =>
-        FindPlanted(PlantedFaults.TestifyWhileBehind);
+        FindPlanted(PlantedFaults.VoteWhileBehind);
 
     [Theory]
     [InlineData(3)]

@@ -71,7 +71,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
         int faults = 0;
         foreach (FaultStep step in FaultPlan.Create(options.Seed, target.Nodes, options.Kinds))
         {
-            await Task.Delay(step.Calm, time, token);
+            await Task.Delay(step.Quiescence, time, token);
             if (time.GetElapsedTime(_start) + step.Length > options.Length)
             {
                 return;

@@ -12,7 +12,7 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
     public const string Maps = "maps";
     public const string Objects = "objects";
     public const string OneReplica = "one-replica";
-    public const string HastyWitness = "hasty-witness";
+    public const string HastyVote = "hasty-witness";
 
     /// <summary>The arguments that run one seed again.</summary>
     public string ArgumentsOf(int seed)
@@ -34,7 +34,7 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
         options = Plant switch
         {
             OneReplica => PlantedFaults.AcknowledgeAtOneReplica(options),
-            HastyWitness => PlantedFaults.TestifyWhileBehind(options),
+            HastyVote => PlantedFaults.VoteWhileBehind(options),
             _ => options,
         };
         return ClusterSimulation.Run(options).ToString();

@@ -30,7 +30,7 @@ internal static class SimulatorCommand
         {
             Description = "A fault to put into the cluster: one-replica or hasty-witness.",
         };
-        plant.AcceptOnlyFromAmong(Scenario.OneReplica, Scenario.HastyWitness);
+        plant.AcceptOnlyFromAmong(Scenario.OneReplica, Scenario.HastyVote);
         var trace = new Option<bool>("--trace")
         {
             Description = "Writes every event of a cluster's run; for one seed.",

@@ -52,7 +52,7 @@ internal static class StatusRoute
         replica.MountPath,
         replica.State,
         replica.IsSealed,
-        replica.IsLevel,
+        replica.IsInSync,
         replica.IsDrained,
         replica.UsedBytes,
         replica.CapacityBytes,

@@ -10,7 +10,7 @@ namespace Ambry.Router;
 internal sealed class OperationTracker
 {
     private readonly IReadOnlyList<Replica> _pool;
-    private readonly DataCenterId? _witnesses;
+    private readonly DataCenterId? _notFoundVotes;
     private readonly int _absencesNeeded;
     private readonly bool _includeDeleted;
     private int _next;
@@ -40,7 +40,7 @@ internal sealed class OperationTracker
         if (originReplicas > 0)
         {
             // A put was answered when this many replicas of the origin had it: so many less one cannot all lack it.
-            _witnesses = origin;
+            _notFoundVotes = origin;
             _absencesNeeded = originReplicas - Math.Min(putSuccessTarget, originReplicas) + 1;
         }
         else
@@ -107,8 +107,8 @@ internal sealed class OperationTracker
                 _gone = true;
                 break;
             case PeerError.NotFound:
-                bool counts = ReplicaEligibility.MayTestifyAbsence(replica.State)
-                    && (_witnesses is null || replica.DataCenter == _witnesses);
+                bool counts = ReplicaEligibility.MayVoteNotFound(replica.State)
+                    && (_notFoundVotes is null || replica.DataCenter == _notFoundVotes);
                 _absences += counts ? 1 : 0;
                 break;
             case PeerError.Corrupt:

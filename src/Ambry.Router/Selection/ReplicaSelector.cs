@@ -15,7 +15,7 @@ internal sealed class ReplicaSelector(RouterServices services)
     private const int LocalRank = 0;
     private const int OriginRank = 10;
     private const int OtherRank = 20;
-    private const int MayNotTestify = 1;
+    private const int MayNotVote = 1;
     private const int Slow = 2;
     private const int Down = 100;
     private const int Offline = 200;
@@ -44,7 +44,7 @@ internal sealed class ReplicaSelector(RouterServices services)
             Replica replica = replicas[i];
             bool isLocal = replica.DataCenter == view.LocalDataCenter;
             int rank = isLocal ? LocalRank : replica.DataCenter == origin ? OriginRank : OtherRank;
-            rank += ReplicaEligibility.MayTestifyAbsence(replica.State) ? 0 : MayNotTestify;
+            rank += ReplicaEligibility.MayVoteNotFound(replica.State) ? 0 : MayNotVote;
             rank += isLocal && services.Latencies.IsSlow(replica.Node, sizeClass, slowFrom) ? Slow : 0;
             rank += services.FailureDetector.Look(replica) == ReplicaHealth.Down ? Down : 0;
             rank += ReplicaEligibility.AllowsLastResortGet(replica.State) ? Offline : 0;

@@ -54,7 +54,7 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
         load.Faults.ShouldBeEmpty();
         load.LongestRefusal.ShouldBeLessThanOrEqualTo(BusyMachine.Allow(RefusalMax));
         await load.VerifyAsync();
-        await ClusterFixture.UntilAsync(IsLevelAsync, LevelLimit, "no replica lacks what another one has");
+        await ClusterFixture.UntilAsync(IsInSyncAsync, LevelLimit, "no replica lacks what another one has");
         string admin = (await cluster.NodeAsync("data1")).Admin;
         output.WriteLine(await ClusterFixture.ControlAsync("verify", "cluster", "--content", "--admin", admin));
     }
@@ -65,7 +65,7 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
         return status.Replicas.All(replica => replica.State is ReplicaState.Standby or ReplicaState.Leader);
     }
 
-    private async Task<bool> IsLevelAsync()
+    private async Task<bool> IsInSyncAsync()
     {
         foreach (var node in (await cluster.NodesAsync()).Where(node => node.Is("data")))
         {

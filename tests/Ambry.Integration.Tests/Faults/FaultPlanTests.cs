@@ -59,5 +59,5 @@ public sealed class FaultPlanTests
     }
 
     private static string[] Describe(int seed) =>
-        [.. FaultPlan.Create(seed, Nodes, FaultKinds.All).Take(Steps).Select(step => $"{step.Calm} {step}")];
+        [.. FaultPlan.Create(seed, Nodes, FaultKinds.All).Take(Steps).Select(step => $"{step.Quiescence} {step}")];
 }

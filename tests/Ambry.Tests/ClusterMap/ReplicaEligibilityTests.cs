@@ -25,7 +25,7 @@ public class ReplicaEligibilityTests
     [Fact]
     public void Only_leader_and_standby_testify_absence()
     {
-        Enum.GetValues<ReplicaState>().Where(ReplicaEligibility.MayTestifyAbsence)
+        Enum.GetValues<ReplicaState>().Where(ReplicaEligibility.MayVoteNotFound)
             .ShouldBe([ReplicaState.Standby, ReplicaState.Leader]);
     }
 }

@@ -80,7 +80,7 @@ public class ConvergenceTests(ITestOutputHelper output)
             await world.RunAsync(TimeSpan.FromSeconds(60));
             foreach (ReplicationNode node in world.Nodes)
             {
-                node.Engine.IsLevel(P0).ShouldBeTrue($"seed {seed}: {node.Id}");
+                node.Engine.IsInSync(P0).ShouldBeTrue($"seed {seed}: {node.Id}");
                 node.Engine.Lags.ShouldAllBe(lag => lag.LagSeconds == 0 && lag.LagBytes == 0);
                 node.Engine.Gaps.ShouldBeEmpty();
             }
@@ -249,12 +249,12 @@ public class ConvergenceTests(ITestOutputHelper output)
                 for (uint p = 0; p < 2; p++)
                 {
                     ReplicationReplica replica = world[index].Replica(new PartitionId(p));
-                    bool isLevel = world[index].Engine.IsLevel(new PartitionId(p));
-                    if (_joining.Contains(index) && !isLevel)
+                    bool isInSync = world[index].Engine.IsInSync(new PartitionId(p));
+                    if (_joining.Contains(index) && !isInSync)
                     {
                         replica.State = ReplicaState.Bootstrap;
                     }
-                    else if (isLevel && replica.State == ReplicaState.Bootstrap)
+                    else if (isInSync && replica.State == ReplicaState.Bootstrap)
                     {
                         replica.State = ReplicaState.Standby;
                     }

@@ -54,11 +54,11 @@ public class DataCentersTests
             ? PeerError.Unreachable
             : PeerError.None;
         await world.RunAsync(30 * Second);
-        world[2].Engine.IsLevel(P0).ShouldBeFalse("two empty replicas do not make a partition new");
+        world[2].Engine.IsInSync(P0).ShouldBeFalse("two empty replicas do not make a partition new");
         world[2].Engine.AwaitedBy(P0).ShouldBe([world[0].Id, world[1].Id], ignoreOrder: true);
 
         world.Network.FaultBefore = null;
-        (await world.RunUntilAsync(() => world[2].Engine.IsLevel(P0), 60 * Second)).ShouldBeTrue();
+        (await world.RunUntilAsync(() => world[2].Engine.IsInSync(P0), 60 * Second)).ShouldBeTrue();
         for (int number = 1; number <= 9; number++)
         {
             await ShouldHoldAsync(world, 2, number, 5000);
@@ -71,7 +71,7 @@ public class DataCentersTests
             : PeerError.None;
         await world[3].WipeAsync();
         await world[3].StartAsync();
-        (await world.RunUntilAsync(() => world[3].Engine.IsLevel(P0), 60 * Second)).ShouldBeTrue();
+        (await world.RunUntilAsync(() => world[3].Engine.IsInSync(P0), 60 * Second)).ShouldBeTrue();
         await ShouldHoldAsync(world, 3, 9, 5000);
     }
 
@@ -86,7 +86,7 @@ public class DataCentersTests
 
         world.Network.FaultBefore = null;
         (await world.RunUntilAsync(
-            () => Enumerable.Range(0, 4).All(node => world[node].Engine.IsLevel(P0)), 60 * Second)).ShouldBeTrue();
+            () => Enumerable.Range(0, 4).All(node => world[node].Engine.IsInSync(P0)), 60 * Second)).ShouldBeTrue();
     }
 
     [Fact]

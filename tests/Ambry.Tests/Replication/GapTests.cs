@@ -30,7 +30,7 @@ public class GapTests
         await world.RunAsync(TimeSpan.FromSeconds(20));
 
         world[1].Engine.Gaps.ShouldBeEmpty("a read error says nothing about the bytes");
-        world[1].Engine.IsLevel(P0).ShouldBeFalse();
+        world[1].Engine.IsInSync(P0).ShouldBeFalse();
         world[1].Engine.Lags.Single().LastError.ShouldBe(PeerError.DiskUnavailable);
 
         world[0].Disk.ReadFault = null;
@@ -40,7 +40,7 @@ public class GapTests
             await ShouldHoldAsync(world, 1, number, Length);
         }
 
-        world[1].Engine.IsLevel(P0).ShouldBeTrue();
+        world[1].Engine.IsInSync(P0).ShouldBeTrue();
     }
 
     [Fact]

@@ -31,15 +31,15 @@ public class ReplicaLifeTests
         await world[2].WipeAsync();
         await world[2].StartAsync();
         int before = number;
-        bool isLevel = false;
-        for (int round = 0; round < 600 && !isLevel; round++)
+        bool isInSync = false;
+        for (int round = 0; round < 600 && !isInSync; round++)
         {
             await WriteAsync(2);
             await world.RunAsync(ReplicationWorld.Tick);
-            isLevel = world[2].Engine.IsLevel(P0);
+            isInSync = world[2].Engine.IsInSync(P0);
         }
 
-        isLevel.ShouldBeTrue();
+        isInSync.ShouldBeTrue();
         world[2].Engine.AwaitedBy(P0).ShouldBeEmpty();
         for (int one = 0; one < before; one++)
         {
@@ -65,11 +65,11 @@ public class ReplicaLifeTests
         await world[2].WipeAsync();
         await world[2].StartAsync();
         await world.RunAsync(10 * Second);
-        world[2].Engine.IsLevel(P0).ShouldBeFalse();
+        world[2].Engine.IsInSync(P0).ShouldBeFalse();
         world[2].Engine.AwaitedBy(P0).ShouldBe([world[1].Id]);
 
         await world.SetStateAsync(1, ReplicaState.Offline);
-        world[2].Engine.IsLevel(P0).ShouldBeTrue();
+        world[2].Engine.IsInSync(P0).ShouldBeTrue();
         await world.SetStateAsync(0, ReplicaState.Offline);
         world[2].Engine.AwaitedBy(P0).ShouldBeEmpty("it is alone");
     }

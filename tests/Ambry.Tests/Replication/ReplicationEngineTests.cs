@@ -41,15 +41,15 @@ public class ReplicationEngineTests
         }
 
         await world.RunAsync(TimeSpan.FromSeconds(3));
-        world[2].Engine.IsLevel(P0).ShouldBeTrue();
+        world[2].Engine.IsInSync(P0).ShouldBeTrue();
         await world[2].WipeAsync();
         long before = world.Network.FetchedBlobs;
         await world[2].StartAsync();
-        world[2].Engine.IsLevel(P0).ShouldBeFalse();
+        world[2].Engine.IsInSync(P0).ShouldBeFalse();
         world[2].Engine.AwaitedBy(P0).Count.ShouldBe(2);
 
         (await world.RunUntilAsync(
-            () => Enumerable.Range(0, 3).All(p => world[2].Engine.IsLevel(new PartitionId((uint)p))),
+            () => Enumerable.Range(0, 3).All(p => world[2].Engine.IsInSync(new PartitionId((uint)p))),
             TimeSpan.FromSeconds(5))).ShouldBeTrue();
 
         for (int number = 0; number < 300; number++)

@@ -174,7 +174,7 @@ public class TroubleTests
         ReplicationEngine engine = world[1].Engine;
         List<Task<int>> rounds = [];
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
-        for (int turn = 0; turn < TurnsLeast || (turn < TurnsMax && !await IsLevelAsync()); turn++)
+        for (int turn = 0; turn < TurnsLeast || (turn < TurnsMax && !await IsInSyncAsync()); turn++)
         {
             // Each worker runs on its own, as in a real node: one of them hangs. The stores answer in real time.
             rounds.AddRange(engine.Workers.Select(worker => worker.RunOnceAsync(NoToken).AsTask()));
@@ -188,7 +188,7 @@ public class TroubleTests
         await Task.WhenAll(rounds);
         world[1].Engine.Lags.Count.ShouldBe(2);
 
-        async Task<bool> IsLevelAsync() =>
+        async Task<bool> IsInSyncAsync() =>
             await ErrorOfAsync(world, 1, 1) == StoreError.None && rounds.Count(round => !round.IsCompleted) == 1;
     }
 

@@ -55,16 +55,16 @@ public class RouterTrackerPropertyTests
             int needed = origin - Math.Min(2, origin) + 1;
             var tracker = new OperationTracker(
                 Shuffle(random, partition.Replicas), partition, new DataCenterId(1), 2, includeDeleted: false);
-            int witnesses = 0;
+            int notFoundVotes = 0;
             while (tracker.TryNext(out Replica replica))
             {
                 bool lacksIt = random.Next(2) == 0;
                 bool testifies = replica.DataCenter.Value == 1 && replica.State == ReplicaState.Standby;
-                witnesses += lacksIt && testifies ? 1 : 0;
+                notFoundVotes += lacksIt && testifies ? 1 : 0;
                 tracker.Report(replica, lacksIt ? PeerError.NotFound : Pick(random));
             }
 
-            (tracker.Verdict == RouterError.NotFound).ShouldBe(witnesses >= needed, $"round {round}");
+            (tracker.Verdict == RouterError.NotFound).ShouldBe(notFoundVotes >= needed, $"round {round}");
         }
     }
 

@@ -109,7 +109,7 @@ public class LayoutChangeTests
         (await world.GetAsync(2, 0, 2)).ShouldBe(PeerError.NotLevel);
         await world.RunAsync();
         (await world.GetAsync(2, 0, 2)).ShouldBe(PeerError.None);
-        world.StatusOf(2, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(2, 0).IsInSync.ShouldBeTrue();
     }
 
     /// <summary>
@@ -171,7 +171,7 @@ public class LayoutChangeTests
 
         world.StateOf(2, 0).ShouldBe(ReplicaState.Bootstrap);
         (await world.GetAsync(2, 0, 1)).ShouldBe(PeerError.NotLevel);
-        world.StatusOf(2, 1).IsLevel.ShouldBeTrue();
+        world.StatusOf(2, 1).IsInSync.ShouldBeTrue();
         await world.RunAsync();
         (await world.GetAsync(2, 0, 1)).ShouldBe(PeerError.None);
     }
@@ -301,7 +301,7 @@ public class LayoutChangeTests
 
         await world.StartAllAsync();
         await world.RunAsync();
-        world.StatusOf(1, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
         return world;
     }
 

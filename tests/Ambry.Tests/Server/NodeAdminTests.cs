@@ -199,7 +199,7 @@ public class NodeAdminTests
         var world = new NodesWorld { Options = options ?? new StorageNodeOptions() };
         await world.StartAllAsync();
         await world.RunAsync();
-        world.StatusOf(0, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(0, 0).IsInSync.ShouldBeTrue();
         return world;
     }
 

@@ -52,7 +52,7 @@ public class ReplicaJoiningTests
         await world.RunAsync();
 
         world.StateOf(1, 0).ShouldBe(ReplicaState.Standby);
-        world.StatusOf(1, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
         (await world.GetAsync(1, 0, 5)).ShouldBe(PeerError.None);
         (await world.GetAsync(1, 0, 3)).ShouldBe(PeerError.Deleted);
         (await world.GetAsync(1, 0, 100)).ShouldBe(PeerError.NotFound);
@@ -105,7 +105,7 @@ public class ReplicaJoiningTests
         world.Crash(1);
         await world.StartAsync(1);
 
-        world.StatusOf(1, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
         (await world.GetAsync(1, 0, 1)).ShouldBe(PeerError.None);
         (await world.PutAsync(1, 0, 3)).ShouldBe(PeerError.None);
 
@@ -225,7 +225,7 @@ public class ReplicaJoiningTests
 
         await world.StartAllAsync();
         await world.RunAsync();
-        world.StatusOf(1, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
         return world;
     }
 

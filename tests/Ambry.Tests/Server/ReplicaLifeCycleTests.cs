@@ -101,7 +101,7 @@ public class ReplicaLifeCycleTests
         foreach (PeerError error in Enum.GetValues<PeerError>())
         {
             PeerError said = absences.Contains(error) && !testifies ? PeerError.NotLevel : error;
-            ReplicaLifeCycle.Testify(state, error).ShouldBe(said);
+            ReplicaLifeCycle.Vote(state, error).ShouldBe(said);
         }
     }
 
@@ -154,5 +154,5 @@ public class ReplicaLifeCycleTests
     [InlineData(ReplicaState.Leader, ReplicaOperation.Undelete, PeerError.None, PeerError.None)]
     public void The_word_of_one_that_is_behind_does_not_count_for_a_delete_or_undelete(
         ReplicaState state, ReplicaOperation operation, PeerError done, PeerError said) =>
-        ReplicaLifeCycle.TestifyChange(state, operation, done).ShouldBe(said);
+        ReplicaLifeCycle.VoteChange(state, operation, done).ShouldBe(said);
 }

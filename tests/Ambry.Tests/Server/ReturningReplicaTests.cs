@@ -33,7 +33,7 @@ public class ReturningReplicaTests
         world.Put(0, 1, replaces: 0);
         await world.ApplyAsync();
         await world.RunAsync(rounds: 20);
-        world.StatusOf(1, 0).IsLevel.ShouldBeFalse();
+        world.StatusOf(1, 0).IsInSync.ShouldBeFalse();
 
         // An operator in a hurry: it leaves too soon, and must not go.
         world.Put(0, 0, ReplicaState.Inactive);
@@ -43,7 +43,7 @@ public class ReturningReplicaTests
 
         world.DiskOf(0, "/d0").ReadFault = null;
         await world.RunAsync(rounds: 120);
-        world.StatusOf(1, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
         world.StatusOf(0, 0).IsDrained.ShouldBeTrue();
         for (int number = 0; number < 20; number++)
         {
@@ -69,7 +69,7 @@ public class ReturningReplicaTests
         (await world.GetAsync(1, 0, 1)).ShouldBe(PeerError.NotLevel);
         (await world.GetAsync(1, 0, 2)).ShouldBe(PeerError.NotFound);
         world.StateOf(1, 0).ShouldBe(ReplicaState.Standby, "one blob stops no writes");
-        (world.StatusOf(1, 0).IsLevel, world.StatusOf(1, 0).Gaps.Count).ShouldBe((false, 1));
+        (world.StatusOf(1, 0).IsInSync, world.StatusOf(1, 0).Gaps.Count).ShouldBe((false, 1));
         world.Put(0, 0, ReplicaState.Inactive);
         await world.ApplyAsync();
         await world.RunAsync(rounds: 90);
@@ -143,7 +143,7 @@ public class ReturningReplicaTests
         await world.RunAsync();
 
         world.StatusOf(0, 0).Incarnation.ShouldBe(before);
-        world.StatusOf(0, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(0, 0).IsInSync.ShouldBeTrue();
     }
 
     [Fact]
@@ -202,7 +202,7 @@ public class ReturningReplicaTests
         await world.RunAsync();
 
         logger.Lines.ShouldContain(line => line.Contains("came back as it was earlier"));
-        world.StatusOf(1, 0).IsLevel.ShouldBeTrue();
+        world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
         (await world.GetAsync(1, 0, 1)).ShouldBe(PeerError.Deleted);
         (await world.GetAsync(1, 0, 2)).ShouldBe(PeerError.None);
     }

@@ -8,8 +8,8 @@ namespace Ambry.Faults.Plans;
 /// </summary>
 internal static class FaultPlan
 {
-    private const int CalmMillisecondsMin = 2_000;
-    private const int CalmMillisecondsMax = 8_000;
+    private const int QuiescenceMillisecondsMin = 2_000;
+    private const int QuiescenceMillisecondsMax = 8_000;
     private const int LengthMillisecondsMin = 500;
     private const int LengthMillisecondsMax = 15_000;
 
@@ -48,7 +48,7 @@ internal static class FaultPlan
                 number,
                 kind,
                 struck,
-                TimeSpan.FromMilliseconds(random.Next(CalmMillisecondsMin, CalmMillisecondsMax)),
+                TimeSpan.FromMilliseconds(random.Next(QuiescenceMillisecondsMin, QuiescenceMillisecondsMax)),
                 TimeSpan.FromMilliseconds(random.Next(LengthMillisecondsMin, LengthMillisecondsMax)));
         }
     }

@@ -4,10 +4,10 @@ namespace Ambry.Faults.Plans;
 
 /// <summary>One fault of a plan. Immutable.</summary>
 /// <param name="Nodes">All of them at once.</param>
-/// <param name="Calm">Time without a fault before it.</param>
+/// <param name="Quiescence">Time without a fault before it.</param>
 /// <param name="Length">Until it is taken back.</param>
 internal sealed record FaultStep(
-    int Number, FaultKind Kind, IReadOnlyList<string> Nodes, TimeSpan Calm, TimeSpan Length)
+    int Number, FaultKind Kind, IReadOnlyList<string> Nodes, TimeSpan Quiescence, TimeSpan Length)
 {
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,

@@ -55,16 +55,16 @@ internal static class PushCommand
         int notTaken = 0;
         foreach (DataNodeId admin in admins)
         {
-            (bool isLevel, string line) = await PushAsync(client, admin, layout, token);
-            io.Result.Append("nodes", new { Admin = admin.ToString(), Ok = isLevel, Message = line });
-            notTaken += isLevel ? 0 : 1;
-            await (isLevel ? io.Output : io.Error).WriteLineAsync(isLevel ? line : $"ambryctl: {line}");
+            (bool isInSync, string line) = await PushAsync(client, admin, layout, token);
+            io.Result.Append("nodes", new { Admin = admin.ToString(), Ok = isInSync, Message = line });
+            notTaken += isInSync ? 0 : 1;
+            await (isInSync ? io.Output : io.Error).WriteLineAsync(isInSync ? line : $"ambryctl: {line}");
         }
 
         return notTaken == 0 ? 0 : ControlLine.Failed;
     }
 
-    private static async Task<(bool IsLevel, string Line)> PushAsync(
+    private static async Task<(bool IsInSync, string Line)> PushAsync(
         AdminClient client, DataNodeId admin, ClusterLayout layout, CancellationToken token)
     {
         AdminAnswer had = await client.GetAsync(admin, "/cluster/map", token);

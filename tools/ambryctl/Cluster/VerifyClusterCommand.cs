@@ -139,7 +139,7 @@ internal static class VerifyClusterCommand
 
             // What leaves takes no more writes, what is out of service may be far behind.
             DataNodeId[] places = [.. replicas
-                .Where(r => ReplicaEligibility.MayTestifyAbsence(r.State)).Select(r => r.Node)];
+                .Where(r => ReplicaEligibility.MayVoteNotFound(r.State)).Select(r => r.Node)];
             DataNodeId[] silent = [.. places.Where(node => !_admins.ContainsKey(node))];
             if (silent.Length > 0)
             {

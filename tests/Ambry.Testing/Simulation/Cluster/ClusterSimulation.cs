@@ -55,27 +55,27 @@ public sealed class ClusterSimulation
             _world.Watch(_maps.RunAsync(), "the operator");
         }
 
-        var calm = new ClusterCalm(_world, _model, _maps);
-        await calm.BecomeLevelAsync();
+        var quiescence = new ClusterQuiescence(_world, _model, _maps);
+        await quiescence.BecomeLevelAsync();
         for (int epoch = 0; epoch < _options.Epochs; epoch++)
         {
             if (_faults.Plan())
             {
-                await calm.BecomeLevelAsync();
+                await quiescence.BecomeLevelAsync();
             }
 
             Task faults = _faults.RunAsync();
             await WorkAsync(_options.Operations);
             _faults.End();
             await faults;
-            await calm.BecomeLevelAsync();
-            await calm.CheckEverythingAsync();
+            await quiescence.BecomeLevelAsync();
+            await quiescence.CheckEverythingAsync();
             await WorkAsync(3);
             await RestAsync();
         }
 
-        await calm.BecomeLevelAsync();
-        await calm.CheckEverythingAsync();
+        await quiescence.BecomeLevelAsync();
+        await quiescence.CheckEverythingAsync();
         _maps.End();
         await _world.StopAsync();
         _world.ThrowIfDefect();
@@ -108,7 +108,7 @@ public sealed class ClusterSimulation
     {
         if (_world.Random.Next(2) == 0)
         {
-            await new ClusterCalm(_world, _model, _maps).BecomeLevelAsync();
+            await new ClusterQuiescence(_world, _model, _maps).BecomeLevelAsync();
             _world.Trace.Add("three days pass");
             _world.Time.Leap(TimeSpan.FromDays(3));
         }

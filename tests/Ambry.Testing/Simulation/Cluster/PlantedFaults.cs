@@ -10,10 +10,10 @@ public static class PlantedFaults
         options with { Router = router => router.PutSuccessTarget = 1 };
 
     /// <summary>A replica that is not level says "not found" of what it lacks, as if it knew.</summary>
-    public static ClusterSimulationOptions TestifyWhileBehind(ClusterSimulationOptions options) =>
-        options with { Service = static (_, service) => new HastyWitness(service) };
+    public static ClusterSimulationOptions VoteWhileBehind(ClusterSimulationOptions options) =>
+        options with { Service = static (_, service) => new HastyVote(service) };
 
-    private sealed class HastyWitness(IPeerService service) : IPeerService
+    private sealed class HastyVote(IPeerService service) : IPeerService
     {
         public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) =>
             service.PutAsync(request, token);

@@ -126,7 +126,7 @@ internal sealed class SimOperator(ClusterWorld world)
 
     private Stage StageOf(ReplicaMove move)
     {
-        if (Find(move.To, move.Partition) is not { State: ReplicaState.Standby or ReplicaState.Leader, IsLevel: true })
+        if (Find(move.To, move.Partition) is not { State: ReplicaState.Standby or ReplicaState.Leader, IsInSync: true })
         {
             return Stage.CatchingUp;
         }

@@ -76,7 +76,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
     [Fact]
     public async Task A_page_over_many_shards_asks_each_for_about_its_share()
     {
-        var shards = Enumerable.Range(0, 16).Select(i => new PagedShard(i, new Calm())).ToList();
+        var shards = Enumerable.Range(0, 16).Select(i => new PagedShard(i, new Quiescence())).ToList();
         for (int i = 0; i < 4000; i++)
         {
             var key = new ObjectKey(System.Text.Encoding.UTF8.GetBytes($"name/{i:d6}"));
@@ -95,7 +95,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
     [Fact]
     public async Task Names_that_lie_in_one_shard_are_read_ahead_in_pages()
     {
-        var shards = Enumerable.Range(0, 4).Select(i => new PagedShard(i, new Calm())).ToList();
+        var shards = Enumerable.Range(0, 4).Select(i => new PagedShard(i, new Quiescence())).ToList();
         for (int i = 0; i < 4000; i++)
         {
             var key = new ObjectKey(System.Text.Encoding.UTF8.GetBytes($"name/{i:d6}"));
@@ -149,7 +149,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         listed.Names.ConvertAll(name => (Convert.ToHexString(name.Name), name.Row.Value is null));
 
     /// <summary>Every page whole and at once.</summary>
-    private sealed class Calm : Random
+    private sealed class Quiescence : Random
     {
         public override int Next(int maxValue) => maxValue > 3 ? 8 : 1;
     }

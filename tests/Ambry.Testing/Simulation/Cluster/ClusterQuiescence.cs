@@ -9,7 +9,7 @@ namespace Ambry.Testing.Simulation.Cluster;
 /// What must be once nothing is broken: within a bounded time all replicas are level and equal, and everything that was
 /// acknowledged is on each of them. For one thread only.
 /// </summary>
-internal sealed class ClusterCalm(ClusterWorld world, ClusterModel model, SimOperator maps)
+internal sealed class ClusterQuiescence(ClusterWorld world, ClusterModel model, SimOperator maps)
 {
     /// <summary>Longer than any back-off of the product together with what is then to be done.</summary>
     private static readonly TimeSpan LevelWithin = TimeSpan.FromMinutes(4);
