@@ -26,7 +26,7 @@ internal sealed record RouterServices(
 
     public UploadShares UploadShares { get; } = new(Options, Time);
 
-    public WriteTurns WriteTurns { get; } = new(Time);
+    public WritePermits WritePermits { get; } = new(Time);
 
     public ReadLatencies Latencies { get; } = new(Options, Time);
 

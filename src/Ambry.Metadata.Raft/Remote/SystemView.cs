@@ -20,7 +20,7 @@ internal sealed class SystemView(
     private const int MaxFullReads = 8;
 
     private readonly Lock _gate = new();
-    private readonly CatchUpTurns _turns = new();
+    private readonly CatchUpPermits _turns = new();
     private ulong _position;
 
     // Rises with every change of the copy.

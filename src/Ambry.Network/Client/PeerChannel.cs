@@ -12,8 +12,8 @@ internal sealed class PeerChannel
     private readonly TcpPeerClientOptions _options;
     private readonly NetworkServices _services;
     private readonly PeerBreaker _breaker;
-    private readonly PeerLane _small;
-    private readonly PeerLane _bulk;
+    private readonly ConnectionPool _small;
+    private readonly ConnectionPool _bulk;
     private readonly Func<Task<Stream?>> _dialStream;
 
     /// <summary>
@@ -29,12 +29,12 @@ internal sealed class PeerChannel
         _services = services;
         _breaker = new PeerBreaker(peer, options, services);
         _dialStream = () => dialer.DialStreamAsync(peer);
-        _small = new PeerLane(
+        _small = new ConnectionPool(
             () => dialer.DialAsync(peer),
             options.SmallConnections,
             options.SmallRequestsPerConnection,
             options.MaxWaitingPerPeer);
-        _bulk = new PeerLane(
+        _bulk = new ConnectionPool(
             () => dialer.DialAsync(peer),
             options.BulkConnections,
             options.BulkRequestsPerConnection,
@@ -44,10 +44,10 @@ internal sealed class PeerChannel
     /// <param name="bytes">How much may travel with the request and its answer.</param>
     public async ValueTask<PeerAnswer> CallAsync(
         EncodedFrame head, ReadOnlyMemory<byte> content, int bytes, CancellationToken token) =>
-        (await CallKnowinglyAsync(head, content, bytes, token).ConfigureAwait(false)).Answer;
+        (await CallTrackedAsync(head, content, bytes, token).ConfigureAwait(false)).Answer;
 
     /// <returns>With the answer, whether anything of the request may have been written.</returns>
-    public async ValueTask<(PeerAnswer Answer, bool WasSent)> CallKnowinglyAsync(
+    public async ValueTask<(PeerAnswer Answer, bool WasSent)> CallTrackedAsync(
         EncodedFrame head, ReadOnlyMemory<byte> content, int bytes, CancellationToken token)
     {
         long started = _services.Time.GetTimestamp();
@@ -77,7 +77,9 @@ internal sealed class PeerChannel
     {
         long started = _services.Time.GetTimestamp();
         PeerAnswer answer = await _breaker.RunAsync(
-            static (both, token) => both.Self.GreetAsync(both.Channel, token), (Self: this, Channel: channel), token)
+            static (both, token) => both.Self.HandshakeAsync(both.Channel, token),
+            (Self: this, Channel: channel),
+            token)
             .ConfigureAwait(false);
         _services.Metrics?.Finished(
             NetworkMetrics.Client,
@@ -99,7 +101,7 @@ internal sealed class PeerChannel
         _bulk.Close();
     }
 
-    private async ValueTask<PeerAnswer> GreetAsync(int channel, CancellationToken token)
+    private async ValueTask<PeerAnswer> HandshakeAsync(int channel, CancellationToken token)
     {
         Stream? stream = await _dialStream().ConfigureAwait(false);
         if (stream is null)
@@ -112,7 +114,7 @@ internal sealed class PeerChannel
         PeerError error = PeerError.Unreachable;
         try
         {
-            error = await StreamGreeting.SayAsync(stream, channel, either.Token).ConfigureAwait(false);
+            error = await StreamHandshake.SayAsync(stream, channel, either.Token).ConfigureAwait(false);
         }
         catch (IOException exception)
         {
@@ -133,9 +135,9 @@ internal sealed class PeerChannel
         return new PeerAnswer(error, error == PeerError.None ? stream : null);
     }
 
-    private async ValueTask<PeerAnswer> RunAsync(PeerLane lane, PendingCall call, CancellationToken token)
+    private async ValueTask<PeerAnswer> RunAsync(ConnectionPool lane, PendingCall call, CancellationToken token)
     {
-        LaneSlot? slot = await lane.EnterAsync(_services.Time.GetTimestamp(), token).ConfigureAwait(false);
+        PoolSlot? slot = await lane.EnterAsync(_services.Time.GetTimestamp(), token).ConfigureAwait(false);
         if (slot is null)
         {
             return new PeerAnswer(PeerError.Busy);
@@ -155,7 +157,7 @@ internal sealed class PeerChannel
     }
 
     private async ValueTask<PeerAnswer> AskAsync(
-        PeerLane lane, LaneSlot slot, PendingCall call, CancellationToken token)
+        ConnectionPool lane, PoolSlot slot, PendingCall call, CancellationToken token)
     {
         ClientConnection? connection = await SendAsync(lane, slot, call, token).ConfigureAwait(false);
         return connection is null
@@ -165,7 +167,7 @@ internal sealed class PeerChannel
 
     /// <summary>A connection that was told to go in this moment is replaced by another, once.</summary>
     private static async ValueTask<ClientConnection?> SendAsync(
-        PeerLane lane, LaneSlot slot, PendingCall call, CancellationToken token)
+        ConnectionPool lane, PoolSlot slot, PendingCall call, CancellationToken token)
     {
         for (int attempt = 0; attempt < 2; attempt++)
         {

@@ -121,7 +121,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingCli
 
         EncodedFrame head = MappingCodec.EncodeRequest(request.Span);
         (PeerAnswer answer, bool wasSent) = await MappingChannelOf(node)
-            .CallKnowinglyAsync(head, request, request.Length, token).ConfigureAwait(false);
+            .CallTrackedAsync(head, request, request.Length, token).ConfigureAwait(false);
         return answer.Value is MappingBody body
             ? new MappingAnswer(PeerError.None, body.Bytes)
             : new MappingAnswer(answer.Error, default, wasSent);

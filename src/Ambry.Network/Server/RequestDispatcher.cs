@@ -17,7 +17,7 @@ internal sealed class RequestDispatcher(
     /// <param name="request">What the body says; of the type's request class.</param>
     /// <param name="canSendFiles">Whether the connection is plain.</param>
     /// <param name="gone">When the peer went away: nobody reads the answer.</param>
-    public async Task RunAsync(RequestTurn turn, object request, bool canSendFiles, CancellationToken gone)
+    public async Task RunAsync(RequestPermit turn, object request, bool canSendFiles, CancellationToken gone)
     {
         try
         {
@@ -34,7 +34,7 @@ internal sealed class RequestDispatcher(
         }
     }
 
-    private ValueTask AnswerAsync(RequestTurn turn, object request, bool canSendFiles, CancellationToken gone)
+    private ValueTask AnswerAsync(RequestPermit turn, object request, bool canSendFiles, CancellationToken gone)
     {
         switch (request)
         {
@@ -55,7 +55,7 @@ internal sealed class RequestDispatcher(
     }
 
     private async ValueTask AskMappingAsync(
-        RequestTurn turn, IMappingService mapping, MappingBody call, CancellationToken gone)
+        RequestPermit turn, IMappingService mapping, MappingBody call, CancellationToken gone)
     {
         MappingAnswer answer = await mapping.CallMappingAsync(call.Bytes, gone).ConfigureAwait(false);
         if (answer.Error != PeerError.None)
@@ -72,7 +72,7 @@ internal sealed class RequestDispatcher(
     }
 
     private async ValueTask AnswerAsync(
-        RequestTurn turn, IPeerService service, object request, bool canSendFiles, CancellationToken gone)
+        RequestPermit turn, IPeerService service, object request, bool canSendFiles, CancellationToken gone)
     {
         switch (request)
         {
@@ -108,7 +108,7 @@ internal sealed class RequestDispatcher(
     }
 
     private async ValueTask GetAsync(
-        RequestTurn turn,
+        RequestPermit turn,
         IPeerService service,
         GetBlobRequest request,
         bool canSendFiles,
@@ -132,7 +132,7 @@ internal sealed class RequestDispatcher(
         turn.Answer(await service.GetAsync(request, gone).ConfigureAwait(false));
     }
 
-    private async ValueTask HoldAsync(RequestTurn turn, int bytes, CancellationToken gone)
+    private async ValueTask HoldAsync(RequestPermit turn, int bytes, CancellationToken gone)
     {
         await gate.TakeAsync(bytes, gone).ConfigureAwait(false);
         turn.Hold(bytes);

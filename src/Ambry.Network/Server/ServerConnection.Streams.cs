@@ -10,7 +10,7 @@ internal sealed partial class ServerConnection
     /// nothing else was said can become one: nobody writes to it but this.
     /// </summary>
     private async ValueTask<bool> BecomeStreamAsync(
-        RequestTurn turn, StreamHead request, uint correlationId, bool isFirst)
+        RequestPermit turn, StreamHead request, uint correlationId, bool isFirst)
     {
         PeerError refusal = isFirst && _input.IsEmpty ? _listener.TryEnterStream() : PeerError.BadRequest;
         if (refusal != PeerError.None)

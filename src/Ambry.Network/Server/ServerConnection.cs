@@ -213,7 +213,7 @@ internal sealed partial class ServerConnection : IDisposable
         {
             _output.Resume();
             await EnterAsync().ConfigureAwait(false);
-            var refused = new RequestTurn(
+            var refused = new RequestPermit(
                 this, MessageType.None, header.CorrelationId, _services.Time.GetTimestamp());
             refused.Answer(PeerError.BadRequest);
         }
@@ -255,7 +255,7 @@ internal sealed partial class ServerConnection : IDisposable
             await EnterAsync().ConfigureAwait(false);
         }
 
-        var turn = new RequestTurn(this, type, correlationId, now);
+        var turn = new RequestPermit(this, type, correlationId, now);
         bool isFirst = !_hasBegun;
         _hasBegun = true;
         switch (request)
@@ -292,13 +292,13 @@ internal sealed partial class ServerConnection : IDisposable
 
     private Task EnterAsync() => _turns.WaitAsync(_gone.Token);
 
-    private async ValueTask<PutBlobRequest> ReceiveAsync(RequestTurn turn, PutHead head) => new(
+    private async ValueTask<PutBlobRequest> ReceiveAsync(RequestPermit turn, PutHead head) => new(
         head.Id,
         head.Properties,
         head.UserMetadata,
         await ReceiveAsync(turn, head.ContentLength, head.Checksum).ConfigureAwait(false));
 
-    private async ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(RequestTurn turn, int length, uint checksum)
+    private async ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(RequestPermit turn, int length, uint checksum)
     {
         _output.Resume();
         try

@@ -4,7 +4,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// Lets any number of callers share a question whose answer counts for all who asked before it was sent: one is under
 /// way at a time, and who comes meanwhile shares the next one. Thread safe; guarded by <c>_gate</c>.
 /// </summary>
-internal sealed class CatchUpTurns
+internal sealed class CatchUpPermits
 {
     private readonly Lock _gate = new();
     private Task<MetadataError> _current = Task.FromResult(MetadataError.None);

@@ -7,7 +7,7 @@ namespace Ambry.Network;
 /// One request of a peer from its frame to the end of its answer, with all that is held for it. It ends once: when the
 /// answer is written, or cannot be.
 /// </summary>
-internal sealed class RequestTurn(ServerConnection connection, MessageType type, uint correlationId, long started)
+internal sealed class RequestPermit(ServerConnection connection, MessageType type, uint correlationId, long started)
     : OutgoingFrame
 {
     private IMemoryOwner<byte>? _received;

@@ -5,7 +5,7 @@ namespace Ambry.Router;
 /// time together, and everybody who comes behind them would wait for all. One that takes long gives its place up: a
 /// partition that hangs holds up nobody else. Thread safe.
 /// </summary>
-internal sealed class WriteTurns(TimeProvider time) : IDisposable
+internal sealed class WritePermits(TimeProvider time) : IDisposable
 {
     /// <summary>Of 4 MiB each: what a fast link carries in a hundredth of a second.</summary>
     private const int Places = 3;

@@ -7,12 +7,12 @@ namespace Ambry.Network;
 /// the fewest calls; when none has room it waits, and when too many wait the peer is Busy. Thread safe; state guarded
 /// by <c>_gate</c>.
 /// </summary>
-internal sealed class PeerLane(
+internal sealed class ConnectionPool(
     Func<Task<ClientConnection?>> dial, int connections, int callsPerConnection, int maxWaiting)
 {
     private readonly Lock _gate = new();
-    private readonly LaneSlot[] _slots = [.. Enumerable.Range(0, connections).Select(_ => new LaneSlot())];
-    private readonly LinkedList<LaneTurn> _waiting = new();
+    private readonly PoolSlot[] _slots = [.. Enumerable.Range(0, connections).Select(_ => new PoolSlot())];
+    private readonly LinkedList<PoolWaiter> _waiting = new();
     private readonly List<ClientConnection> _made = [];
     private bool _isClosed;
 
@@ -21,12 +21,12 @@ internal sealed class PeerLane(
     /// nothing moved on any connection, or for ever so long.
     /// </summary>
     /// <exception cref="RequestWithdrawnException">The token was cancelled meanwhile.</exception>
-    public async ValueTask<LaneSlot?> EnterAsync(long now, CancellationToken token)
+    public async ValueTask<PoolSlot?> EnterAsync(long now, CancellationToken token)
     {
-        LaneTurn turn;
+        PoolWaiter turn;
         lock (_gate)
         {
-            LaneSlot best = _slots.MinBy(slot => slot.Calls)!;
+            PoolSlot best = _slots.MinBy(slot => slot.Calls)!;
             if (best.Calls < callsPerConnection)
             {
                 best.Calls++;
@@ -38,20 +38,20 @@ internal sealed class PeerLane(
                 return null;
             }
 
-            turn = new LaneTurn(this, now);
+            turn = new PoolWaiter(this, now);
             _waiting.AddLast(turn.Node);
         }
 
         using CancellationTokenRegistration registration =
-            token.UnsafeRegister(static state => ((LaneTurn)state!).Abandon(), turn);
-        LaneSlot? slot = await turn.Slot.ConfigureAwait(false);
+            token.UnsafeRegister(static state => ((PoolWaiter)state!).Abandon(), turn);
+        PoolSlot? slot = await turn.Slot.ConfigureAwait(false);
         return slot is null && token.IsCancellationRequested ? throw new RequestWithdrawnException(token) : slot;
     }
 
     /// <summary>Hands a turn back; the one that waits longest gets it.</summary>
-    public void Leave(LaneSlot slot)
+    public void Leave(PoolSlot slot)
     {
-        LaneTurn? next = null;
+        PoolWaiter? next = null;
         lock (_gate)
         {
             if (_waiting.First is { } first)
@@ -69,7 +69,7 @@ internal sealed class PeerLane(
     }
 
     /// <summary>The slot's connection, made when there is none; null when the peer cannot be reached.</summary>
-    public async ValueTask<ClientConnection?> ConnectAsync(LaneSlot slot, CancellationToken token)
+    public async ValueTask<ClientConnection?> ConnectAsync(PoolSlot slot, CancellationToken token)
     {
         Task<ClientConnection?> connecting;
         lock (_gate)
@@ -94,7 +94,7 @@ internal sealed class PeerLane(
     /// <param name="stillMax">How long calls wait while nothing moves.</param>
     public void Sweep(long now, TimeSpan stillMax, TcpPeerClientOptions options, TimeProvider time)
     {
-        List<LaneTurn>? late = null;
+        List<PoolWaiter>? late = null;
         lock (_gate)
         {
             long movedAt = 0;
@@ -121,7 +121,7 @@ internal sealed class PeerLane(
 
     public void Close()
     {
-        LaneTurn[] waiting;
+        PoolWaiter[] waiting;
         lock (_gate)
         {
             _isClosed = true;
@@ -129,7 +129,7 @@ internal sealed class PeerLane(
             _waiting.Clear();
         }
 
-        foreach (LaneTurn turn in waiting)
+        foreach (PoolWaiter turn in waiting)
         {
             turn.Give(null);
         }
@@ -140,7 +140,7 @@ internal sealed class PeerLane(
         }
     }
 
-    internal void Abandon(LaneTurn turn)
+    internal void Abandon(PoolWaiter turn)
     {
         lock (_gate)
         {
@@ -164,7 +164,7 @@ internal sealed class PeerLane(
         }
     }
 
-    private async Task<ClientConnection?> DialAsync(LaneSlot slot)
+    private async Task<ClientConnection?> DialAsync(PoolSlot slot)
     {
         // Lets the caller store this task before it can be over.
         await Task.Yield();
@@ -202,7 +202,7 @@ internal sealed class PeerLane(
 }
 
 /// <summary>A place for one connection. Guarded by its lane.</summary>
-internal sealed class LaneSlot
+internal sealed class PoolSlot
 {
     public int Calls { get; set; }
 
@@ -212,26 +212,26 @@ internal sealed class LaneSlot
 }
 
 /// <summary>A call that waits for a turn.</summary>
-internal sealed class LaneTurn
+internal sealed class PoolWaiter
 {
-    private readonly PeerLane _lane;
-    private readonly TaskCompletionSource<LaneSlot?> _slot = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConnectionPool _lane;
+    private readonly TaskCompletionSource<PoolSlot?> _slot = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public LaneTurn(PeerLane lane, long since)
+    public PoolWaiter(ConnectionPool lane, long since)
     {
         _lane = lane;
         Since = since;
-        Node = new LinkedListNode<LaneTurn>(this);
+        Node = new LinkedListNode<PoolWaiter>(this);
     }
 
     public long Since { get; }
 
-    public LinkedListNode<LaneTurn> Node { get; }
+    public LinkedListNode<PoolWaiter> Node { get; }
 
     /// <summary>Null when it waited in vain.</summary>
-    public Task<LaneSlot?> Slot => _slot.Task;
+    public Task<PoolSlot?> Slot => _slot.Task;
 
-    public void Give(LaneSlot? slot) => _slot.TrySetResult(slot);
+    public void Give(PoolSlot? slot) => _slot.TrySetResult(slot);
 
     public void Abandon() => _lane.Abandon(this);
 }

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>The one frame each way before a connection is a stream. Stateless.</summary>
-internal static class StreamGreeting
+internal static class StreamHandshake
 {
     private const uint CorrelationId = 1;
 
