@@ -12,13 +12,13 @@ internal sealed class CatchUpPermits
 
     public async ValueTask<MetadataError> RunAsync(Func<ValueTask<MetadataError>> ask, CancellationToken token)
     {
-        Task<MetadataError> turn;
+        Task<MetadataError> permit;
         lock (_gate)
         {
-            turn = _next ??= StartAfterAsync(_current, ask);
+            permit = _next ??= StartAfterAsync(_current, ask);
         }
 
-        return await turn.WaitAsync(token).ConfigureAwait(false);
+        return await permit.WaitAsync(token).ConfigureAwait(false);
     }
 
     private async Task<MetadataError> StartAfterAsync(Task<MetadataError> previous, Func<ValueTask<MetadataError>> ask)

@@ -23,7 +23,7 @@ internal sealed class ConnectionPool(
     /// <exception cref="RequestWithdrawnException">The token was cancelled meanwhile.</exception>
     public async ValueTask<PoolSlot?> EnterAsync(long now, CancellationToken token)
     {
-        PoolWaiter turn;
+        PoolWaiter permit;
         lock (_gate)
         {
             PoolSlot best = _slots.MinBy(slot => slot.Calls)!;
@@ -38,13 +38,13 @@ internal sealed class ConnectionPool(
                 return null;
             }
 
-            turn = new PoolWaiter(this, now);
-            _waiting.AddLast(turn.Node);
+            permit = new PoolWaiter(this, now);
+            _waiting.AddLast(permit.Node);
         }
 
         using CancellationTokenRegistration registration =
-            token.UnsafeRegister(static state => ((PoolWaiter)state!).Abandon(), turn);
-        PoolSlot? slot = await turn.Slot.ConfigureAwait(false);
+            token.UnsafeRegister(static state => ((PoolWaiter)state!).Abandon(), permit);
+        PoolSlot? slot = await permit.Slot.ConfigureAwait(false);
         return slot is null && token.IsCancellationRequested ? throw new RequestWithdrawnException(token) : slot;
     }
 
@@ -112,7 +112,7 @@ internal sealed class ConnectionPool(
             }
         }
 
-        late?.ForEach(turn => turn.Give(null));
+        late?.ForEach(permit => permit.Give(null));
         foreach (ClientConnection connection in Made())
         {
             connection.Sweep(now, options);
@@ -129,9 +129,9 @@ internal sealed class ConnectionPool(
             _waiting.Clear();
         }
 
-        foreach (PoolWaiter turn in waiting)
+        foreach (PoolWaiter permit in waiting)
         {
-            turn.Give(null);
+            permit.Give(null);
         }
 
         foreach (ClientConnection connection in Made())
@@ -140,19 +140,19 @@ internal sealed class ConnectionPool(
         }
     }
 
-    internal void Abandon(PoolWaiter turn)
+    internal void Abandon(PoolWaiter permit)
     {
         lock (_gate)
         {
-            if (turn.Node.List is null)
+            if (permit.Node.List is null)
             {
                 return;
             }
 
-            _waiting.Remove(turn.Node);
+            _waiting.Remove(permit.Node);
         }
 
-        turn.Give(null);
+        permit.Give(null);
     }
 
     /// <summary>Also those that a peer told to go and that still have answers to wait for.</summary>
@@ -214,12 +214,12 @@ internal sealed class PoolSlot
 /// <summary>A call that waits for a turn.</summary>
 internal sealed class PoolWaiter
 {
-    private readonly ConnectionPool _lane;
+    private readonly ConnectionPool _connectionPool;
     private readonly TaskCompletionSource<PoolSlot?> _slot = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public PoolWaiter(ConnectionPool lane, long since)
+    public PoolWaiter(ConnectionPool connectionPool, long since)
     {
-        _lane = lane;
+        _connectionPool = connectionPool;
         Since = since;
         Node = new LinkedListNode<PoolWaiter>(this);
     }
@@ -233,5 +233,5 @@ internal sealed class PoolWaiter
 
     public void Give(PoolSlot? slot) => _slot.TrySetResult(slot);
 
-    public void Abandon() => _lane.Abandon(this);
+    public void Abandon() => _connectionPool.Abandon(this);
 }

@@ -135,9 +135,10 @@ internal sealed class PeerChannel
         return new PeerAnswer(error, error == PeerError.None ? stream : null);
     }
 
-    private async ValueTask<PeerAnswer> RunAsync(ConnectionPool lane, PendingCall call, CancellationToken token)
+    private async ValueTask<PeerAnswer> RunAsync(
+        ConnectionPool connectionPool, PendingCall call, CancellationToken token)
     {
-        PoolSlot? slot = await lane.EnterAsync(_services.Time.GetTimestamp(), token).ConfigureAwait(false);
+        PoolSlot? slot = await connectionPool.EnterAsync(_services.Time.GetTimestamp(), token).ConfigureAwait(false);
         if (slot is null)
         {
             return new PeerAnswer(PeerError.Busy);
@@ -146,20 +147,20 @@ internal sealed class PeerChannel
         try
         {
             return await _breaker.RunAsync(
-                static (all, token) => all.Self.AskAsync(all.lane, all.slot, all.call, token),
-                (Self: this, lane, slot, call),
+                static (all, token) => all.Self.AskAsync(all.connectionPool, all.slot, all.call, token),
+                (Self: this, connectionPool, slot, call),
                 token).ConfigureAwait(false);
         }
         finally
         {
-            lane.Leave(slot);
+            connectionPool.Leave(slot);
         }
     }
 
     private async ValueTask<PeerAnswer> AskAsync(
-        ConnectionPool lane, PoolSlot slot, PendingCall call, CancellationToken token)
+        ConnectionPool connectionPool, PoolSlot slot, PendingCall call, CancellationToken token)
     {
-        ClientConnection? connection = await SendAsync(lane, slot, call, token).ConfigureAwait(false);
+        ClientConnection? connection = await SendAsync(connectionPool, slot, call, token).ConfigureAwait(false);
         return connection is null
             ? new PeerAnswer(PeerError.Unreachable)
             : await AwaitAsync(connection, call, token).ConfigureAwait(false);
@@ -167,11 +168,11 @@ internal sealed class PeerChannel
 
     /// <summary>A connection that was told to go in this moment is replaced by another, once.</summary>
     private static async ValueTask<ClientConnection?> SendAsync(
-        ConnectionPool lane, PoolSlot slot, PendingCall call, CancellationToken token)
+        ConnectionPool connectionPool, PoolSlot slot, PendingCall call, CancellationToken token)
     {
         for (int attempt = 0; attempt < 2; attempt++)
         {
-            ClientConnection? connection = await lane.ConnectAsync(slot, token).ConfigureAwait(false);
+            ClientConnection? connection = await connectionPool.ConnectAsync(slot, token).ConfigureAwait(false);
             if (connection is null)
             {
                 break;

@@ -9,7 +9,7 @@ namespace Ambry.Network;
 internal sealed class ByteGate(long capacity)
 {
     private readonly Lock _gate = new();
-    private readonly LinkedList<(TaskCompletionSource Turn, long Bytes)> _waiting = new();
+    private readonly LinkedList<(TaskCompletionSource Permit, long Bytes)> _waiting = new();
     private long _held;
 
     public long Held
@@ -26,7 +26,7 @@ internal sealed class ByteGate(long capacity)
     /// <summary>Takes room, more than all of it counting as all of it. Completes at once when there is room.</summary>
     public async ValueTask TakeAsync(long bytes, CancellationToken token)
     {
-        LinkedListNode<(TaskCompletionSource Turn, long Bytes)> node;
+        LinkedListNode<(TaskCompletionSource Permit, long Bytes)> node;
         lock (_gate)
         {
             bytes = Math.Min(bytes, capacity);
@@ -41,7 +41,7 @@ internal sealed class ByteGate(long capacity)
 
         using (token.UnsafeRegister(_ => Abandon(node, token), null))
         {
-            await node.Value.Turn.Task.ConfigureAwait(false);
+            await node.Value.Permit.Task.ConfigureAwait(false);
         }
     }
 
@@ -56,14 +56,14 @@ internal sealed class ByteGate(long capacity)
             {
                 _waiting.Remove(first);
                 _held += first.Value.Bytes;
-                next.Add(first.Value.Turn);
+                next.Add(first.Value.Permit);
             }
         }
 
-        next.ForEach(turn => turn.SetResult());
+        next.ForEach(permit => permit.SetResult());
     }
 
-    private void Abandon(LinkedListNode<(TaskCompletionSource Turn, long Bytes)> node, CancellationToken token)
+    private void Abandon(LinkedListNode<(TaskCompletionSource Permit, long Bytes)> node, CancellationToken token)
     {
         lock (_gate)
         {
@@ -75,7 +75,7 @@ internal sealed class ByteGate(long capacity)
             _waiting.Remove(node);
         }
 
-        node.Value.Turn.SetCanceled(token);
+        node.Value.Permit.SetCanceled(token);
 
         // It may have stood in the way of smaller ones.
         Return(0);

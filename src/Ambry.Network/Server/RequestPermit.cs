@@ -127,7 +127,7 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
         ReleaseReceived();
         _response?.Dispose();
         _response = null;
-        connection.EndTurn(_heldBytes);
+        connection.ReleasePermit(_heldBytes);
     }
 
     private void Send(PeerError outcome, EncodedFrame head)

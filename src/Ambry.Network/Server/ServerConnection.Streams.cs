@@ -10,7 +10,7 @@ internal sealed partial class ServerConnection
     /// nothing else was said can become one: nobody writes to it but this.
     /// </summary>
     private async ValueTask<bool> BecomeStreamAsync(
-        RequestPermit turn, StreamHead request, uint correlationId, bool isFirst)
+        RequestPermit permit, StreamHead request, uint correlationId, bool isFirst)
     {
         PeerError refusal = isFirst && _input.IsEmpty ? _listener.TryEnterStream() : PeerError.BadRequest;
         if (refusal != PeerError.None)
@@ -20,7 +20,7 @@ internal sealed partial class ServerConnection
                 Log.TooManyStreams(_services.Logger, _remote, _listener.MaxStreams);
             }
 
-            turn.Answer(refusal);
+            permit.Answer(refusal);
             return true;
         }
 
@@ -28,14 +28,14 @@ internal sealed partial class ServerConnection
         {
             if (!TryLeaveFrames())
             {
-                turn.Answer(PeerError.Busy);
+                permit.Answer(PeerError.Busy);
                 return true;
             }
 
             await ServeStreamAsync(request, correlationId).ConfigureAwait(false);
 
             // The turn was never answered through it.
-            turn.EndWrite();
+            permit.EndWrite();
             return false;
         }
         finally

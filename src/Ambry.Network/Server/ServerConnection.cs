@@ -24,7 +24,7 @@ internal sealed partial class ServerConnection : IDisposable
     private readonly FrameInput _input;
     private readonly FrameSink _sink;
     private readonly FrameOutput _output;
-    private readonly SemaphoreSlim _turns;
+    private readonly SemaphoreSlim _permits;
     private readonly CancellationTokenSource _gone = new();
     private readonly Lock _modeGate = new();
     private bool _isStream;
@@ -60,7 +60,7 @@ internal sealed partial class ServerConnection : IDisposable
         _input.Begin(peer.Begun.Span);
         _sink = new FrameSink(_stream, socket);
         _output = new FrameOutput(_sink, services.Time, Break);
-        _turns = new SemaphoreSlim(options.MaxRequestsPerConnection, options.MaxRequestsPerConnection);
+        _permits = new SemaphoreSlim(options.MaxRequestsPerConnection, options.MaxRequestsPerConnection);
         _usedAt = services.Time.GetTimestamp();
     }
 
@@ -76,7 +76,7 @@ internal sealed partial class ServerConnection : IDisposable
     public X509Certificate? Certificate { get; }
 
     /// <summary>Requests that are not answered yet.</summary>
-    public int Underway => _options.MaxRequestsPerConnection - _turns.CurrentCount;
+    public int Underway => _options.MaxRequestsPerConnection - _permits.CurrentCount;
 
     /// <summary>Serves the peer until one side closes. Throws nothing.</summary>
     public async Task RunAsync()
@@ -158,10 +158,10 @@ internal sealed partial class ServerConnection : IDisposable
         }
     }
 
-    public void EndTurn(long heldBytes)
+    public void ReleasePermit(long heldBytes)
     {
         ReturnRoom(heldBytes);
-        _turns.Release();
+        _permits.Release();
     }
 
     /// <summary>Closes at once. What the service is doing for it goes on, or sees that the peer is gone.</summary>
@@ -249,26 +249,26 @@ internal sealed partial class ServerConnection : IDisposable
         uint correlationId = frame.Header.CorrelationId;
         bool isAllowed = MessageRights.Allows(Roles, type);
         object? request = isAllowed ? Parse(type, frame.Body.FirstSpan) : null;
-        if (!_turns.Wait(0, CancellationToken.None))
+        if (!_permits.Wait(0, CancellationToken.None))
         {
             _output.Resume();
             await EnterAsync().ConfigureAwait(false);
         }
 
-        var turn = new RequestPermit(this, type, correlationId, now);
+        var permit = new RequestPermit(this, type, correlationId, now);
         bool isFirst = !_hasBegun;
         _hasBegun = true;
         switch (request)
         {
             case PutHead put:
-                request = await ReceiveAsync(turn, put).ConfigureAwait(false);
+                request = await ReceiveAsync(permit, put).ConfigureAwait(false);
                 break;
             case MappingHead mapping:
                 request = new MappingBody(
-                    await ReceiveAsync(turn, mapping.ContentLength, mapping.Checksum).ConfigureAwait(false));
+                    await ReceiveAsync(permit, mapping.ContentLength, mapping.Checksum).ConfigureAwait(false));
                 break;
             case StreamHead stream:
-                return await BecomeStreamAsync(turn, stream, correlationId, isFirst).ConfigureAwait(false);
+                return await BecomeStreamAsync(permit, stream, correlationId, isFirst).ConfigureAwait(false);
             default:
                 break;
         }
@@ -280,36 +280,36 @@ internal sealed partial class ServerConnection : IDisposable
                 TellRole(type);
             }
 
-            turn.Answer(PeerError.BadRequest);
+            permit.Answer(PeerError.BadRequest);
 
             // Without its head nobody knows how much content follows.
             return !type.HasContent() || await FinishAsync().ConfigureAwait(false);
         }
 
-        _ = _dispatcher.RunAsync(turn, request, _sink.CanSendFiles, _gone.Token);
+        _ = _dispatcher.RunAsync(permit, request, _sink.CanSendFiles, _gone.Token);
         return true;
     }
 
-    private Task EnterAsync() => _turns.WaitAsync(_gone.Token);
+    private Task EnterAsync() => _permits.WaitAsync(_gone.Token);
 
-    private async ValueTask<PutBlobRequest> ReceiveAsync(RequestPermit turn, PutHead head) => new(
+    private async ValueTask<PutBlobRequest> ReceiveAsync(RequestPermit permit, PutHead head) => new(
         head.Id,
         head.Properties,
         head.UserMetadata,
-        await ReceiveAsync(turn, head.ContentLength, head.Checksum).ConfigureAwait(false));
+        await ReceiveAsync(permit, head.ContentLength, head.Checksum).ConfigureAwait(false));
 
-    private async ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(RequestPermit turn, int length, uint checksum)
+    private async ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(RequestPermit permit, int length, uint checksum)
     {
         _output.Resume();
         try
         {
             await _gate.TakeAsync(length, _gone.Token).ConfigureAwait(false);
-            turn.Hold(length);
+            permit.Hold(length);
             Memory<byte> content = Memory<byte>.Empty;
             if (length > 0)
             {
                 IMemoryOwner<byte> owner = _services.Pool.Rent(length);
-                turn.Hold(owner);
+                permit.Hold(owner);
                 content = owner.Memory[..length];
             }
 
@@ -324,7 +324,7 @@ internal sealed partial class ServerConnection : IDisposable
         }
         catch
         {
-            turn.EndWrite();
+            permit.EndWrite();
             throw;
         }
     }

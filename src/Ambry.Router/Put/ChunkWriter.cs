@@ -26,7 +26,9 @@ internal sealed class ChunkWriter(
         var tried = new List<PartitionId>(2);
         RouterError error = RouterError.InsufficientCapacity;
         FanOut? last = null;
-        using IDisposable? turn = kind == BlobKind.Chunk ? await services.WritePermits.TakeAsync(buffer.Length) : null;
+        using IDisposable? permit = kind == BlobKind.Chunk
+            ? await services.WritePermits.TakeAsync(buffer.Length)
+            : null;
         try
         {
             int slips = 0;

@@ -26,20 +26,20 @@ internal sealed class WritePermits(TimeProvider time) : IDisposable
         }
 
         await _places.WaitAsync();
-        return new Turn(_places, time);
+        return new Permit(_places, time);
     }
 
     public void Dispose() => _places.Dispose();
 
-    private sealed class Turn : IDisposable
+    private sealed class Permit : IDisposable
     {
         private readonly ITimer _timer;
         private SemaphoreSlim? _places;
 
-        public Turn(SemaphoreSlim places, TimeProvider time)
+        public Permit(SemaphoreSlim places, TimeProvider time)
         {
             _places = places;
-            _timer = time.CreateTimer(static state => ((Turn)state!).End(), this, KeptMax, Timeout.InfiniteTimeSpan);
+            _timer = time.CreateTimer(static state => ((Permit)state!).End(), this, KeptMax, Timeout.InfiniteTimeSpan);
         }
 
         public void Dispose()

@@ -11,7 +11,7 @@ public sealed class CatchUpPermitsTests
     [Fact]
     public async Task Who_comes_while_a_question_is_under_way_shares_the_next_one()
     {
-        var turns = new CatchUpPermits();
+        var permits = new CatchUpPermits();
         var asked = new List<TaskCompletionSource<MetadataError>>();
         var first = AskAsync();
         await Eventually.ShouldBeTrueAsync(() => Count() == 1, "The first question is sent.");
@@ -35,7 +35,7 @@ public sealed class CatchUpPermitsTests
             }
         }
 
-        Task<MetadataError> AskAsync() => turns.RunAsync(
+        Task<MetadataError> AskAsync() => permits.RunAsync(
             () =>
             {
                 var answer = new TaskCompletionSource<MetadataError>();
@@ -52,12 +52,12 @@ public sealed class CatchUpPermitsTests
     [Fact]
     public async Task A_question_that_fails_does_not_stop_the_next()
     {
-        var turns = new CatchUpPermits();
+        var permits = new CatchUpPermits();
 
-        await Should.ThrowAsync<IOException>(() => turns.RunAsync(
+        await Should.ThrowAsync<IOException>(() => permits.RunAsync(
             () => throw new IOException("x"), CancellationToken.None).AsTask().InTimeAsync());
 
-        (await turns.RunAsync(() => ValueTask.FromResult(MetadataError.Busy), CancellationToken.None).InTimeAsync())
+        (await permits.RunAsync(() => ValueTask.FromResult(MetadataError.Busy), CancellationToken.None).InTimeAsync())
             .ShouldBe(MetadataError.Busy);
     }
 }
