@@ -16,27 +16,27 @@ internal static class ClusterMapRoutes
     private static readonly TimeSpan PutLimit = TimeSpan.FromMinutes(5);
 
     /// <param name="shared">Null where edits are made in each node: without a replicated mapping.</param>
-    public static IEnumerable<AdminRoute> Create(Func<ClusterMapKeeper?> keeper, Func<SharedClusterMap?> shared)
+    public static IEnumerable<AdminRoute> Create(Func<ClusterMapStore?> mapStore, Func<SharedClusterMap?> shared)
     {
         yield return new AdminRoute("GET", Path, With(GetAsync));
         yield return new AdminRoute("PUT", Path, With((call, maps) => PutAsync(call, maps, shared())))
         {
-            BodyBytesMax = ClusterMapKeeper.JsonBytesMax,
+            BodyBytesMax = ClusterMapStore.JsonBytesMax,
             Limit = PutLimit,
         };
 
-        Func<AdminCall, Task> With(Func<AdminCall, ClusterMapKeeper, Task> answer) => call => keeper() is { } maps
+        Func<AdminCall, Task> With(Func<AdminCall, ClusterMapStore, Task> answer) => call => mapStore() is { } maps
             ? answer(call, maps)
             : call.LineAsync(StatusCodes.Status503ServiceUnavailable, "starting");
     }
 
-    private static Task GetAsync(AdminCall call, ClusterMapKeeper keeper)
+    private static Task GetAsync(AdminCall call, ClusterMapStore mapStore)
     {
-        call.Context.Response.Headers.ETag = Quote(keeper.Live.Current.Layout.Version);
-        return call.BytesAsync(StatusCodes.Status200OK, "application/json", keeper.Json);
+        call.Context.Response.Headers.ETag = Quote(mapStore.Live.Current.Layout.Version);
+        return call.BytesAsync(StatusCodes.Status200OK, "application/json", mapStore.Json);
     }
 
-    private static async Task PutAsync(AdminCall call, ClusterMapKeeper keeper, SharedClusterMap? shared)
+    private static async Task PutAsync(AdminCall call, ClusterMapStore mapStore, SharedClusterMap? shared)
     {
         string match = call.Context.Request.Headers.IfMatch.ToString().Trim('"');
         if (match.Length == 0)
@@ -51,7 +51,7 @@ internal static class ClusterMapRoutes
         else if (await call.TryReadBodyAsync() is { } json)
         {
             await AnswerAsync(call, shared is null
-                ? await keeper.OfferAsync(json, "An operator", editedFrom, call.Token)
+                ? await mapStore.OfferAsync(json, "An operator", editedFrom, call.Token)
                 : await shared.OfferAsync(json, editedFrom, call.Token));
         }
         else

@@ -20,15 +20,15 @@ internal static class CredentialRoutes
         yield return new AdminRoute("POST", "/credentials", On(CreateAsync)) { BodyBytesMax = TextFields.BodyBytesMax };
         yield return new AdminRoute("POST", "/credentials/seal", WithMapping(
             settings, (call, open) => SealAsync(call, new SecretSealing(open, seal()))));
-        yield return new AdminRoute("DELETE", "/credentials/{}", On(async (call, desk) => await AnswerAsync(
-            call, await desk.DeleteAsync(call.Names[0], call.Token), "deleted")));
-        yield return new AdminRoute("POST", "/credentials/{}/enable", On(async (call, desk) => await AnswerAsync(
-            call, await desk.EnableAsync(call.Names[0], isEnabled: true, call.Token), "enabled")));
-        yield return new AdminRoute("POST", "/credentials/{}/disable", On(async (call, desk) => await AnswerAsync(
-            call, await desk.EnableAsync(call.Names[0], isEnabled: false, call.Token), "disabled")));
+        yield return new AdminRoute("DELETE", "/credentials/{}", On(async (call, service) => await AnswerAsync(
+            call, await service.DeleteAsync(call.Names[0], call.Token), "deleted")));
+        yield return new AdminRoute("POST", "/credentials/{}/enable", On(async (call, service) => await AnswerAsync(
+            call, await service.EnableAsync(call.Names[0], isEnabled: true, call.Token), "enabled")));
+        yield return new AdminRoute("POST", "/credentials/{}/disable", On(async (call, service) => await AnswerAsync(
+            call, await service.EnableAsync(call.Names[0], isEnabled: false, call.Token), "disabled")));
 
-        Func<AdminCall, Task> On(Func<AdminCall, CredentialDesk, Task> answer) =>
-            WithMapping(settings, (call, open) => answer(call, new CredentialDesk(open, seal(), time)));
+        Func<AdminCall, Task> On(Func<AdminCall, CredentialService, Task> answer) =>
+            WithMapping(settings, (call, open) => answer(call, new CredentialService(open, seal(), time)));
     }
 
     /// <summary>Answers out of the mapping, or that it is not there or does not answer.</summary>
@@ -52,12 +52,12 @@ internal static class CredentialRoutes
     };
 
     /// <summary>Tells why a change was not made.</summary>
-    public static Task RefuseAsync(AdminCall call, DeskAnswer answer) => call.LineAsync(
+    public static Task RefuseAsync(AdminCall call, ServiceResult answer) => call.LineAsync(
         answer.IsTemporary ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status409Conflict, answer.Fault!);
 
-    private static async Task ListAsync(AdminCall call, CredentialDesk desk)
+    private static async Task ListAsync(AdminCall call, CredentialService service)
     {
-        IReadOnlyList<CredentialRecord> records = await desk.ListAsync(call.Token);
+        IReadOnlyList<CredentialRecord> records = await service.ListAsync(call.Token);
         await call.JsonAsync(StatusCodes.Status200OK, json =>
         {
             json.WriteStartArray("credentials");
@@ -65,7 +65,7 @@ internal static class CredentialRoutes
             {
                 json.WriteStartObject();
                 json.WriteString("accessKey", record.AccessKey);
-                json.WriteString("user", record.UserId ?? UserDesk.RootName);
+                json.WriteString("user", record.UserId ?? UserService.RootName);
                 json.WriteBoolean("isEnabled", record.IsEnabled);
                 json.WriteString("createdAt", record.CreatedAt);
                 json.WriteString("note", record.Note);
@@ -76,7 +76,7 @@ internal static class CredentialRoutes
         });
     }
 
-    private static async Task CreateAsync(AdminCall call, CredentialDesk desk)
+    private static async Task CreateAsync(AdminCall call, CredentialService service)
     {
         if (await TextFields.ReadAsync(call, "note", "user", "accessKey", "secretKey") is not { } fields)
         {
@@ -85,7 +85,7 @@ internal static class CredentialRoutes
 
         var wanted = new NewCredential(fields["accessKey"], fields["secretKey"])
         {
-            UserId = fields["user"] is UserDesk.RootName ? null : fields["user"],
+            UserId = fields["user"] is UserService.RootName ? null : fields["user"],
             Note = fields["note"] ?? "",
         };
         if (wanted.Fault is { } fault)
@@ -94,14 +94,14 @@ internal static class CredentialRoutes
             return;
         }
 
-        (CredentialRecord? record, DeskAnswer answer) = await desk.CreateAsync(wanted, call.Token);
+        (CredentialRecord? record, ServiceResult answer) = await service.CreateAsync(wanted, call.Token);
         if (record is null)
         {
             await RefuseAsync(call, answer);
             return;
         }
 
-        call.Note = $"access key {record.AccessKey} of {record.UserId ?? UserDesk.RootName}";
+        call.Note = $"access key {record.AccessKey} of {record.UserId ?? UserService.RootName}";
         await call.JsonAsync(StatusCodes.Status200OK, json =>
         {
             json.WriteString("accessKey", record.AccessKey);
@@ -136,6 +136,6 @@ internal static class CredentialRoutes
     {
         MetadataError.None => call.LineAsync(StatusCodes.Status200OK, $"{call.Names[0]} {done}"),
         MetadataError.NoSuchKey => call.NotFoundAsync("there is no such access key"),
-        _ => RefuseAsync(call, DeskAnswer.Of(error)),
+        _ => RefuseAsync(call, ServiceResult.Of(error)),
     };
 }

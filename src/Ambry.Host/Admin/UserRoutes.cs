@@ -20,13 +20,13 @@ internal static class UserRoutes
         yield return new AdminRoute("POST", "/users", On(AddAsync)) { BodyBytesMax = TextFields.BodyBytesMax };
         yield return new AdminRoute("DELETE", "/users/{}", On(RemoveAsync));
 
-        Func<AdminCall, Task> On(Func<AdminCall, UserDesk, Task> answer) => CredentialRoutes.WithMapping(
-            mapping, (call, open) => answer(call, new UserDesk(open.Settings, open, seal(), time)));
+        Func<AdminCall, Task> On(Func<AdminCall, UserService, Task> answer) => CredentialRoutes.WithMapping(
+            mapping, (call, open) => answer(call, new UserService(open.Settings, open, seal(), time)));
     }
 
-    private static async Task ListAsync(AdminCall call, UserDesk desk)
+    private static async Task ListAsync(AdminCall call, UserService service)
     {
-        IReadOnlyList<UserHoldings> users = await desk.ListAsync(call.Token);
+        IReadOnlyList<UserHoldings> users = await service.ListAsync(call.Token);
         await call.JsonAsync(StatusCodes.Status200OK, json =>
         {
             json.WriteStartArray("users");
@@ -44,7 +44,7 @@ internal static class UserRoutes
         });
     }
 
-    private static async Task AddAsync(AdminCall call, UserDesk desk)
+    private static async Task AddAsync(AdminCall call, UserService service)
     {
         if (await TextFields.ReadAsync(call, "id", "name", "email", "accountId", "accessKey", "secretKey")
             is not { } fields)
@@ -60,8 +60,8 @@ internal static class UserRoutes
             return;
         }
 
-        (UserRecord? made, CredentialRecord? credential, DeskAnswer answer) =
-            await desk.AddAsync(user, key, call.Token);
+        (UserRecord? made, CredentialRecord? credential, ServiceResult answer) =
+            await service.AddAsync(user, key, call.Token);
         if (made is null || credential is null)
         {
             await CredentialRoutes.RefuseAsync(call, answer);
@@ -77,10 +77,10 @@ internal static class UserRoutes
         });
     }
 
-    private static async Task RemoveAsync(AdminCall call, UserDesk desk)
+    private static async Task RemoveAsync(AdminCall call, UserService service)
     {
         string heir = call.Context.Request.Query["bucketsTo"].ToString();
-        DeskAnswer answer = await desk.RemoveAsync(call.Names[0], heir.Length == 0 ? null : heir, call.Token);
+        ServiceResult answer = await service.RemoveAsync(call.Names[0], heir.Length == 0 ? null : heir, call.Token);
         await (answer.Fault is null
             ? call.LineAsync(StatusCodes.Status200OK, $"{call.Names[0]} removed")
             : CredentialRoutes.RefuseAsync(call, answer));

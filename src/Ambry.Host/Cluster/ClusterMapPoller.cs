@@ -9,7 +9,7 @@ namespace Ambry.Host.Cluster;
 /// driver.
 /// </summary>
 internal sealed class ClusterMapPoller(
-    ClusterMapKeeper keeper, IReplicationClient peers, DataNodeId? self, IIdSource ids)
+    ClusterMapStore mapStore, IReplicationClient peers, DataNodeId? self, IIdSource ids)
 {
     /// <summary>A map is some kilobytes to megabytes: comparing it each second would be a load.</summary>
     private const int RunsBetweenComparisons = 30;
@@ -19,8 +19,8 @@ internal sealed class ClusterMapPoller(
     /// <summary>Answers 1 when a newer map was taken over.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
-        await keeper.FollowAsync(token);
-        ClusterView view = keeper.Live.Current;
+        await mapStore.FollowAsync(token);
+        ClusterView view = mapStore.Live.Current;
         DataNodeId[] others = [.. DataNodesOf(view.Layout).Where(node => node != self)];
         if (others.Length == 0)
         {
@@ -36,7 +36,7 @@ internal sealed class ClusterMapPoller(
             return 0;
         }
 
-        MapAnswer answer = await keeper.OfferAsync(response.Json, node.ToString(), editedFrom: null, token);
+        MapAnswer answer = await mapStore.OfferAsync(response.Json, node.ToString(), editedFrom: null, token);
         return answer.Verdict == MapVerdict.Taken ? 1 : 0;
     }
 

@@ -10,7 +10,7 @@ namespace Ambry.Host.Cluster;
 /// with what they began with, and every process takes over what it finds. The copy that each process keeps is what it
 /// starts with, and what the setting is made from when it is missing or older. Thread safe.
 /// </summary>
-internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapKeeper keeper, ILogger logger)
+internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore mapStore, ILogger logger)
 {
     public const string SettingName = ISystemSettings.ClusterMap;
 
@@ -34,7 +34,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapKeepe
             return;
         }
 
-        MapAnswer answer = await keeper.OfferAsync(json, "The mapping", editedFrom: null, token);
+        MapAnswer answer = await mapStore.OfferAsync(json, "The mapping", editedFrom: null, token);
         if (answer.Verdict == MapVerdict.Outdated)
         {
             await PublishAsync(setting.Version, token);
@@ -46,7 +46,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapKeepe
     {
         try
         {
-            return await keeper.OfferAsync(
+            return await mapStore.OfferAsync(
                 json, "An operator", editedFrom, token, next => AgreeAsync(next, editedFrom, token));
         }
         catch (IOException fault)
@@ -72,7 +72,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapKeepe
             while ((read = packed.Read(buffer)) > 0)
             {
                 json.Write(buffer, 0, read);
-                if (json.Length > ClusterMapKeeper.JsonBytesMax)
+                if (json.Length > ClusterMapStore.JsonBytesMax)
                 {
                     return null;
                 }
@@ -128,17 +128,17 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapKeepe
         {
             MetadataError.None => null,
             MetadataError.PreconditionFailed => new MapAnswer(
-                MapVerdict.Outdated, keeper.Live.Current.Layout.Version, next.Version, []),
+                MapVerdict.Outdated, mapStore.Live.Current.Layout.Version, next.Version, []),
             MetadataError.TooLarge => new MapAnswer(
-                MapVerdict.Invalid, keeper.Live.Current.Layout.Version, next.Version, ["the map is too long"]),
+                MapVerdict.Invalid, mapStore.Live.Current.Layout.Version, next.Version, ["the map is too long"]),
             _ => Unavailable($"{put.Error}; whether the map was changed is not known"),
         };
     }
 
     private async ValueTask PublishAsync(ulong present, CancellationToken token)
     {
-        long version = keeper.Live.Current.Layout.Version;
-        SettingResult put = await settings.PutAsync(SettingName, Encode(keeper.Json), present, token);
+        long version = mapStore.Live.Current.Layout.Version;
+        SettingResult put = await settings.PutAsync(SettingName, Encode(mapStore.Json), present, token);
         switch (put.Error)
         {
             case MetadataError.None:
@@ -157,7 +157,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapKeepe
 
     private MapAnswer Unavailable(string fault) => new(
         MapVerdict.Unavailable,
-        keeper.Live.Current.Layout.Version,
+        mapStore.Live.Current.Layout.Version,
         0,
         [$"the mapping, where the map is kept, does not answer: {fault}"]);
 }

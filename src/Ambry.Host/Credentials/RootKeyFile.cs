@@ -7,7 +7,7 @@ namespace Ambry.Host.Credentials;
 /// Has a process take over the root keys that somebody writes into <see cref="RootCredentials.FileName"/> while it
 /// runs. What does not hold leaves the known ones in force. One driver.
 /// </summary>
-internal sealed class RootKeyFile(FileDisk disk, CredentialBook accounts, ILogger logger)
+internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogger logger)
 {
     /// <summary>As often as certificates are looked for.</summary>
     public static readonly LoopPace Pace = LoopPace.AfterEveryRun(TimeSpan.FromSeconds(10));

@@ -19,7 +19,7 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
     public RootKeyFile? RootKeys { get; init; }
 
     /// <summary>Null where no S3 client is served.</summary>
-    public CredentialBook? Accounts { get; init; }
+    public CredentialCache? Accounts { get; init; }
 
     /// <summary>Null until the mapping is open.</summary>
     public required Func<ISystemSettings?> Settings { get; init; }

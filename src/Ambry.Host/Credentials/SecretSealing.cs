@@ -33,7 +33,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
             SettingResult kept = await new SealingRecord(ring.FirstId, IsClean: false).PutAsync(settings, token);
             if (kept.Error != MetadataError.None)
             {
-                return SealReport.Refused(DeskAnswer.Of(kept.Error).Fault!);
+                return SealReport.Refused(ServiceResult.Of(kept.Error).Fault!);
             }
         }
 

@@ -32,7 +32,7 @@ internal static class DevServer
         var level = options.Verbose ? LogLevel.Debug : LogLevel.Warning;
         ListenerCertificate? certificate = await ListenerCertificate.TryLoadAsync(options.Tls, stop);
         await using var front = HttpServers.Create(
-            options.Listen, S3Front.ConfigureKestrel, level, certificate, S3Front.Places);
+            options.Listen, S3Component.ConfigureKestrel, level, certificate, S3Component.Places);
         var logs = front.Services.GetRequiredService<ILoggerFactory>();
         var logger = logs.CreateLogger("Ambry.Host");
         try

@@ -30,14 +30,14 @@ internal sealed class EmbeddedStore : IAsyncDisposable
 
     private const int MappingSegmentBytes = 32 * 1024 * 1024;
 
-    private readonly PartStack _parts;
+    private readonly ComponentLifetime _parts;
     private LocalMetadataStore _metadata = null!;
     private StorageNode _node = null!;
     private BlobRouter _router = null!;
 
     private EmbeddedStore(ILogger logger)
     {
-        _parts = new PartStack(logger);
+        _parts = new ComponentLifetime(logger);
     }
 
     public S3Gateway Gateway { get; private set; } = null!;
@@ -117,11 +117,11 @@ internal sealed class EmbeddedStore : IAsyncDisposable
         var peers = new InProcessPeerClient([_node]);
         _router = new BlobRouter(
             view, peers, routing, ids, time, logs.CreateLogger<BlobRouter>(), pool, meters);
-        CredentialBook accounts = S3Front.OpenAccounts(Credentials, Seal, logs);
+        CredentialCache accounts = S3Component.OpenAccounts(Credentials, Seal, logs);
         var catalogue = new ClusterBlobCatalogue(new LiveClusterMap(view), peers);
-        OpenFront front = S3Front.Open(
+        OpenS3 front = S3Component.Open(
             _parts,
-            new S3FrontSetup(ToGateway(options), accounts, _router, catalogue, ids, time, logs, meters)
+            new S3ComponentSetup(ToGateway(options), accounts, _router, catalogue, ids, time, logs, meters)
             { AbandonedUploadsAfter = options.AbandonedUploadsAfter },
             _metadata);
         Gateway = front.Gateway;
@@ -164,7 +164,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
         Cors = new CorsOptions { AllowedOrigins = options.CorsOrigins },
     };
 
-    private void FollowSettings(CredentialBook accounts, TimeProvider time, ILoggerFactory logs)
+    private void FollowSettings(CredentialCache accounts, TimeProvider time, ILoggerFactory logs)
     {
         var follower = new SettingsFollower(_metadata.Settings, logs.CreateLogger("Ambry.Host.Mapping"));
         follower.Add(UserRecord.Prefix, (names, stop) => accounts.RefreshAsync(_metadata.Settings, names, stop));
@@ -178,7 +178,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
     }
 
     private void KeepSecrets(
-        FileDisk disk, KeyRingFile ring, CredentialBook accounts, TimeProvider time, ILoggerFactory logs)
+        FileDisk disk, KeyRingFile ring, CredentialCache accounts, TimeProvider time, ILoggerFactory logs)
     {
         ILogger logger = logs.CreateLogger("Ambry.Host.Credentials");
         var consistency = new SecretMaintenance(Seal, ring, logger)
@@ -196,7 +196,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
     {
         var loops = _parts.Own(new StorageLoops(_node, time, logger, _parts.Stopping));
         await loops.FollowAsync();
-        S3Front.DriveDiscards(_parts, router, time, logger);
+        S3Component.DriveDiscards(_parts, router, time, logger);
     }
 
     private string? FaultOfReplicas()

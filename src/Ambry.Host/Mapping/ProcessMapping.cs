@@ -89,7 +89,7 @@ internal sealed class ProcessMapping
         _followers.Add((prefix, refresh));
 
     /// <summary>Opens what this process holds itself. A member answers its peers from here on.</summary>
-    public async ValueTask OpenOwnAsync(PartStack parts, IDisk disk, DataNodeId? self, CancellationToken token)
+    public async ValueTask OpenOwnAsync(ComponentLifetime parts, IDisk disk, DataNodeId? self, CancellationToken token)
     {
         switch (_settings.Place)
         {
@@ -107,7 +107,7 @@ internal sealed class ProcessMapping
     }
 
     /// <summary>Begins to ask the mapping, and to follow its settings.</summary>
-    public void Drive(PartStack parts)
+    public void Drive(ComponentLifetime parts)
     {
         if (_settings.Place == MappingPlace.None)
         {

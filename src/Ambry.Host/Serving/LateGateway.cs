@@ -22,14 +22,15 @@ internal sealed class LateGateway : IAsyncDisposable
         """);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly PartStack _parts;
+    private readonly ComponentLifetime _parts;
     private readonly Task _opening;
-    private volatile OpenFront? _front;
+    private volatile OpenS3? _front;
 
     /// <param name="open">Opens the gateway on top of the mapping; owned parts go to the stack.</param>
-    public LateGateway(ProcessMapping mapping, Func<PartStack, ShardedMetadataStore, OpenFront> open, ILogger logger)
+    public LateGateway(
+        ProcessMapping mapping, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
     {
-        _parts = new PartStack(logger);
+        _parts = new ComponentLifetime(logger);
         _opening = OpenAsync(mapping, open, logger);
     }
 
@@ -37,7 +38,7 @@ internal sealed class LateGateway : IAsyncDisposable
     public bool IsOpen => _front is not null;
 
     /// <summary>Null until the mapping has answered.</summary>
-    public OpenFront? Front => _front;
+    public OpenS3? Front => _front;
 
     public Task InvokeAsync(HttpContext context) =>
         _front is { } front ? front.Gateway.InvokeAsync(context) : RefuseAsync(context);
@@ -70,7 +71,7 @@ internal sealed class LateGateway : IAsyncDisposable
     }
 
     private async Task OpenAsync(
-        ProcessMapping mapping, Func<PartStack, ShardedMetadataStore, OpenFront> open, ILogger logger)
+        ProcessMapping mapping, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
     {
         try
         {

@@ -19,7 +19,7 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
 
     /// <exception cref="StartupException">A file cannot be used.</exception>
     public static async Task<PeerIdentity> OpenAsync(
-        ServerOptions options, PartStack parts, TimeProvider time, ILogger logger, CancellationToken token)
+        ServerOptions options, ComponentLifetime parts, TimeProvider time, ILogger logger, CancellationToken token)
     {
         PeerSecrets? secrets = options.ClusterSecret is { } settings
             ? await OpenSecretsAsync(settings, options.PeerListen is not null, Watch, logger, token)

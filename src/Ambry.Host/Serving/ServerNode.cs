@@ -42,7 +42,7 @@ internal sealed class ServerNode : IAsyncDisposable
     private readonly Func<FileDisk, IDisk> _layer;
     private readonly ILoggerFactory _logs;
     private readonly IMeterFactory _meters;
-    private readonly PartStack _parts;
+    private readonly ComponentLifetime _parts;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly RandomIdSource _ids = new();
     private readonly List<string> _places = [];
@@ -57,13 +57,13 @@ internal sealed class ServerNode : IAsyncDisposable
         _layer = layer;
         _logs = logs;
         _meters = meters;
-        _parts = new PartStack(logs.CreateLogger("Ambry.Host.Parts"));
+        _parts = new ComponentLifetime(logs.CreateLogger("Ambry.Host.Parts"));
         _content = new ContentPool(
             (options.Node is null ? 0 : PeerContentBytes)
             + (options.Has(NodeRole.Gateway) ? options.RouterMemoryBytes : 0));
     }
 
-    public ClusterMapKeeper Maps { get; private set; } = null!;
+    public ClusterMapStore Maps { get; private set; } = null!;
 
     /// <summary>Null where edits of the map are not agreed upon through a replicated mapping.</summary>
     public SharedClusterMap? SharedMap { get; private set; }
@@ -143,7 +143,7 @@ internal sealed class ServerNode : IAsyncDisposable
         var disk = _parts.Own(new FileDisk(_options.DataFolder));
         _parts.Own(disk.TryLock(LockFile)
             ?? throw new StartupException($"{_options.DataFolder} is held by another ambry process."));
-        Maps = _parts.Own(await ClusterMapKeeper.OpenAsync(
+        Maps = _parts.Own(await ClusterMapStore.OpenAsync(
             disk, _options.FirstClusterMap, _options.DataCenter, _logs.CreateLogger("Ambry.Host.ClusterMap"), token));
         var services = new NetworkServices(
             _time, _logs.CreateLogger("Ambry.Network"), new NetworkMetrics(_meters))
@@ -162,7 +162,7 @@ internal sealed class ServerNode : IAsyncDisposable
 
         await OpenMappingAsync(_layer(disk), token);
         OpenListener(identity, services);
-        CredentialBook? accounts = await OpenFollowersAsync(disk, token);
+        CredentialCache? accounts = await OpenFollowersAsync(disk, token);
         if (_options.Has(NodeRole.Gateway))
         {
             OpenGateway(accounts);
@@ -250,18 +250,18 @@ internal sealed class ServerNode : IAsyncDisposable
 
     /// <summary>Begins to follow what the mapping's settings say: access keys and the cluster map.</summary>
     /// <returns>Null without an S3 front.</returns>
-    private async Task<CredentialBook?> OpenFollowersAsync(FileDisk disk, CancellationToken token)
+    private async Task<CredentialCache?> OpenFollowersAsync(FileDisk disk, CancellationToken token)
     {
         ILogger logger = _logs.CreateLogger("Ambry.Host.Credentials");
         bool isAlone = Mapping.Place == MappingPlace.Local;
         var ring = new KeyRingFile(disk, _options.KeyRing, Environment.GetEnvironmentVariable);
         Seal = new SecretSeal(isAlone ? await ring.ReadOrMakeAsync(token) : await ring.ReadAsync(token), isAlone);
-        CredentialBook? accounts = null;
+        CredentialCache? accounts = null;
         RootKeyFile? rootKeys = null;
         if (_options.S3 is not null)
         {
             RootCredentials root = await RootCredentials.LoadAsync(disk, Environment.GetEnvironmentVariable, token);
-            accounts = S3Front.OpenAccounts(root, Seal, _logs);
+            accounts = S3Component.OpenAccounts(root, Seal, _logs);
             rootKeys = root.FromEnvironment ? null : new RootKeyFile(disk, accounts, logger);
             Mapping.Follow(UserRecord.Prefix, accounts.RefreshAsync);
             Mapping.Follow(CredentialRecord.Prefix, accounts.RefreshAsync);
@@ -307,7 +307,7 @@ internal sealed class ServerNode : IAsyncDisposable
         }
     }
 
-    private void OpenGateway(CredentialBook? accounts)
+    private void OpenGateway(CredentialCache? accounts)
     {
         var routing = new RouterOptions { MemoryBudgetBytes = _options.RouterMemoryBytes };
         Router = CreateRouter(routing);
@@ -324,7 +324,7 @@ internal sealed class ServerNode : IAsyncDisposable
             LogsRequests = s3.LogsRequests,
             Signatures = new SignatureOptions { OldUrlLifeMax = s3.OldUrlLifeMax },
         };
-        var setup = new S3FrontSetup(
+        var setup = new S3ComponentSetup(
             options,
             accounts!,
             Router,
@@ -339,7 +339,7 @@ internal sealed class ServerNode : IAsyncDisposable
         };
         Gateway = _parts.Own(new LateGateway(
             Mapping,
-            (parts, mapping) => S3Front.Open(parts, setup, mapping),
+            (parts, mapping) => S3Component.Open(parts, setup, mapping),
             _logs.CreateLogger("Ambry.Host.Gateway")));
     }
 
@@ -348,14 +348,14 @@ internal sealed class ServerNode : IAsyncDisposable
     {
         var garbageCollection = new LeaderGarbageCollection(
             Mapping, Router ?? CreateRouter(new RouterOptions()), _meters, _time, _logs);
-        S3Front.DriveGarbageCollection(_parts, garbageCollection.RunOnceAsync, _time, _logs);
+        S3Component.DriveGarbageCollection(_parts, garbageCollection.RunOnceAsync, _time, _logs);
     }
 
     private BlobRouter CreateRouter(RouterOptions options)
     {
         var router = new BlobRouter(
             Maps.Live, _peers, options, _ids, _time, _logs.CreateLogger<BlobRouter>(), _content, _meters);
-        S3Front.DriveDiscards(_parts, router, _time, _logs.CreateLogger("Ambry.Host.Workers"));
+        S3Component.DriveDiscards(_parts, router, _time, _logs.CreateLogger("Ambry.Host.Workers"));
         return router;
     }
 

@@ -65,7 +65,7 @@ internal static class ServerProcess
         var meters = admin.Services.GetRequiredService<IMeterFactory>();
         await using (node = await ServerNode.OpenAsync(options, layer, logs, meters, stop))
         {
-            await using var fronts = new FrontListeners(ToLevel(options.LogLevel));
+            await using var fronts = new GatewayListeners(ToLevel(options.LogLevel));
             await fronts.StartAsync(options, node, logs, () => readiness.Reason, stop);
             readiness.SetReady();
             Log.Ready(logger, string.Join(", ", node.Places.Concat(fronts.Places)));

@@ -9,27 +9,27 @@ namespace Ambry.Integration.Tests.Host;
 public sealed class CredentialTests
 {
     private readonly MemorySettings _settings = new();
-    private readonly CredentialDesk _desk;
-    private readonly CredentialBook _book = new(
+    private readonly CredentialService _service;
+    private readonly CredentialCache _cache = new(
         new RootCredentials("ROOTKEY", "rootsecret", FromEnvironment: true),
         "owner",
         "Owner",
         SecretSeal.None,
         NullLogger.Instance);
 
-    public CredentialTests() => _desk = new CredentialDesk(_settings, SecretSeal.None, TimeProvider.System);
+    public CredentialTests() => _service = new CredentialService(_settings, SecretSeal.None, TimeProvider.System);
 
     [Fact]
     public async Task A_new_key_is_accepted_and_acts_for_the_owner()
     {
         CredentialRecord made = await CreateAsync("nightly");
-        _book.Find(made.AccessKey).ShouldBeNull();
+        _cache.Find(made.AccessKey).ShouldBeNull();
 
-        await _book.RefreshAsync(_settings, null, default);
+        await _cache.RefreshAsync(_settings, null, default);
 
-        _book.Find(made.AccessKey)!.Principal.Account.ShouldBe("owner");
-        _book.Find("ROOTKEY").ShouldNotBeNull();
-        (await _desk.ListAsync(default)).ShouldHaveSingleItem().ShouldBe(made);
+        _cache.Find(made.AccessKey)!.Principal.Account.ShouldBe("owner");
+        _cache.Find("ROOTKEY").ShouldNotBeNull();
+        (await _service.ListAsync(default)).ShouldHaveSingleItem().ShouldBe(made);
         made.ToString().ShouldNotContain(made.SecretKey);
     }
 
@@ -37,19 +37,19 @@ public sealed class CredentialTests
     public async Task A_disabled_key_is_refused_until_it_is_enabled_and_a_deleted_one_for_good()
     {
         CredentialRecord made = await CreateAsync("");
-        (await _desk.EnableAsync(made.AccessKey, isEnabled: false, default)).ShouldBe(MetadataError.None);
-        await _book.RefreshAsync(_settings, null, default);
-        _book.Find(made.AccessKey).ShouldBeNull();
+        (await _service.EnableAsync(made.AccessKey, isEnabled: false, default)).ShouldBe(MetadataError.None);
+        await _cache.RefreshAsync(_settings, null, default);
+        _cache.Find(made.AccessKey).ShouldBeNull();
 
-        (await _desk.EnableAsync(made.AccessKey, isEnabled: true, default)).ShouldBe(MetadataError.None);
-        await _book.RefreshAsync(_settings, null, default);
-        _book.Find(made.AccessKey).ShouldNotBeNull();
+        (await _service.EnableAsync(made.AccessKey, isEnabled: true, default)).ShouldBe(MetadataError.None);
+        await _cache.RefreshAsync(_settings, null, default);
+        _cache.Find(made.AccessKey).ShouldNotBeNull();
 
-        (await _desk.DeleteAsync(made.AccessKey, default)).ShouldBe(MetadataError.None);
-        (await _desk.DeleteAsync(made.AccessKey, default)).ShouldBe(MetadataError.NoSuchKey);
-        (await _desk.EnableAsync(made.AccessKey, isEnabled: true, default)).ShouldBe(MetadataError.NoSuchKey);
-        await _book.RefreshAsync(_settings, null, default);
-        _book.Find(made.AccessKey).ShouldBeNull();
+        (await _service.DeleteAsync(made.AccessKey, default)).ShouldBe(MetadataError.None);
+        (await _service.DeleteAsync(made.AccessKey, default)).ShouldBe(MetadataError.NoSuchKey);
+        (await _service.EnableAsync(made.AccessKey, isEnabled: true, default)).ShouldBe(MetadataError.NoSuchKey);
+        await _cache.RefreshAsync(_settings, null, default);
+        _cache.Find(made.AccessKey).ShouldBeNull();
     }
 
     [Fact]
@@ -60,9 +60,9 @@ public sealed class CredentialTests
             .PutAsync(made.SettingName, (made with { Note = "after" }).ToJson(), null, default)
             .AsTask().IsCompletedSuccessfully.ShouldBeTrue();
 
-        (await _desk.EnableAsync(made.AccessKey, isEnabled: false, default)).ShouldBe(MetadataError.None);
+        (await _service.EnableAsync(made.AccessKey, isEnabled: false, default)).ShouldBe(MetadataError.None);
 
-        (await _desk.ListAsync(default)).ShouldHaveSingleItem()
+        (await _service.ListAsync(default)).ShouldHaveSingleItem()
             .ShouldBe(made with { Note = "after", IsEnabled = false });
     }
 
@@ -71,7 +71,8 @@ public sealed class CredentialTests
     {
         _settings.IsDown = true;
         var seal = new SecretSeal(KeyRing.Parse(KeyRing.NewKey()), isAlone: true);
-        (CredentialRecord? record, DeskAnswer answer) = await new CredentialDesk(_settings, seal, TimeProvider.System)
+        (CredentialRecord? record, ServiceResult answer) = await new CredentialService(
+            _settings, seal, TimeProvider.System)
             .CreateAsync(new NewCredential(null, null), default);
         record.ShouldBeNull();
         answer.IsTemporary.ShouldBeTrue();
@@ -81,8 +82,8 @@ public sealed class CredentialTests
     public async Task A_key_that_clients_have_already_is_taken_once()
     {
         var wanted = new NewCredential("their.key", "their-own-secret");
-        (await _desk.CreateAsync(wanted, default)).Record!.AccessKey.ShouldBe("their.key");
-        (await _desk.CreateAsync(wanted, default)).Answer.Fault.ShouldBe("there is an access key their.key already");
+        (await _service.CreateAsync(wanted, default)).Record!.AccessKey.ShouldBe("their.key");
+        (await _service.CreateAsync(wanted, default)).Answer.Fault.ShouldBe("there is an access key their.key already");
     }
 
     [Theory]
@@ -107,15 +108,15 @@ public sealed class CredentialTests
         CredentialRecord made = await CreateAsync("");
         await _settings.PutAsync("credential/odd", System.Text.Encoding.UTF8.GetBytes(value), null, default);
 
-        await _book.RefreshAsync(_settings, null, default);
+        await _cache.RefreshAsync(_settings, null, default);
 
-        _book.Find("odd").ShouldBeNull();
-        _book.Find(made.AccessKey).ShouldNotBeNull();
+        _cache.Find("odd").ShouldBeNull();
+        _cache.Find(made.AccessKey).ShouldNotBeNull();
     }
 
     private async Task<CredentialRecord> CreateAsync(string note)
     {
-        (CredentialRecord? record, DeskAnswer answer) = await _desk.CreateAsync(
+        (CredentialRecord? record, ServiceResult answer) = await _service.CreateAsync(
             new NewCredential(null, null) { Note = note }, default);
         answer.Fault.ShouldBeNull();
         return record!;

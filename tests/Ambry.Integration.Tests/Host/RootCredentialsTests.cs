@@ -74,26 +74,26 @@ public sealed class RootCredentialsTests : IDisposable
     public async Task A_changed_file_is_taken_over_and_a_spoilt_one_changes_nothing()
     {
         RootCredentials made = await LoadAsync();
-        var book = new CredentialBook(made, "owner", "Owner", SecretSeal.None, NullLogger.Instance);
-        var file = new RootKeyFile(_disk, book, NullLogger.Instance);
+        var cache = new CredentialCache(made, "owner", "Owner", SecretSeal.None, NullLogger.Instance);
+        var file = new RootKeyFile(_disk, cache, NullLogger.Instance);
         await file.RunOnceAsync(default);
         (await file.RunOnceAsync(default)).ShouldBe(0);
-        book.Find(made.AccessKey).ShouldNotBeNull();
+        cache.Find(made.AccessKey).ShouldNotBeNull();
 
         string next = $$"""{"former": {"{{made.AccessKey}}": "{{made.SecretKey}}"}, """;
         await File.WriteAllTextAsync(KeptFile, next);
         await file.RunOnceAsync(default);
-        book.Find(made.AccessKey).ShouldNotBeNull("half a file is none");
+        cache.Find(made.AccessKey).ShouldNotBeNull("half a file is none");
 
         await File.WriteAllTextAsync(KeptFile, next + "\"accessKey\": \"next\", \"secretKey\": \"secret-of-next\"}");
         (await file.RunOnceAsync(default)).ShouldBe(1);
-        book.Find(made.AccessKey).ShouldNotBeNull();
-        book.Find("next").ShouldNotBeNull();
+        cache.Find(made.AccessKey).ShouldNotBeNull();
+        cache.Find("next").ShouldNotBeNull();
 
         await File.WriteAllTextAsync(KeptFile, """{"accessKey": "next", "secretKey": "secret-of-next"}""");
         await file.RunOnceAsync(default);
-        book.Find(made.AccessKey).ShouldBeNull();
-        book.Find("next").ShouldNotBeNull();
+        cache.Find(made.AccessKey).ShouldBeNull();
+        cache.Find("next").ShouldNotBeNull();
     }
 
     [Theory]

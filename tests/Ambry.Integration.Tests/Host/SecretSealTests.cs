@@ -52,13 +52,13 @@ public sealed class SecretSealTests
         CredentialRecord made = await CreateAsync(seal);
         foreach (SecretSeal other in new[] { SecretSeal.None, Seal(isAlone: false, _new) })
         {
-            var desk = new CredentialDesk(_settings, other, TimeProvider.System);
-            (CredentialRecord? none, DeskAnswer answer) = await desk.CreateAsync(
+            var service = new CredentialService(_settings, other, TimeProvider.System);
+            (CredentialRecord? none, ServiceResult answer) = await service.CreateAsync(
                 new NewCredential(null, null), default);
             none.ShouldBeNull();
             answer.Fault!.ShouldContain("see keyRing");
-            (await desk.EnableAsync(made.AccessKey, isEnabled: false, default)).ShouldBe(MetadataError.None);
-            (await desk.EnableAsync(made.AccessKey, isEnabled: true, default)).ShouldBe(MetadataError.None);
+            (await service.EnableAsync(made.AccessKey, isEnabled: false, default)).ShouldBe(MetadataError.None);
+            (await service.EnableAsync(made.AccessKey, isEnabled: true, default)).ShouldBe(MetadataError.None);
         }
 
         (await SecretOfAsync(seal, made)).ShouldBe(made.SecretKey);
@@ -98,7 +98,7 @@ public sealed class SecretSealTests
         (await sealing.RunAsync(default)).Sealed.ShouldBe(1);
 
         (await TextAsync()).ShouldNotContain(made.SecretKey);
-        (await new CredentialDesk(_settings, seal, TimeProvider.System).ListAsync(default))
+        (await new CredentialService(_settings, seal, TimeProvider.System).ListAsync(default))
             .ShouldHaveSingleItem().IsEnabled.ShouldBeFalse();
     }
 
@@ -106,7 +106,8 @@ public sealed class SecretSealTests
 
     private async Task<CredentialRecord> CreateAsync(SecretSeal seal)
     {
-        (CredentialRecord? made, DeskAnswer answer) = await new CredentialDesk(_settings, seal, TimeProvider.System)
+        (CredentialRecord? made, ServiceResult answer) = await new CredentialService(
+            _settings, seal, TimeProvider.System)
             .CreateAsync(new NewCredential(null, null), default);
         answer.Fault.ShouldBeNull();
         return made!;
@@ -116,9 +117,9 @@ public sealed class SecretSealTests
     private async Task<string?> SecretOfAsync(SecretSeal seal, CredentialRecord record)
     {
         var root = new RootCredentials("ROOTKEY", "the-secret-of-the-root", FromEnvironment: true);
-        var book = new CredentialBook(root, "owner", "Owner", seal, NullLogger.Instance);
-        await book.RefreshAsync(_settings, null, default);
-        return book.Find(record.AccessKey) is { } found ? Encoding.UTF8.GetString(found.Secret) : null;
+        var cache = new CredentialCache(root, "owner", "Owner", seal, NullLogger.Instance);
+        await cache.RefreshAsync(_settings, null, default);
+        return cache.Find(record.AccessKey) is { } found ? Encoding.UTF8.GetString(found.Secret) : null;
     }
 
     private async Task<string> TextAsync() => string.Join(

@@ -76,10 +76,10 @@ public sealed class SecretsAtRestTests : IDisposable
             }
 
             Find(secrets).ShouldBeEmpty("also while it runs");
-            var book = new CredentialBook(store.Credentials, "owner", "Owner", store.Seal, NullLogger.Instance);
-            await book.RefreshAsync(store.Mapping.Settings, null, default);
-            Encoding.UTF8.GetString(book.Find(live.AccessKey)!.Secret).ShouldBe(live.SecretKey);
-            book.Find(gone.AccessKey).ShouldBeNull();
+            var cache = new CredentialCache(store.Credentials, "owner", "Owner", store.Seal, NullLogger.Instance);
+            await cache.RefreshAsync(store.Mapping.Settings, null, default);
+            Encoding.UTF8.GetString(cache.Find(live.AccessKey)!.Secret).ShouldBe(live.SecretKey);
+            cache.Find(gone.AccessKey).ShouldBeNull();
         }
 
         Find(secrets).ShouldBeEmpty();

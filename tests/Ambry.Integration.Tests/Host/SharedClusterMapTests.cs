@@ -11,8 +11,8 @@ public sealed class SharedClusterMapTests : IAsyncLifetime
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-shared-map-").FullName;
     private readonly MemorySettings _settings = new();
     private readonly List<FileDisk> _disks = [];
-    private ClusterMapKeeper _one = null!;
-    private ClusterMapKeeper _two = null!;
+    private ClusterMapStore _one = null!;
+    private ClusterMapStore _two = null!;
 
     public async Task InitializeAsync() => (_one, _two) = (await OpenAsync("one"), await OpenAsync("two"));
 
@@ -124,16 +124,16 @@ public sealed class SharedClusterMapTests : IAsyncLifetime
     }
 
     private static byte[] Version(int version, string rack = "rack-a") =>
-        ClusterMapKeeperTests.Version(version, rack).ToJson();
+        ClusterMapStoreTests.Version(version, rack).ToJson();
 
-    private SharedClusterMap Shared(ClusterMapKeeper keeper) => new(_settings, keeper, NullLogger.Instance);
+    private SharedClusterMap Shared(ClusterMapStore mapStore) => new(_settings, mapStore, NullLogger.Instance);
 
-    private async Task<ClusterMapKeeper> OpenAsync(string name)
+    private async Task<ClusterMapStore> OpenAsync(string name)
     {
         var disk = new FileDisk(Path.Combine(_folder, name));
         _disks.Add(disk);
         string given = Path.Combine(_folder, name + ".json");
         await File.WriteAllBytesAsync(given, Version(3));
-        return await ClusterMapKeeper.OpenAsync(disk, given, new DataCenterId(1), NullLogger.Instance, default);
+        return await ClusterMapStore.OpenAsync(disk, given, new DataCenterId(1), NullLogger.Instance, default);
     }
 }

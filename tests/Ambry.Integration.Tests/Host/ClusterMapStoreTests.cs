@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;
 
-public sealed class ClusterMapKeeperTests : IDisposable
+public sealed class ClusterMapStoreTests : IDisposable
 {
     private static readonly DataCenterId Here = new(1);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-map-").FullName;
     private readonly FileDisk _disk;
 
-    public ClusterMapKeeperTests() => _disk = new FileDisk(Path.Combine(_folder, "data"));
+    public ClusterMapStoreTests() => _disk = new FileDisk(Path.Combine(_folder, "data"));
 
     private string Given => Path.Combine(_folder, "given.json");
 
@@ -33,7 +33,7 @@ public sealed class ClusterMapKeeperTests : IDisposable
         }
 
         File.Delete(Given);
-        using var again = await ClusterMapKeeper.OpenAsync(_disk, null, Here, NullLogger.Instance, default);
+        using var again = await ClusterMapStore.OpenAsync(_disk, null, Here, NullLogger.Instance, default);
         again.Live.Current.Layout.Version.ShouldBe(3);
     }
 
@@ -43,99 +43,99 @@ public sealed class ClusterMapKeeperTests : IDisposable
     public async Task The_newer_of_the_kept_and_the_given_map_counts(int kept, int given)
     {
         (await OpenAsync(Version(kept))).Dispose();
-        using var keeper = await OpenAsync(Version(given));
-        keeper.Live.Current.Layout.Version.ShouldBe(5);
-        keeper.Fault.ShouldBeNull();
+        using var mapStore = await OpenAsync(Version(given));
+        mapStore.Live.Current.Layout.Version.ShouldBe(5);
+        mapStore.Fault.ShouldBeNull();
     }
 
     [Fact]
     public async Task Without_any_map_the_start_fails() => (await Should.ThrowAsync<StartupException>(
-        () => ClusterMapKeeper.OpenAsync(_disk, null, Here, NullLogger.Instance, default)))
+        () => ClusterMapStore.OpenAsync(_disk, null, Here, NullLogger.Instance, default)))
         .Message.ShouldContain("clusterMap");
 
     [Fact]
     public async Task A_map_without_this_data_centre_fails_the_start()
     {
         await File.WriteAllBytesAsync(Given, Version(3).ToJson());
-        (await Should.ThrowAsync<StartupException>(() => ClusterMapKeeper.OpenAsync(
+        (await Should.ThrowAsync<StartupException>(() => ClusterMapStore.OpenAsync(
             _disk, Given, new DataCenterId(9), NullLogger.Instance, default))).Message.ShouldContain("id 9");
     }
 
     [Fact]
     public async Task A_newer_map_is_durable_before_anybody_follows_it()
     {
-        using var keeper = await OpenAsync(Version(3));
+        using var mapStore = await OpenAsync(Version(3));
         long durable = 0;
-        keeper.Use(async (view, token) =>
+        mapStore.Use(async (view, token) =>
         {
-            byte[]? kept = await _disk.TryReadAllAsync(ClusterMapKeeper.FileName, 1 << 20, token);
+            byte[]? kept = await _disk.TryReadAllAsync(ClusterMapStore.FileName, 1 << 20, token);
             durable = ClusterLayout.Parse(kept).Layout!.Version;
-            view.ShouldBeSameAs(keeper.Live.Current);
+            view.ShouldBeSameAs(mapStore.Live.Current);
         });
 
-        (await OfferAsync(keeper, Version(4), editedFrom: 3)).Verdict.ShouldBe(MapVerdict.Taken);
+        (await OfferAsync(mapStore, Version(4), editedFrom: 3)).Verdict.ShouldBe(MapVerdict.Taken);
 
         durable.ShouldBe(4);
-        ClusterLayout.Parse(keeper.Json).Layout!.Version.ShouldBe(4);
+        ClusterLayout.Parse(mapStore.Json).Layout!.Version.ShouldBe(4);
     }
 
     [Fact]
     public async Task A_map_is_refused_when_it_is_older_or_was_made_from_an_older_one()
     {
-        using var keeper = await OpenAsync(Version(5));
+        using var mapStore = await OpenAsync(Version(5));
 
-        (await OfferAsync(keeper, Version(4), null)).Verdict.ShouldBe(MapVerdict.Outdated);
-        (await OfferAsync(keeper, Version(6), editedFrom: 4)).ShouldBe(
+        (await OfferAsync(mapStore, Version(4), null)).Verdict.ShouldBe(MapVerdict.Outdated);
+        (await OfferAsync(mapStore, Version(6), editedFrom: 4)).ShouldBe(
             new MapAnswer(MapVerdict.Outdated, 5, 6, []), new SameAnswer());
-        (await OfferAsync(keeper, Version(5), editedFrom: 5)).Verdict.ShouldBe(MapVerdict.Known);
-        keeper.Live.Current.Layout.Version.ShouldBe(5);
+        (await OfferAsync(mapStore, Version(5), editedFrom: 5)).Verdict.ShouldBe(MapVerdict.Known);
+        mapStore.Live.Current.Layout.Version.ShouldBe(5);
     }
 
     [Fact]
     public async Task A_node_that_missed_a_map_takes_a_later_one()
     {
-        using var keeper = await OpenAsync(Version(3));
-        (await OfferAsync(keeper, Version(7), editedFrom: 6)).Verdict.ShouldBe(MapVerdict.Taken);
+        using var mapStore = await OpenAsync(Version(3));
+        (await OfferAsync(mapStore, Version(7), editedFrom: 6)).Verdict.ShouldBe(MapVerdict.Taken);
     }
 
     [Fact]
     public async Task Two_maps_of_one_version_are_a_fault_until_a_newer_one_comes()
     {
-        using var keeper = await OpenAsync(Version(3));
+        using var mapStore = await OpenAsync(Version(3));
 
-        (await OfferAsync(keeper, Version(3, "rack-b"), null)).Verdict.ShouldBe(MapVerdict.Split);
-        keeper.Fault.ShouldBe("two different cluster maps have version 3");
-        (await OfferAsync(keeper, Version(4), null)).Verdict.ShouldBe(MapVerdict.Taken);
-        keeper.Fault.ShouldBeNull();
+        (await OfferAsync(mapStore, Version(3, "rack-b"), null)).Verdict.ShouldBe(MapVerdict.Split);
+        mapStore.Fault.ShouldBe("two different cluster maps have version 3");
+        (await OfferAsync(mapStore, Version(4), null)).Verdict.ShouldBe(MapVerdict.Taken);
+        mapStore.Fault.ShouldBeNull();
     }
 
     [Fact]
     public async Task A_map_of_another_cluster_or_with_faults_is_not_taken()
     {
-        using var keeper = await OpenAsync(Version(3));
+        using var mapStore = await OpenAsync(Version(3));
         ClusterLayout other = Version(4) with
         {
             HardwareLayout = Version(4).HardwareLayout with { ClusterName = "other" },
             PartitionLayout = Version(4).PartitionLayout with { ClusterName = "other" },
         };
 
-        (await OfferAsync(keeper, other, null)).Faults.ShouldHaveSingleItem().ShouldContain("clusterName");
-        (await keeper.OfferAsync("{"u8.ToArray(), "test", null, default)).Verdict.ShouldBe(MapVerdict.Invalid);
-        keeper.Live.Current.Layout.Version.ShouldBe(3);
+        (await OfferAsync(mapStore, other, null)).Faults.ShouldHaveSingleItem().ShouldContain("clusterName");
+        (await mapStore.OfferAsync("{"u8.ToArray(), "test", null, default)).Verdict.ShouldBe(MapVerdict.Invalid);
+        mapStore.Live.Current.Layout.Version.ShouldBe(3);
     }
 
     [Fact]
     public async Task What_could_not_be_followed_is_tried_again()
     {
-        using var keeper = await OpenAsync(Version(3));
+        using var mapStore = await OpenAsync(Version(3));
         var fails = true;
-        keeper.Use((_, _) => fails ? throw new IOException("no room") : ValueTask.CompletedTask);
+        mapStore.Use((_, _) => fails ? throw new IOException("no room") : ValueTask.CompletedTask);
 
-        (await OfferAsync(keeper, Version(4), null)).Verdict.ShouldBe(MapVerdict.Taken);
-        keeper.Fault.ShouldBe("cluster map 4 is not followed: no room");
+        (await OfferAsync(mapStore, Version(4), null)).Verdict.ShouldBe(MapVerdict.Taken);
+        mapStore.Fault.ShouldBe("cluster map 4 is not followed: no room");
         fails = false;
-        await keeper.FollowAsync(default);
-        keeper.Fault.ShouldBeNull();
+        await mapStore.FollowAsync(default);
+        mapStore.Fault.ShouldBeNull();
     }
 
     internal static ClusterLayout Version(int version, string rack = "rack-a")
@@ -152,13 +152,13 @@ public sealed class ClusterMapKeeperTests : IDisposable
         };
     }
 
-    private static ValueTask<MapAnswer> OfferAsync(ClusterMapKeeper keeper, ClusterLayout map, long? editedFrom) =>
-        keeper.OfferAsync(map.ToJson(), "test", editedFrom, default);
+    private static ValueTask<MapAnswer> OfferAsync(ClusterMapStore mapStore, ClusterLayout map, long? editedFrom) =>
+        mapStore.OfferAsync(map.ToJson(), "test", editedFrom, default);
 
-    private async Task<ClusterMapKeeper> OpenAsync(ClusterLayout given)
+    private async Task<ClusterMapStore> OpenAsync(ClusterLayout given)
     {
         await File.WriteAllBytesAsync(Given, given.ToJson());
-        return await ClusterMapKeeper.OpenAsync(_disk, Given, Here, NullLogger.Instance, default);
+        return await ClusterMapStore.OpenAsync(_disk, Given, Here, NullLogger.Instance, default);
     }
 
     private sealed class SameAnswer : IEqualityComparer<MapAnswer>

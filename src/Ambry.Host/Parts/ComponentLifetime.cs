@@ -6,7 +6,7 @@ namespace Ambry.Host.Parts;
 /// What a process has opened, in order, and the loops that drive it. Dispose stops all loops together and then closes
 /// from the top down; a part that does not close is logged and leaves none of the others open. Not thread safe.
 /// </summary>
-internal sealed class PartStack(ILogger logger) : IAsyncDisposable
+internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
 {
     private readonly Stack<IAsyncDisposable> _parts = new();
     private readonly CancellationTokenSource _stopping = new();

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Parts;
 
 /// <summary>The S3 gateway over a mapping and a router, and the work that goes on behind its requests.</summary>
-internal static class S3Front
+internal static class S3Component
 {
     /// <summary>Far more than a CDN opens to one origin; each costs some tens of kilobytes.</summary>
     public static readonly ConnectionLimits Places = ConnectionLimits.Of("s3", 10_000);
@@ -31,15 +31,15 @@ internal static class S3Front
         S3Gateway.ConfigureKestrel(kestrel, new GatewayOptions());
 
     /// <summary>The access keys of the one account that there is.</summary>
-    public static CredentialBook OpenAccounts(RootCredentials root, SecretSeal seal, ILoggerFactory logs)
+    public static CredentialCache OpenAccounts(RootCredentials root, SecretSeal seal, ILoggerFactory logs)
     {
         var defaults = new GatewayOptions();
-        return new CredentialBook(
+        return new CredentialCache(
             root, defaults.OwnerId, defaults.OwnerDisplayName, seal, logs.CreateLogger("Ambry.Host.Credentials"));
     }
 
     /// <summary>Opens the gateway on top of the parts that there are.</summary>
-    public static OpenFront Open(PartStack parts, S3FrontSetup setup, IMetadataStore mapping)
+    public static OpenS3 Open(ComponentLifetime parts, S3ComponentSetup setup, IMetadataStore mapping)
     {
         (TimeProvider time, ILoggerFactory logs) = (setup.Time, setup.Logs);
         ObjectsMetrics? metrics = setup.Meters is null ? null : new ObjectsMetrics(setup.Meters);
@@ -62,16 +62,19 @@ internal static class S3Front
         }
 
         var consistency = new ConsistencyJobs(mapping, setup.Router, setup.Catalogue, metrics, time, logs);
-        return new OpenFront(gateway, consistency);
+        return new OpenS3(gateway, consistency);
     }
 
     /// <summary>Drives what deletes the blobs of deleted objects.</summary>
     public static void DriveGarbageCollection(
-        PartStack parts, Func<CancellationToken, ValueTask<int>> runOnce, TimeProvider time, ILoggerFactory logs) =>
+        ComponentLifetime parts,
+        Func<CancellationToken, ValueTask<int>> runOnce,
+        TimeProvider time,
+        ILoggerFactory logs) =>
         parts.Drive("reclaim", runOnce, QueuePace, time, logs.CreateLogger("Ambry.Host.Workers"));
 
     /// <summary>Drives what takes back the blobs of puts that failed, and what finds out whether puts do.</summary>
-    public static void DriveDiscards(PartStack parts, BlobRouter router, TimeProvider time, ILogger logger)
+    public static void DriveDiscards(ComponentLifetime parts, BlobRouter router, TimeProvider time, ILogger logger)
     {
         parts.Drive("discard", router.BackgroundDeleter.RunOnceAsync, QueuePace, time, logger);
         parts.Drive("writes", router.WatchWritesAsync, QueuePace, time, logger);
@@ -80,7 +83,7 @@ internal static class S3Front
 
 /// <summary>What the S3 front of a process stands on. Immutable.</summary>
 /// <param name="Catalogue">Tells what blobs there are.</param>
-internal sealed record S3FrontSetup(
+internal sealed record S3ComponentSetup(
     GatewayOptions Options,
     ICredentialStore Accounts,
     BlobRouter Router,
@@ -98,4 +101,4 @@ internal sealed record S3FrontSetup(
 }
 
 /// <param name="Consistency">Compares names with blobs.</param>
-internal sealed record OpenFront(S3Gateway Gateway, ConsistencyJobs Consistency);
+internal sealed record OpenS3(S3Gateway Gateway, ConsistencyJobs Consistency);

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Ambry.Integration.Tests.Host;
 
 /// <summary>What a gateway makes of changes that it is told of one by one.</summary>
-public sealed class CredentialBookTests
+public sealed class CredentialCacheTests
 {
     private static readonly string[] Keys = ["k1", "k2", "k3", "k4"];
     private static readonly string[] Users = ["ann", "bob"];
@@ -19,7 +19,7 @@ public sealed class CredentialBookTests
     public async Task Change_by_change_it_comes_to_what_reading_everything_comes_to(int seed)
     {
         var random = new Random(seed);
-        CredentialBook followed = Create();
+        CredentialCache followed = Create();
         for (int step = 0; step < 300; step++)
         {
             HashSet<string> names = [];
@@ -29,7 +29,7 @@ public sealed class CredentialBookTests
             }
 
             await followed.RefreshAsync(_settings, names, default);
-            CredentialBook read = Create();
+            CredentialCache read = Create();
             await read.RefreshAsync(_settings, null, default);
             Describe(followed).ShouldBe(Describe(read), $"seed {seed}, step {step}, {string.Join(' ', names)}");
         }
@@ -38,29 +38,29 @@ public sealed class CredentialBookTests
     [Fact]
     public async Task Everything_read_again_leaves_nothing_of_before()
     {
-        CredentialBook book = Create();
+        CredentialCache cache = Create();
         await PutKeyAsync("k1", null, isEnabled: true);
         await PutUserAsync("ann");
-        await book.RefreshAsync(_settings, null, default);
-        (book.Find("k1") is null, book.FindOwner("ann") is null).ShouldBe((false, false));
+        await cache.RefreshAsync(_settings, null, default);
+        (cache.Find("k1") is null, cache.FindOwner("ann") is null).ShouldBe((false, false));
 
         await _settings.DeleteAsync("credential/k1", null, default);
         await _settings.DeleteAsync("user/ann", null, default);
-        await book.RefreshAsync(_settings, null, default);
-        (book.Find("k1"), book.FindOwner("ann")).ShouldBe((null, null));
+        await cache.RefreshAsync(_settings, null, default);
+        (cache.Find("k1"), cache.FindOwner("ann")).ShouldBe((null, null));
     }
 
-    private static CredentialBook Create() => new(
+    private static CredentialCache Create() => new(
         new RootCredentials("ROOTKEY", "rootsecret-of-16", FromEnvironment: true),
         "owner",
         "Owner",
         SecretSeal.None,
         NullLogger.Instance);
 
-    private static string Describe(CredentialBook book) => string.Join(
+    private static string Describe(CredentialCache cache) => string.Join(
         ", ",
-        Keys.Select(key => $"{key}: {book.Find(key)?.Principal.Account}")
-            .Concat(Users.Select(user => $"{user}: {book.FindOwner(user)?.DisplayName}")));
+        Keys.Select(key => $"{key}: {cache.Find(key)?.Principal.Account}")
+            .Concat(Users.Select(user => $"{user}: {cache.FindOwner(user)?.DisplayName}")));
 
     private async Task<string> ChangeAsync(Random random)
     {

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Serving;
 
 /// <summary>The listeners of this process that clients connect to, drained together. Not thread safe.</summary>
-internal sealed class FrontListeners(LogLevel level) : IAsyncDisposable
+internal sealed class GatewayListeners(LogLevel level) : IAsyncDisposable
 {
     private readonly List<Front> _fronts = [];
     private readonly List<string> _places = [];
@@ -56,7 +56,7 @@ internal sealed class FrontListeners(LogLevel level) : IAsyncDisposable
     {
         ListenerCertificate? certificate = await ListenerCertificate.TryLoadAsync(s3.Tls, token);
         WebApplication app = HttpServers.Create(
-            s3.Listen, S3Front.ConfigureKestrel, level, certificate, S3Front.Places);
+            s3.Listen, S3Component.ConfigureKestrel, level, certificate, S3Component.Places);
         _fronts.Add(new Front(app, limit => HttpServers.DrainAsync(app, limit)));
         app.Run(answer);
         await HttpServers.StartAsync(app, s3.Listen, ServerSettings.S3Listen.Name, token);

@@ -9,29 +9,29 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Ambry.Integration.Tests.Host;
 
 /// <summary>Owners beside the root owner: what operators do with them, and what gateways make of them.</summary>
-public sealed class UserDeskTests
+public sealed class UserServiceTests
 {
     private readonly ModelMetadataStore _mapping = new(shardCount: 1, defaultWidth: 1);
-    private readonly UserDesk _desk;
-    private readonly CredentialBook _book = new(
+    private readonly UserService _service;
+    private readonly CredentialCache _cache = new(
         new RootCredentials("ROOTKEY", "rootsecret", FromEnvironment: true),
         GatewayOptions.DefaultOwnerId,
         "root",
         SecretSeal.None,
         NullLogger.Instance);
 
-    public UserDeskTests() => _desk = new UserDesk(_mapping, _mapping, SecretSeal.None, TimeProvider.System);
+    public UserServiceTests() => _service = new UserService(_mapping, _mapping, SecretSeal.None, TimeProvider.System);
 
     [Fact]
     public async Task A_new_user_is_accepted_with_its_key_and_acts_for_itself()
     {
         CredentialRecord key = await AddAsync("ann");
-        await _book.RefreshAsync(_mapping, null, default);
+        await _cache.RefreshAsync(_mapping, null, default);
 
-        _book.Find(key.AccessKey)!.Principal.Account.ShouldBe("ann");
-        _book.FindOwner("ann")!.DisplayName.ShouldBe("Ann");
-        _book.FindOwner("ann")!.AccountId.ShouldMatch("^[0-9]{12}$");
-        UserHoldings listed = (await _desk.ListAsync(default)).ShouldHaveSingleItem();
+        _cache.Find(key.AccessKey)!.Principal.Account.ShouldBe("ann");
+        _cache.FindOwner("ann")!.DisplayName.ShouldBe("Ann");
+        _cache.FindOwner("ann")!.AccountId.ShouldMatch("^[0-9]{12}$");
+        UserHoldings listed = (await _service.ListAsync(default)).ShouldHaveSingleItem();
         listed.User.Email.ShouldBe("ann@example.com");
         listed.AccessKeys.ShouldBe([key.AccessKey]);
     }
@@ -54,28 +54,28 @@ public sealed class UserDeskTests
     public async Task What_somebody_has_already_is_refused_and_leaves_nothing(
         string id, string accountId, string accessKey, string fault)
     {
-        await _desk.AddAsync(
+        await _service.AddAsync(
             new NewUser("ann", "111111111111", "", ""), new NewCredential("ann-key", "ann-secret"), default);
 
-        (UserRecord? user, _, DeskAnswer answer) = await _desk.AddAsync(
+        (UserRecord? user, _, ServiceResult answer) = await _service.AddAsync(
             new NewUser(id, accountId, "", ""), new NewCredential(accessKey, "bob-secret"), default);
 
         user.ShouldBeNull();
         answer.Fault.ShouldBe(fault);
-        (await _desk.ListAsync(default)).Count.ShouldBe(1);
+        (await _service.ListAsync(default)).Count.ShouldBe(1);
     }
 
     [Fact]
     public async Task Of_users_that_are_added_at_once_one_gets_an_account_id()
     {
-        var added = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => _desk.AddAsync(
+        var added = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => _service.AddAsync(
             new NewUser($"user{i}", "111111111111", "", ""), new NewCredential(null, null), default).AsTask()));
 
         added.Count(one => one.Answer.Fault is null).ShouldBe(1);
-        UserHoldings only = (await _desk.ListAsync(default)).ShouldHaveSingleItem();
-        (await _desk.RemoveAsync(only.User.Id, null, default)).Fault.ShouldBeNull();
+        UserHoldings only = (await _service.ListAsync(default)).ShouldHaveSingleItem();
+        (await _service.RemoveAsync(only.User.Id, null, default)).Fault.ShouldBeNull();
         (await _mapping.ListAsync("account/", default)).ShouldBeEmpty();
-        (await _desk.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
+        (await _service.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
             .Answer.Fault.ShouldBeNull();
     }
 
@@ -83,7 +83,7 @@ public sealed class UserDeskTests
     public async Task A_number_that_was_taken_for_a_user_who_never_came_is_free()
     {
         await _mapping.PutAsync("account/111111111111", "gone"u8.ToArray(), null, default);
-        (await _desk.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
+        (await _service.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
             .Answer.Fault.ShouldBeNull();
     }
 
@@ -94,32 +94,32 @@ public sealed class UserDeskTests
         await AddAsync("bob");
         await _mapping.CreateBucketAsync("first", "ann", "us-east-1", 0, DateTimeOffset.UnixEpoch, default);
 
-        (await _desk.RemoveAsync("ann", null, default)).Fault.ShouldNotBeNull()
+        (await _service.RemoveAsync("ann", null, default)).Fault.ShouldNotBeNull()
             .ShouldContain("owns 1 bucket(s) (first)");
-        (await _desk.RemoveAsync("ann", "nobody", default)).Fault.ShouldNotBeNull().ShouldContain("nobody");
-        (await _desk.RemoveAsync("ann", "ann", default)).Fault.ShouldNotBeNull();
-        await _book.RefreshAsync(_mapping, null, default);
-        _book.Find(key.AccessKey).ShouldNotBeNull();
+        (await _service.RemoveAsync("ann", "nobody", default)).Fault.ShouldNotBeNull().ShouldContain("nobody");
+        (await _service.RemoveAsync("ann", "ann", default)).Fault.ShouldNotBeNull();
+        await _cache.RefreshAsync(_mapping, null, default);
+        _cache.Find(key.AccessKey).ShouldNotBeNull();
 
-        (await _desk.RemoveAsync("ann", "bob", default)).Fault.ShouldBeNull();
-        await _book.RefreshAsync(_mapping, null, default);
-        _book.Find(key.AccessKey).ShouldBeNull();
-        _book.FindOwner("ann").ShouldBeNull();
+        (await _service.RemoveAsync("ann", "bob", default)).Fault.ShouldBeNull();
+        await _cache.RefreshAsync(_mapping, null, default);
+        _cache.Find(key.AccessKey).ShouldBeNull();
+        _cache.FindOwner("ann").ShouldBeNull();
         (await _mapping.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe("bob");
 
-        (await _desk.RemoveAsync("bob", UserDesk.RootName, default)).Fault.ShouldBeNull();
+        (await _service.RemoveAsync("bob", UserService.RootName, default)).Fault.ShouldBeNull();
         (await _mapping.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe(GatewayOptions.DefaultOwnerId);
-        (await _desk.ListAsync(default)).ShouldBeEmpty();
+        (await _service.ListAsync(default)).ShouldBeEmpty();
     }
 
     [Fact]
     public async Task A_key_goes_with_its_user_and_needs_one()
     {
-        var keys = new CredentialDesk(_mapping, SecretSeal.None, TimeProvider.System);
+        var keys = new CredentialService(_mapping, SecretSeal.None, TimeProvider.System);
         await AddAsync("ann");
         CredentialRecord second = (await keys.CreateAsync(
             new NewCredential(null, null) { UserId = "ann" }, default)).Record!;
-        (await _desk.RemoveAsync("ann", null, default)).Fault.ShouldBeNull();
+        (await _service.RemoveAsync("ann", null, default)).Fault.ShouldBeNull();
 
         (await keys.ListAsync(default)).ShouldBeEmpty();
         (await keys.CreateAsync(new NewCredential(null, null) { UserId = "ann" }, default)).Answer.Fault
@@ -127,8 +127,8 @@ public sealed class UserDeskTests
 
         // Left behind by somebody who made it at the same time.
         await _mapping.PutAsync(second.SettingName, second.ToJson(), null, default);
-        await _book.RefreshAsync(_mapping, null, default);
-        _book.Find(second.AccessKey).ShouldBeNull();
+        await _cache.RefreshAsync(_mapping, null, default);
+        _cache.Find(second.AccessKey).ShouldBeNull();
     }
 
     [Theory]
@@ -141,7 +141,7 @@ public sealed class UserDeskTests
     private async Task<CredentialRecord> AddAsync(string id)
     {
         string name = char.ToUpperInvariant(id[0]) + id[1..];
-        (_, CredentialRecord? key, DeskAnswer answer) = await _desk.AddAsync(
+        (_, CredentialRecord? key, ServiceResult answer) = await _service.AddAsync(
             new NewUser(id, null, name, $"{id}@example.com"), new NewCredential(null, null), default);
         answer.Fault.ShouldBeNull();
         return key!;

@@ -11,7 +11,7 @@ namespace Ambry.Host.Credentials;
 /// The access keys that S3 clients may use, and whom they act for: the root keys of this process, and the keys and
 /// users of the settings as they were last read. A change costs what changed, however many there are. Thread safe.
 /// </summary>
-internal sealed class CredentialBook : ICredentialStore
+internal sealed class CredentialCache : ICredentialStore
 {
     private readonly string _ownerId;
     private readonly string _displayName;
@@ -29,7 +29,7 @@ internal sealed class CredentialBook : ICredentialStore
 
     private volatile FrozenDictionary<string, S3Credential> _roots = FrozenDictionary<string, S3Credential>.Empty;
 
-    public CredentialBook(
+    public CredentialCache(
         RootCredentials root, string ownerId, string displayName, SecretSeal seal, ILogger logger)
     {
         (_ownerId, _displayName, _seal, _logger) = (ownerId, displayName, seal, logger);

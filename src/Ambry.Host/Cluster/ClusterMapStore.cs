@@ -10,7 +10,7 @@ namespace Ambry.Host.Cluster;
 /// The cluster map of this process: kept in its data folder, replaced by newer ones only, each validated whole and
 /// durable before anybody works by it. Thread safe; changes go one after the other.
 /// </summary>
-internal sealed class ClusterMapKeeper : IDisposable
+internal sealed class ClusterMapStore : IDisposable
 {
     public const string FileName = "cluster-map.json";
 
@@ -25,7 +25,7 @@ internal sealed class ClusterMapKeeper : IDisposable
     private volatile string? _splitFault;
     private volatile string? _followFault;
 
-    private ClusterMapKeeper(IDisk disk, ClusterView first, ILogger logger)
+    private ClusterMapStore(IDisk disk, ClusterView first, ILogger logger)
     {
         _disk = disk;
         _logger = logger;
@@ -43,7 +43,7 @@ internal sealed class ClusterMapKeeper : IDisposable
 
     /// <summary>Opens the newer of the kept map and the one that the operator handed over, and keeps it.</summary>
     /// <exception cref="StartupException">There is neither, or one does not hold.</exception>
-    public static async Task<ClusterMapKeeper> OpenAsync(
+    public static async Task<ClusterMapStore> OpenAsync(
         IDisk disk, string? firstFile, DataCenterId dataCenter, ILogger logger, CancellationToken token)
     {
         ClusterView? kept = await disk.TryReadAllAsync(FileName, JsonBytesMax, token) is { } bytes
@@ -60,17 +60,17 @@ internal sealed class ClusterMapKeeper : IDisposable
             (_, null) => kept,
             _ => given.Layout.Version > kept.Layout.Version ? given : kept,
         };
-        var keeper = new ClusterMapKeeper(disk, first, logger);
+        var mapStore = new ClusterMapStore(disk, first, logger);
         if (first != kept)
         {
-            await disk.WriteAtomicAsync(FileName, keeper.Json, token);
+            await disk.WriteAtomicAsync(FileName, mapStore.Json, token);
         }
         else if (given is not null && given.Layout.Version == first.Layout.Version)
         {
-            keeper.NoteSplit(given.Layout);
+            mapStore.NoteSplit(given.Layout);
         }
 
-        return keeper;
+        return mapStore;
     }
 
     /// <summary>

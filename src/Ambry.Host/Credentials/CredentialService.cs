@@ -4,7 +4,7 @@ using Ambry.Metadata;
 namespace Ambry.Host.Credentials;
 
 /// <summary>What operators do with access keys. Stateless over the settings; thread safe.</summary>
-internal sealed class CredentialDesk(ISystemSettings settings, SecretSeal seal, TimeProvider time)
+internal sealed class CredentialService(ISystemSettings settings, SecretSeal seal, TimeProvider time)
 {
     /// <summary>Somebody else changing the same key at once is a rare thing.</summary>
     private const int AttemptsMax = 5;
@@ -17,12 +17,12 @@ internal sealed class CredentialDesk(ISystemSettings settings, SecretSeal seal, 
     /// </summary>
     /// <param name="wanted">Without a fault.</param>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
-    public async ValueTask<(CredentialRecord? Record, DeskAnswer Answer)> CreateAsync(
+    public async ValueTask<(CredentialRecord? Record, ServiceResult Answer)> CreateAsync(
         NewCredential wanted, CancellationToken token)
     {
         if (wanted.UserId is { } user && await settings.FindAsync(UserRecord.Prefix + user, token) is null)
         {
-            return (null, new DeskAnswer($"there is no user {user}"));
+            return (null, new ServiceResult($"there is no user {user}"));
         }
 
         var record = new CredentialRecord(
@@ -37,13 +37,13 @@ internal sealed class CredentialDesk(ISystemSettings settings, SecretSeal seal, 
         (CredentialRecord? stored, string? fault) = await seal.CloseAsync(record, settings, token);
         if (stored is null)
         {
-            return (null, new DeskAnswer(fault));
+            return (null, new ServiceResult(fault));
         }
 
         SettingResult kept = await settings.PutAsync(stored.SettingName, stored.ToJson(), 0, token);
         return kept.Error == MetadataError.None
-            ? (record, DeskAnswer.Done)
-            : (null, DeskAnswer.Of(kept.Error, $"there is an access key {record.AccessKey} already"));
+            ? (record, ServiceResult.Done)
+            : (null, ServiceResult.Of(kept.Error, $"there is an access key {record.AccessKey} already"));
     }
 
     /// <exception cref="IOException">The settings cannot be read just now.</exception>

@@ -8,13 +8,13 @@ namespace Ambry.Host.Credentials;
 /// <summary>
 /// What operators do with the owners beside the root owner. Stateless over the settings and the buckets; thread safe.
 /// </summary>
-internal sealed class UserDesk(
+internal sealed class UserService(
     ISystemSettings settings, IMetadataStore mapping, SecretSeal seal, TimeProvider time)
 {
     /// <summary>How operators name the root owner, who is in no setting.</summary>
     public const string RootName = "root";
 
-    private readonly CredentialDesk _credentials = new(settings, seal, time);
+    private readonly CredentialService _credentials = new(settings, seal, time);
     private readonly AccountNumbers _numbers = new(settings);
 
     /// <summary>
@@ -24,7 +24,7 @@ internal sealed class UserDesk(
     /// <param name="wanted">Without a fault.</param>
     /// <param name="key">Without a fault; whose it is does not matter.</param>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
-    public async ValueTask<(UserRecord? User, CredentialRecord? Key, DeskAnswer Answer)> AddAsync(
+    public async ValueTask<(UserRecord? User, CredentialRecord? Key, ServiceResult Answer)> AddAsync(
         NewUser wanted, NewCredential key, CancellationToken token)
     {
         string id = wanted.Id ?? RandomNumberGenerator.GetHexString(64, lowercase: true);
@@ -36,16 +36,16 @@ internal sealed class UserDesk(
             time.GetUtcNow());
         if (await FindClashAsync(user, key, token) is { } clash)
         {
-            return (null, null, new DeskAnswer(clash));
+            return (null, null, new ServiceResult(clash));
         }
 
-        DeskAnswer kept = await KeepAsync(user, token);
+        ServiceResult kept = await KeepAsync(user, token);
         if (kept.Fault is not null)
         {
             return (null, null, kept);
         }
 
-        (CredentialRecord? made, DeskAnswer answer) = await _credentials.CreateAsync(
+        (CredentialRecord? made, ServiceResult answer) = await _credentials.CreateAsync(
             key with { UserId = user.Id }, token);
         return made is null
             ? (user, null, answer with { Fault = $"user {user.Id} is there, but has no access key: {answer.Fault}" })
@@ -70,17 +70,17 @@ internal sealed class UserDesk(
     /// </summary>
     /// <param name="heir">Who gets its buckets; null refuses to remove who has any.</param>
     /// <exception cref="IOException">The mapping cannot be read just now.</exception>
-    public async ValueTask<DeskAnswer> RemoveAsync(string id, string? heir, CancellationToken token)
+    public async ValueTask<ServiceResult> RemoveAsync(string id, string? heir, CancellationToken token)
     {
         IReadOnlyList<UserHoldings> users = await ListAsync(token);
         if (users.FirstOrDefault(user => user.User.Id == id) is not { } leaving)
         {
-            return new DeskAnswer($"there is no user {id}");
+            return new ServiceResult($"there is no user {id}");
         }
 
         if (heir is not null and not RootName && (heir == id || users.All(user => user.User.Id != heir)))
         {
-            return new DeskAnswer($"there is no other user {heir} to give its buckets to");
+            return new ServiceResult($"there is no other user {heir} to give its buckets to");
         }
 
         if (heir is null && leaving.Buckets.Count > 0)
@@ -93,7 +93,7 @@ internal sealed class UserDesk(
             MetadataError error = await _credentials.DeleteAsync(accessKey, token);
             if (error is not (MetadataError.None or MetadataError.NoSuchKey))
             {
-                return DeskAnswer.Of(error);
+                return ServiceResult.Of(error);
             }
         }
 
@@ -108,28 +108,28 @@ internal sealed class UserDesk(
             await FreeNumbersAsync(leaving.User, token);
         }
 
-        return DeskAnswer.Of(gone.Error);
+        return ServiceResult.Of(gone.Error);
     }
 
     /// <summary>
     /// Takes the numbers, then makes the record, then looks whether the numbers are still its: whoever wanted the
     /// same at the same time may have taken them for nobody's.
     /// </summary>
-    private async ValueTask<DeskAnswer> KeepAsync(UserRecord user, CancellationToken token)
+    private async ValueTask<ServiceResult> KeepAsync(UserRecord user, CancellationToken token)
     {
         foreach (string number in AccountNumbers.Of(user))
         {
             MetadataError error = await _numbers.TakeAsync(number, user.Id, token);
             if (error != MetadataError.None)
             {
-                return DeskAnswer.Of(error, TakenNumber(number));
+                return ServiceResult.Of(error, TakenNumber(number));
             }
         }
 
         SettingResult kept = await settings.PutAsync(user.SettingName, user.ToJson(), 0, token);
         if (kept.Error != MetadataError.None)
         {
-            return DeskAnswer.Of(kept.Error, TakenId(user.Id));
+            return ServiceResult.Of(kept.Error, TakenId(user.Id));
         }
 
         foreach (string number in AccountNumbers.Of(user))
@@ -138,11 +138,11 @@ internal sealed class UserDesk(
             {
                 await settings.DeleteAsync(user.SettingName, kept.Version, token);
                 await FreeNumbersAsync(user, token);
-                return new DeskAnswer(TakenNumber(number));
+                return new ServiceResult(TakenNumber(number));
             }
         }
 
-        return DeskAnswer.Done;
+        return ServiceResult.Done;
     }
 
     private async ValueTask FreeNumbersAsync(UserRecord user, CancellationToken token)
@@ -154,13 +154,13 @@ internal sealed class UserDesk(
     }
 
     /// <summary>Looks again: until its keys were gone, the user could make buckets.</summary>
-    private async ValueTask<DeskAnswer> BequeathAsync(string id, string? heir, CancellationToken token)
+    private async ValueTask<ServiceResult> BequeathAsync(string id, string? heir, CancellationToken token)
     {
         List<BucketRecord> buckets =
             [.. (await mapping.ListBucketsAsync(token)).Where(bucket => bucket.CurrentOwner == id)];
         if (heir is null)
         {
-            return buckets.Count == 0 ? DeskAnswer.Done : HasBuckets(id, [.. buckets.Select(bucket => bucket.Name)]);
+            return buckets.Count == 0 ? ServiceResult.Done : HasBuckets(id, [.. buckets.Select(bucket => bucket.Name)]);
         }
 
         byte[] owner = Encoding.UTF8.GetBytes(heir == RootName ? GatewayOptions.DefaultOwnerId : heir);
@@ -169,11 +169,11 @@ internal sealed class UserDesk(
             BucketResult given = await mapping.SetBucketSettingAsync(bucket, BucketSettings.Owner, owner, token);
             if (given.Error is not (MetadataError.None or MetadataError.NoSuchBucket))
             {
-                return DeskAnswer.Of(given.Error);
+                return ServiceResult.Of(given.Error);
             }
         }
 
-        return DeskAnswer.Done;
+        return ServiceResult.Done;
     }
 
     private async ValueTask<string?> FindClashAsync(UserRecord user, NewCredential key, CancellationToken token)
@@ -207,10 +207,10 @@ internal sealed class UserDesk(
 
     private static string TakenId(string id) => $"there is a user {id} already";
 
-    private static DeskAnswer HasBuckets(string id, IReadOnlyList<string> buckets)
+    private static ServiceResult HasBuckets(string id, IReadOnlyList<string> buckets)
     {
         string names = string.Join(", ", buckets.Take(5)) + (buckets.Count > 5 ? ", …" : "");
-        return new DeskAnswer(
+        return new ServiceResult(
             $"{id} owns {buckets.Count} bucket(s) ({names}): say who gets them with --buckets-to, or delete them");
     }
 }
