@@ -103,7 +103,7 @@ internal sealed class PullRound(
 
     private PullSession? Begin(in AskedPartition asked, ReplicaChanges answer)
     {
-        PullVerdict verdict = PullVerdict.Of(asked.Position, answer);
+        PullDecision verdict = PullDecision.Of(asked.Position, answer);
         if (verdict.Error != PeerError.None)
         {
             if (verdict.Error == PeerError.BadRequest)

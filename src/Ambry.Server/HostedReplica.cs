@@ -220,7 +220,7 @@ internal sealed class HostedReplica(
         {
             State = State,
             MountPath = place.MountPath,
-            Wish = place.State,
+            Request = place.State,
             IsInSync = store is not null && !_isBehind && gaps.Count == 0,
             Gaps = gaps,
             IsDrained = _isDrained,

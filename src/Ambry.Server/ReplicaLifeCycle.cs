@@ -16,11 +16,12 @@ internal static class ReplicaLifeCycle
     public static ReplicaState StateOf(in ReplicaFacts facts) => facts switch
     {
         { IsRemoved: true } => ReplicaState.Dropped,
-        { IsDefect: true } or { Wish: ReplicaState.Error } or { Store: StoreState.Quarantined } => ReplicaState.Error,
-        { Wish: ReplicaState.Dropped } => ReplicaState.Dropped,
-        { Store: not StoreState.Running } or { IsStopped: true } or { Wish: ReplicaState.Offline } =>
+        { IsDefect: true } or { Request: ReplicaState.Error } or { Store: StoreState.Quarantined } =>
+            ReplicaState.Error,
+        { Request: ReplicaState.Dropped } => ReplicaState.Dropped,
+        { Store: not StoreState.Running } or { IsStopped: true } or { Request: ReplicaState.Offline } =>
             ReplicaState.Offline,
-        { Wish: ReplicaState.Inactive } => ReplicaState.Inactive,
+        { Request: ReplicaState.Inactive } => ReplicaState.Inactive,
         { IsBehind: true } => ReplicaState.Bootstrap,
         { IsFirst: true } => ReplicaState.Leader,
         _ => ReplicaState.Standby,
@@ -69,9 +70,9 @@ internal static class ReplicaLifeCycle
     /// <summary>
     /// Whether the layout's change of its wish leaves the replica behind: one that was leaving was sent nothing new.
     /// </summary>
-    public static bool FallsBehind(ReplicaState before, ReplicaState wish) =>
+    public static bool FallsBehind(ReplicaState before, ReplicaState request) =>
         before == ReplicaState.Inactive
-        && wish is ReplicaState.Standby or ReplicaState.Leader or ReplicaState.Bootstrap;
+        && request is ReplicaState.Standby or ReplicaState.Leader or ReplicaState.Bootstrap;
 
     /// <summary>
     /// Whether the data of a replica that the layout has no more may be deleted: only when the operator had said

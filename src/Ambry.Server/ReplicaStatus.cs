@@ -14,7 +14,7 @@ public sealed record ReplicaStatus(
     public string MountPath { get; init; } = "";
 
     /// <summary>What the layout asks for.</summary>
-    public ReplicaState Wish { get; init; }
+    public ReplicaState Request { get; init; }
 
     /// <summary>
     /// Whether it has all that its peers had when it began to catch up, and has passed nothing over since.

@@ -107,18 +107,18 @@ internal static class LifetimeRules
     /// <param name="here">Null when the blob has no records here.</param>
     /// <param name="hasContent">Whether a record can rely on the content that is here.</param>
     /// <param name="there">The other's record.</param>
-    public static MergeVerdict Merge(in BlobState? here, bool hasContent, in StoreEntry there)
+    public static MergeDecision Merge(in BlobState? here, bool hasContent, in StoreEntry there)
     {
         if (here is not { } state)
         {
             return there.Kind == StoreRecordKind.Delete
-                ? MergeVerdict.Write(StoreRecordKind.Delete, UnixMillis.Never)
-                : MergeVerdict.Ignore(StoreError.NotFound);
+                ? MergeDecision.Write(StoreRecordKind.Delete, UnixMillis.Never)
+                : MergeDecision.Ignore(StoreError.NotFound);
         }
 
         if (there.LifeVersion < state.LifeVersion)
         {
-            return MergeVerdict.Ignore(StoreError.LifeVersionConflict);
+            return MergeDecision.Ignore(StoreError.LifeVersionConflict);
         }
 
         bool isNewLife = there.LifeVersion > state.LifeVersion;
@@ -129,21 +129,21 @@ internal static class LifetimeRules
 
         if (there.Kind == StoreRecordKind.Delete)
         {
-            return MergeVerdict.Write(StoreRecordKind.Delete, SayLater(state, there));
+            return MergeDecision.Write(StoreRecordKind.Delete, SayLater(state, there));
         }
 
         long expires = Later(state.ExpiresAtMillis, UnixMillis.From(there.ExpiresAt));
         if (!isNewLife && expires == state.ExpiresAtMillis)
         {
-            return MergeVerdict.Ignore(StoreError.AlreadyUpdated);
+            return MergeDecision.Ignore(StoreError.AlreadyUpdated);
         }
 
         if (!hasContent)
         {
-            return MergeVerdict.Ignore(StoreError.NotFound);
+            return MergeDecision.Ignore(StoreError.NotFound);
         }
 
-        return MergeVerdict.Write(
+        return MergeDecision.Write(
             isNewLife && there.Kind != StoreRecordKind.TtlUpdate ? StoreRecordKind.Undelete : StoreRecordKind.TtlUpdate,
             expires);
     }
@@ -152,16 +152,16 @@ internal static class LifetimeRules
     /// A later expiry is written with the tombstone once more, which keeps its time: the retention counts from the
     /// deletion. Without content there is nothing to undelete, and the content comes with its own expiry.
     /// </summary>
-    private static MergeVerdict MergeIntoTombstone(in BlobState state, bool hasContent, in StoreEntry there)
+    private static MergeDecision MergeIntoTombstone(in BlobState state, bool hasContent, in StoreEntry there)
     {
         long? said = ExpirySaidBy(there);
         bool isLater = said is { } expires && Later(state.ExpiresAtMillis, expires) != state.ExpiresAtMillis;
         return isLater && hasContent
-            ? MergeVerdict.Write(StoreRecordKind.Delete, SayLater(state, there)) with
+            ? MergeDecision.Write(StoreRecordKind.Delete, SayLater(state, there)) with
             {
                 DeletedAtMillis = state.Newest.TimeMillis,
             }
-            : MergeVerdict.Ignore(StoreError.Deleted);
+            : MergeDecision.Ignore(StoreError.Deleted);
     }
 
     /// <summary>What a DELETE written here has to say, so that the one it supersedes may go.</summary>
@@ -188,11 +188,11 @@ internal static class LifetimeRules
 /// <param name="Kind">What to write, with the life version of the other's record.</param>
 /// <param name="ExpiresAtMillis">For a DELETE in the form of <see cref="TombstoneExpiry"/>.</param>
 /// <param name="DeletedAtMillis">When a DELETE is to have happened; null for the time of the other's record.</param>
-internal readonly record struct MergeVerdict(
+internal readonly record struct MergeDecision(
     StoreError Error, StoreRecordKind Kind, long ExpiresAtMillis, long? DeletedAtMillis = null)
 {
-    public static MergeVerdict Write(StoreRecordKind kind, long expiresAtMillis) =>
+    public static MergeDecision Write(StoreRecordKind kind, long expiresAtMillis) =>
         new(StoreError.None, kind, expiresAtMillis);
 
-    public static MergeVerdict Ignore(StoreError error) => new(error, default, default);
+    public static MergeDecision Ignore(StoreError error) => new(error, default, default);
 }

@@ -75,7 +75,7 @@ internal sealed class ReplicaWriter(
             request.Properties.ExpiresAt,
             request.Content.Length,
             ContentCrc: 0);
-        MergeVerdict verdict = await MergeAsync(here, there, token);
+        MergeDecision verdict = await MergeAsync(here, there, token);
         if (verdict.Error == StoreError.NotFound)
         {
             if (!seal.HasRoomForReplicated(request.Content.Length))
@@ -102,7 +102,7 @@ internal sealed class ReplicaWriter(
 
     private async ValueTask<StoreError> ApplyLockedAsync(StoreEntry entry, CancellationToken token)
     {
-        MergeVerdict verdict = await MergeAsync(await data.FindStateAsync(entry.Id, token), entry, token);
+        MergeDecision verdict = await MergeAsync(await data.FindStateAsync(entry.Id, token), entry, token);
         StoreError error = verdict.Error == StoreError.None ? await AppendAsync(verdict, entry) : verdict.Error;
         if (error == StoreError.None && verdict.Kind == StoreRecordKind.Delete
             && services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
@@ -138,7 +138,7 @@ internal sealed class ReplicaWriter(
             : error;
     }
 
-    private async ValueTask<MergeVerdict> MergeAsync(BlobState? here, StoreEntry there, CancellationToken token)
+    private async ValueTask<MergeDecision> MergeAsync(BlobState? here, StoreEntry there, CancellationToken token)
     {
         // Erased content is normally past its retention, but the retention may have been raised since.
         bool hasContent = here is { } state
@@ -147,7 +147,7 @@ internal sealed class ReplicaWriter(
         return LifetimeRules.Merge(here, hasContent, there);
     }
 
-    private ValueTask<StoreError> AppendAsync(in MergeVerdict verdict, in StoreEntry entry)
+    private ValueTask<StoreError> AppendAsync(in MergeDecision verdict, in StoreEntry entry)
     {
         long time = UnixMillis.From(entry.OperationTime);
         return verdict.Kind == StoreRecordKind.Delete

@@ -13,7 +13,7 @@ public static class ClusterPlanner
 
     /// <summary>A layout of a new cluster, both versions 1.</summary>
     public static ClusterLayoutResult Create(
-        string clusterName, IReadOnlyList<DatacenterLayout> datacenters, PartitionWish partitions)
+        string clusterName, IReadOnlyList<DatacenterLayout> datacenters, PartitionRequest partitions)
     {
         var layout = new ClusterLayout(
             new HardwareLayout(clusterName, 1, datacenters), new PartitionLayout(clusterName, 0, []));
@@ -147,24 +147,24 @@ public static class ClusterPlanner
     /// Makes partitions with ids above those there are, each with its replicas in every data centre. Those there are
     /// stay where they are.
     /// </summary>
-    public static ClusterLayoutResult AddPartitions(ClusterLayout layout, PartitionWish wish)
+    public static ClusterLayoutResult AddPartitions(ClusterLayout layout, PartitionRequest request)
     {
         var faults = new List<string>();
-        Check(wish, faults);
-        var board = new PlacementBoard(layout);
+        Check(request, faults);
+        var planState = new PlacementState(layout);
         var added = new List<PartitionEntry>();
         IReadOnlyList<PartitionEntry> there = layout.PartitionLayout.Partitions;
         long id = there.Count == 0 ? 0 : there.Max(p => (long)p.Id) + 1;
-        while (faults.Count == 0 && added.Count < wish.Count)
+        while (faults.Count == 0 && added.Count < request.Count)
         {
             var replicas = new List<ReplicaEntry>();
             foreach (DatacenterLayout datacenter in layout.HardwareLayout.Datacenters)
             {
-                PlaceIn(board, datacenter.Name, wish, replicas, faults, added.Count);
+                PlaceIn(planState, datacenter.Name, request, replicas, faults, added.Count);
             }
 
             added.Add(new PartitionEntry(
-                (uint)id++, wish.PartitionClass, PartitionState.ReadWrite, wish.ReplicaCapacityBytes, replicas));
+                (uint)id++, request.PartitionClass, PartitionState.ReadWrite, request.ReplicaCapacityBytes, replicas));
         }
 
         return faults.Count > 0
@@ -184,22 +184,22 @@ public static class ClusterPlanner
         }
 
         var faults = new List<string>();
-        var board = new PlacementBoard(layout);
+        var planState = new PlacementState(layout);
         var all = new List<PartitionEntry>();
         foreach (PartitionEntry partition in layout.PartitionLayout.Partitions)
         {
             var replicas = new List<ReplicaEntry>(partition.Replicas);
-            List<NodeSlot> nodes = [.. replicas.Select(r => board.FindDisk(r)!.Node)];
+            List<NodeSlot> nodes = [.. replicas.Select(r => planState.FindDisk(r)!.Node)];
             var kept = nodes.Where(n => n.Datacenter == datacenter).ToList();
             while (kept.Count < replicasPerPartition && faults.Count < MaxFaults)
             {
-                if (board.FindBest(datacenter, partition.ReplicaCapacityInBytes, kept, []) is not { } disk)
+                if (planState.FindBest(datacenter, partition.ReplicaCapacityInBytes, kept, []) is not { } disk)
                 {
                     faults.Add($"partition {partition.Id}: {NoRoom(datacenter, partition.ReplicaCapacityInBytes)}");
                     break;
                 }
 
-                board.Take(disk, partition.ReplicaCapacityInBytes, nodes);
+                planState.Take(disk, partition.ReplicaCapacityInBytes, nodes);
                 kept.Add(disk.Node);
                 nodes.Add(disk.Node);
                 replicas.Add(EntryOn(disk));
@@ -285,19 +285,19 @@ public static class ClusterPlanner
     private static string Listed(uint[] partitions) => string.Join(", ", partitions.Take(MaxListed))
         + (partitions.Length > MaxListed ? $" and {partitions.Length - MaxListed} more" : "");
 
-    private static void Check(PartitionWish wish, List<string> faults)
+    private static void Check(PartitionRequest request, List<string> faults)
     {
-        if (wish.Count is < 1 or > ClusterLayoutRules.MaxPartitions)
+        if (request.Count is < 1 or > ClusterLayoutRules.MaxPartitions)
         {
             faults.Add($"partitions: must be 1 to {ClusterLayoutRules.MaxPartitions}");
         }
 
-        if (wish.ReplicasPerDatacenter is < 1 or > ClusterLayoutRules.MaxReplicasPerPartition)
+        if (request.ReplicasPerDatacenter is < 1 or > ClusterLayoutRules.MaxReplicasPerPartition)
         {
             faults.Add($"replicas: must be 1 to {ClusterLayoutRules.MaxReplicasPerPartition}");
         }
 
-        if (wish.ReplicaCapacityBytes is < ClusterLayoutRules.MinReplicaBytes or > ClusterLayoutRules.MaxReplicaBytes)
+        if (request.ReplicaCapacityBytes is < ClusterLayoutRules.MinReplicaBytes or > ClusterLayoutRules.MaxReplicaBytes)
         {
             faults.Add($"partition capacity: must be {ClusterLayoutRules.MinReplicaBytes} to "
                 + $"{ClusterLayoutRules.MaxReplicaBytes} bytes");
@@ -305,25 +305,25 @@ public static class ClusterPlanner
     }
 
     private static void PlaceIn(
-        PlacementBoard board,
+        PlacementState planState,
         string datacenter,
-        PartitionWish wish,
+        PartitionRequest request,
         List<ReplicaEntry> replicas,
         List<string> faults,
         int placed)
     {
         var kept = new List<NodeSlot>();
-        NodeSlot[] elsewhere = [.. replicas.Select(r => board.FindDisk(r)!.Node)];
-        for (int i = 0; i < wish.ReplicasPerDatacenter; i++)
+        NodeSlot[] elsewhere = [.. replicas.Select(r => planState.FindDisk(r)!.Node)];
+        for (int i = 0; i < request.ReplicasPerDatacenter; i++)
         {
-            if (board.FindBest(datacenter, wish.ReplicaCapacityBytes, kept, []) is not { } disk)
+            if (planState.FindBest(datacenter, request.ReplicaCapacityBytes, kept, []) is not { } disk)
             {
-                faults.Add($"after {placed} of {wish.Count} partitions, for replica {i + 1} of "
-                    + $"{wish.ReplicasPerDatacenter}: {NoRoom(datacenter, wish.ReplicaCapacityBytes)}");
+                faults.Add($"after {placed} of {request.Count} partitions, for replica {i + 1} of "
+                    + $"{request.ReplicasPerDatacenter}: {NoRoom(datacenter, request.ReplicaCapacityBytes)}");
                 return;
             }
 
-            board.Take(disk, wish.ReplicaCapacityBytes, [.. elsewhere, .. kept]);
+            planState.Take(disk, request.ReplicaCapacityBytes, [.. elsewhere, .. kept]);
             kept.Add(disk.Node);
             replicas.Add(EntryOn(disk));
         }

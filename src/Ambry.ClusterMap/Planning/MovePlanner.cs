@@ -14,8 +14,8 @@ public static class MovePlanner
     /// </summary>
     public static MovePlan Decommission(ClusterLayout layout, DataNodeId node)
     {
-        var board = new PlacementBoard(layout);
-        if (board.FindNode(node) is not { } leaving)
+        var planState = new PlacementState(layout);
+        if (planState.FindNode(node) is not { } leaving)
         {
             return new MovePlan([], ClusterPlanner.Unknown(node).Faults);
         }
@@ -32,7 +32,7 @@ public static class MovePlanner
             }
             else if (replica is not null && partition.Replicas.All(r => r.Replaces != node))
             {
-                PlanOne(board, partition, replica, leaving, moves, faults);
+                PlanOne(planState, partition, replica, leaving, moves, faults);
             }
         }
 
@@ -53,7 +53,7 @@ public static class MovePlanner
     }
 
     private static void PlanOne(
-        PlacementBoard board,
+        PlacementState planState,
         PartitionEntry partition,
         ReplicaEntry replica,
         NodeSlot leaving,
@@ -61,9 +61,9 @@ public static class MovePlanner
         List<string> faults)
     {
         NodeSlot[] others = [.. partition.Replicas
-            .Select(r => board.FindDisk(r)!.Node)
+            .Select(r => planState.FindDisk(r)!.Node)
             .Where(n => n != leaving && n.Datacenter == leaving.Datacenter)];
-        DiskSlot? to = board.FindBest(leaving.Datacenter, partition.ReplicaCapacityInBytes, others, [leaving]);
+        DiskSlot? to = planState.FindBest(leaving.Datacenter, partition.ReplicaCapacityInBytes, others, [leaving]);
         if (to is null)
         {
             faults.Add(
@@ -72,7 +72,7 @@ public static class MovePlanner
             return;
         }
 
-        board.Take(to, partition.ReplicaCapacityInBytes, others);
+        planState.Take(to, partition.ReplicaCapacityInBytes, others);
         moves.Add(new ReplicaMove(
             new PartitionId(partition.Id),
             leaving.Id,

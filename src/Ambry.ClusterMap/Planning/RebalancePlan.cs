@@ -9,7 +9,7 @@ namespace Ambry.ClusterMap.Planning;
 /// </summary>
 internal sealed class RebalancePlan
 {
-    private readonly PlacementBoard _board;
+    private readonly PlacementState _planState;
     private readonly int _maxMoves;
     private readonly Dictionary<DiskSlot, List<Held>> _byDisk = [];
     private readonly Dictionary<DiskSlot, long> _load = [];
@@ -17,9 +17,9 @@ internal sealed class RebalancePlan
 
     public RebalancePlan(ClusterLayout layout, int maxMoves)
     {
-        _board = new PlacementBoard(layout);
+        _planState = new PlacementState(layout);
         _maxMoves = maxMoves;
-        foreach (DiskSlot disk in layout.HardwareLayout.Datacenters.SelectMany(d => _board.DisksIn(d.Name)))
+        foreach (DiskSlot disk in layout.HardwareLayout.Datacenters.SelectMany(d => _planState.DisksIn(d.Name)))
         {
             _byDisk.Add(disk, []);
             _load.Add(disk, disk.UsedBytes);
@@ -45,7 +45,7 @@ internal sealed class RebalancePlan
                 continue;
             }
 
-            DiskSlot? to = _board.FindBest(held.Disk.Node.Datacenter, held.Bytes, others, [held.Disk.Node]);
+            DiskSlot? to = _planState.FindBest(held.Disk.Node.Datacenter, held.Bytes, others, [held.Disk.Node]);
             if (to is not null && others.Count(n => n.Rack == to.Node.Rack) < here)
             {
                 Move(held, to, "another replica is in the same rack");
@@ -110,7 +110,7 @@ internal sealed class RebalancePlan
         DiskSlot from = held.Disk;
         Moves.Add(new ReplicaMove(
             held.Partition.Id, from.Node.Id, from.MountPath, to.Node.Id, to.MountPath, reason));
-        _board.Take(to, held.Bytes, OthersOf(held));
+        _planState.Take(to, held.Bytes, OthersOf(held));
         _load[from] -= held.Bytes;
         _load[to] += held.Bytes;
         _byDisk[from].Remove(held);
@@ -135,7 +135,7 @@ internal sealed class RebalancePlan
         };
         foreach (ReplicaEntry replica in partition.Replicas)
         {
-            if (_board.FindDisk(replica) is { } disk)
+            if (_planState.FindDisk(replica) is { } disk)
             {
                 bool mayMove = replica.ReplicaState is ReplicaState.Standby or ReplicaState.Leader
                     && _byDisk.ContainsKey(disk);

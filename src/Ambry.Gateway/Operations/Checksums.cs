@@ -62,8 +62,8 @@ internal static class Checksums
             return trailing;
         }
 
-        var wish = call.Header("x-amz-sdk-checksum-algorithm") ?? call.Header(AlgorithmHeader);
-        return wish is null ? OfPresigned(call) : Parse(wish.Trim());
+        var request = call.Header("x-amz-sdk-checksum-algorithm") ?? call.Header(AlgorithmHeader);
+        return request is null ? OfPresigned(call) : Parse(request.Trim());
     }
 
     // The value was made over an empty body and is no promise, but it tells which algorithm the client thinks of.

@@ -64,10 +64,10 @@ internal static class ClusterMapRoutes
     {
         int status = answer.Verdict switch
         {
-            MapVerdict.Taken or MapVerdict.Known => StatusCodes.Status200OK,
-            MapVerdict.Outdated or MapVerdict.Split => StatusCodes.Status409Conflict,
-            MapVerdict.Invalid => StatusCodes.Status400BadRequest,
-            MapVerdict.Unavailable => StatusCodes.Status503ServiceUnavailable,
+            MapResult.Taken or MapResult.Known => StatusCodes.Status200OK,
+            MapResult.Outdated or MapResult.Split => StatusCodes.Status409Conflict,
+            MapResult.Invalid => StatusCodes.Status400BadRequest,
+            MapResult.Unavailable => StatusCodes.Status503ServiceUnavailable,
             _ => StatusCodes.Status500InternalServerError,
         };
         call.Context.Response.Headers.ETag = Quote(answer.Version);

@@ -48,7 +48,7 @@ internal static class MappingRoutes
             MappingChange done = await change(new ShardProgress(job), token);
             return done.Failure is { } failure
                 ? throw new IOException(failure)
-                : new JobVerdict(IsClean: true, $"{done.DoneShards.Count} shards");
+                : new JobResult(IsClean: true, $"{done.DoneShards.Count} shards");
         };
 
     private static async Task StatusAsync(AdminCall call, ShardedMetadataStore? store, IMappingAdmin? admin)

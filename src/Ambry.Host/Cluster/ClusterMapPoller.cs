@@ -37,7 +37,7 @@ internal sealed class ClusterMapPoller(
         }
 
         MapAnswer answer = await mapStore.OfferAsync(response.Json, node.ToString(), editedFrom: null, token);
-        return answer.Verdict == MapVerdict.Taken ? 1 : 0;
+        return answer.Verdict == MapResult.Taken ? 1 : 0;
     }
 
     private static IEnumerable<DataNodeId> DataNodesOf(ClusterLayout layout) =>

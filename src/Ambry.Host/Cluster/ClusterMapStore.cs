@@ -100,20 +100,20 @@ internal sealed class ClusterMapStore : IDisposable
             if (!TryParse(json, present, out ClusterView? next, out IReadOnlyList<string> faults))
             {
                 Log.MapRefused(_logger, source, string.Join("; ", faults));
-                return new MapAnswer(MapVerdict.Invalid, version, 0, faults);
+                return new MapAnswer(MapResult.Invalid, version, 0, faults);
             }
 
             long offered = next!.Layout.Version;
             if (offered == version)
             {
-                MapVerdict verdict = NoteSplit(next.Layout) ? MapVerdict.Split : MapVerdict.Known;
+                MapResult verdict = NoteSplit(next.Layout) ? MapResult.Split : MapResult.Known;
                 return new MapAnswer(verdict, version, offered, []);
             }
 
             // A node that missed earlier pushes may skip them: what the edit began with was made from its own.
             if (offered < version || editedFrom < version)
             {
-                return new MapAnswer(MapVerdict.Outdated, version, offered, []);
+                return new MapAnswer(MapResult.Outdated, version, offered, []);
             }
 
             if (agree is not null && await agree(next.Layout) is { } refusal)
@@ -122,7 +122,7 @@ internal sealed class ClusterMapStore : IDisposable
             }
 
             await TakeAsync(next, token);
-            return new MapAnswer(MapVerdict.Taken, offered, offered, []);
+            return new MapAnswer(MapResult.Taken, offered, offered, []);
         }
         finally
         {

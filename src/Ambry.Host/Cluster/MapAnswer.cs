@@ -1,7 +1,7 @@
 namespace Ambry.Host.Cluster;
 
 /// <summary>What became of a cluster map that somebody offered.</summary>
-internal enum MapVerdict
+internal enum MapResult
 {
     /// <summary>It is kept and in force.</summary>
     Taken,
@@ -25,4 +25,4 @@ internal enum MapVerdict
 /// <param name="Version">Of the map in force now.</param>
 /// <param name="Offered">Of the map that was offered; 0 when it could not be read.</param>
 /// <param name="Faults">Why it is invalid, or cannot be decided.</param>
-internal sealed record MapAnswer(MapVerdict Verdict, long Version, long Offered, IReadOnlyList<string> Faults);
+internal sealed record MapAnswer(MapResult Verdict, long Version, long Offered, IReadOnlyList<string> Faults);

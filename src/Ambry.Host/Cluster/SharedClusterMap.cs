@@ -35,7 +35,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         }
 
         MapAnswer answer = await mapStore.OfferAsync(json, "The mapping", editedFrom: null, token);
-        if (answer.Verdict == MapVerdict.Outdated)
+        if (answer.Verdict == MapResult.Outdated)
         {
             await PublishAsync(setting.Version, token);
         }
@@ -119,7 +119,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
 
             if (present.Version > editedFrom)
             {
-                return new MapAnswer(MapVerdict.Outdated, present.Version, next.Version, []);
+                return new MapAnswer(MapResult.Outdated, present.Version, next.Version, []);
             }
         }
 
@@ -128,9 +128,9 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         {
             MetadataError.None => null,
             MetadataError.PreconditionFailed => new MapAnswer(
-                MapVerdict.Outdated, mapStore.Live.Current.Layout.Version, next.Version, []),
+                MapResult.Outdated, mapStore.Live.Current.Layout.Version, next.Version, []),
             MetadataError.TooLarge => new MapAnswer(
-                MapVerdict.Invalid, mapStore.Live.Current.Layout.Version, next.Version, ["the map is too long"]),
+                MapResult.Invalid, mapStore.Live.Current.Layout.Version, next.Version, ["the map is too long"]),
             _ => Unavailable($"{put.Error}; whether the map was changed is not known"),
         };
     }
@@ -156,7 +156,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
     }
 
     private MapAnswer Unavailable(string fault) => new(
-        MapVerdict.Unavailable,
+        MapResult.Unavailable,
         mapStore.Live.Current.Layout.Version,
         0,
         [$"the mapping, where the map is kept, does not answer: {fault}"]);

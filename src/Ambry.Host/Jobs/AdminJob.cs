@@ -85,7 +85,7 @@ internal enum JobOutcome
 internal sealed record JobEnd(JobOutcome Outcome, string Line, DateTimeOffset At);
 
 /// <summary>Does the work of a job, and answers how it ended.</summary>
-internal delegate Task<JobVerdict> JobWork(AdminJob job, CancellationToken token);
+internal delegate Task<JobResult> JobWork(AdminJob job, CancellationToken token);
 
 /// <param name="IsClean">False when what the job found is not as it should be.</param>
-internal readonly record struct JobVerdict(bool IsClean, string Line);
+internal readonly record struct JobResult(bool IsClean, string Line);

@@ -83,7 +83,7 @@ internal sealed class AdminJobs(TimeProvider time, IIdSource ids, ILogger logger
         JobEnd end;
         try
         {
-            JobVerdict verdict = await work(job, stop.Token);
+            JobResult verdict = await work(job, stop.Token);
             JobOutcome outcome = verdict.IsClean ? JobOutcome.Done : JobOutcome.Found;
             end = new JobEnd(outcome, verdict.Line, time.GetUtcNow());
         }

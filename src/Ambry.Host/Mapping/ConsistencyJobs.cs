@@ -47,9 +47,9 @@ internal sealed class ConsistencyJobs(
 
         return report switch
         {
-            { IsComplete: false } => new JobVerdict(IsClean: false, "a shard did not answer: not every name was seen"),
-            { FaultCount: > 0 } => new JobVerdict(IsClean: false, "names have lost their blobs"),
-            _ => new JobVerdict(IsClean: true, "every name has its blob"),
+            { IsComplete: false } => new JobResult(IsClean: false, "a shard did not answer: not every name was seen"),
+            { FaultCount: > 0 } => new JobResult(IsClean: false, "names have lost their blobs"),
+            _ => new JobResult(IsClean: true, "every name has its blob"),
         };
     };
 
@@ -84,14 +84,14 @@ internal sealed class ConsistencyJobs(
         long left = report.Orphans.Blobs - report.Deleted.Blobs;
         return report switch
         {
-            { IsComplete: false } => new JobVerdict(
+            { IsComplete: false } => new JobResult(
                 IsClean: false, $"partitions were not walked: {string.Join(", ", report.SkippedPartitions)}"),
-            { References: null } => new JobVerdict(
+            { References: null } => new JobResult(
                 IsClean: false, "a shard did not answer: what interrupted copies hold was not looked for"),
-            _ when left > 0 => new JobVerdict(IsClean: false, $"{left} blobs have no name"),
-            { References: { } held } when held.Found > held.Released => new JobVerdict(
+            _ when left > 0 => new JobResult(IsClean: false, $"{left} blobs have no name"),
+            { References: { } held } when held.Found > held.Released => new JobResult(
                 IsClean: false, $"{held.Found - held.Released} blobs are held by copies that never came to be"),
-            _ => new JobVerdict(IsClean: true, WhatIsLeft(report, options)),
+            _ => new JobResult(IsClean: true, WhatIsLeft(report, options)),
         };
     };
 
@@ -138,9 +138,9 @@ internal sealed class ConsistencyJobs(
         {
             { Error: not RebuildError.None } => throw new IOException(
                 $"the mapping took no change ({report.Error}): empty it, and begin anew"),
-            { IsComplete: false } => new JobVerdict(
+            { IsComplete: false } => new JobResult(
                 IsClean: false, "not every replica was read: names may be missing; empty the mapping and begin anew"),
-            _ => new JobVerdict(IsClean: true, options.IsDryRun ? "a rehearsal" : "the mapping is made"),
+            _ => new JobResult(IsClean: true, options.IsDryRun ? "a rehearsal" : "the mapping is made"),
         };
     };
 

@@ -65,7 +65,7 @@ internal sealed record BodyHead
             LengthBytes = length,
             Md5Base64 = md5,
             Sha256Hex = authentication.PayloadKind == PayloadKind.SignedHash ? authentication.PayloadHash : null,
-            Algorithm = sent?.Algorithm ?? trailing ?? (rules.ReadsChecksumHeaders ? ReadWish(headers) : null),
+            Algorithm = sent?.Algorithm ?? trailing ?? (rules.ReadsChecksumHeaders ? ReadRequest(headers) : null),
             ChecksumBase64 = sent?.Base64,
             HasTrailingChecksum = trailing is not null,
         };
@@ -199,7 +199,7 @@ internal sealed record BodyHead
     }
 
     // A client that asks for an algorithm without sending a value is answered with what arrived.
-    private static ChecksumAlgorithm? ReadWish(S3Headers headers)
+    private static ChecksumAlgorithm? ReadRequest(S3Headers headers)
     {
         var name = headers[SdkAlgorithm] ?? headers["x-amz-checksum-algorithm"];
         if (string.IsNullOrWhiteSpace(name))

@@ -17,7 +17,7 @@ internal static class CompactionFilter
     /// <param name="entry">The record in question, one of <paramref name="records"/>.</param>
     /// <param name="records">All of the blob, newest first.</param>
     /// <param name="rules">The cycle's rules.</param>
-    public static CompactionVerdict Decide(
+    public static CompactionDecision Decide(
         in IndexEntry entry, IReadOnlyList<IndexEntry> records, in CompactionRules rules)
     {
         BlobRecords blob = BlobRecords.Of(records, rules.FirstLsn);
@@ -44,28 +44,28 @@ internal static class CompactionFilter
         return deleted is null || expired < deleted ? expired : deleted;
     }
 
-    private static CompactionVerdict DecidePut(in IndexEntry entry, in BlobRecords blob, in CompactionRules rules) =>
-        blob.Put is { } put && put.Lsn == entry.Lsn ? FateOfPut(blob, rules) : CompactionVerdict.Superseded;
+    private static CompactionDecision DecidePut(in IndexEntry entry, in BlobRecords blob, in CompactionRules rules) =>
+        blob.Put is { } put && put.Lsn == entry.Lsn ? FateOfPut(blob, rules) : CompactionDecision.Superseded;
 
-    private static CompactionVerdict FateOfPut(in BlobRecords blob, in CompactionRules rules)
+    private static CompactionDecision FateOfPut(in BlobRecords blob, in CompactionRules rules)
     {
         if (blob.Newest.Kind == StoreRecordKind.Delete && !rules.IsRetained(blob.Newest))
         {
-            return CompactionVerdict.Deleted;
+            return CompactionDecision.Deleted;
         }
 
         // Without a tombstone an older PUT that this cycle does not reach would be the newest record then.
         return rules.IsLongExpired(blob.ExpiresAtMillis) && !blob.HasPutBelow
-            ? CompactionVerdict.Expired
-            : CompactionVerdict.Keep;
+            ? CompactionDecision.Expired
+            : CompactionDecision.Keep;
     }
 
-    private static CompactionVerdict DecideDelete(
+    private static CompactionDecision DecideDelete(
         in IndexEntry entry, in BlobRecords blob, in CompactionRules rules)
     {
         if (blob.Newest.Lsn != entry.Lsn)
         {
-            return CompactionVerdict.Superseded;
+            return CompactionDecision.Superseded;
         }
 
         // An older undelete that this cycle does not reach would be the newest record then.
@@ -73,23 +73,23 @@ internal static class CompactionFilter
             && !PutRemains(blob, rules)
             && entry.Lsn <= rules.TombstoneFloorLsn
             && !rules.IsRetained(entry)
-            ? CompactionVerdict.Orphaned
-            : CompactionVerdict.Keep;
+            ? CompactionDecision.Orphaned
+            : CompactionDecision.Keep;
     }
 
-    private static CompactionVerdict DecideUpdate(
+    private static CompactionDecision DecideUpdate(
         in IndexEntry entry, in BlobRecords blob, in CompactionRules rules)
     {
         if (!PutRemains(blob, rules))
         {
-            return CompactionVerdict.Orphaned;
+            return CompactionDecision.Orphaned;
         }
 
-        return blob.State.Lsn == entry.Lsn ? CompactionVerdict.Keep : CompactionVerdict.Superseded;
+        return blob.State.Lsn == entry.Lsn ? CompactionDecision.Keep : CompactionDecision.Superseded;
     }
 
     private static bool PutRemains(in BlobRecords blob, in CompactionRules rules) =>
-        blob.HasPutBelow || (blob.Put is not null && FateOfPut(blob, rules) == CompactionVerdict.Keep);
+        blob.HasPutBelow || (blob.Put is not null && FateOfPut(blob, rules) == CompactionDecision.Keep);
 
     /// <summary>The records of a blob that matter.</summary>
     /// <param name="Put">The newest PUT; null when there is none.</param>

@@ -198,7 +198,7 @@ internal sealed class Compactor(
     private async ValueTask<CopyOutcome> CopyOneAsync(
         CompactionCycle cycle, IndexEntry entry, CompactionPacer? pacer, CancellationToken token)
     {
-        if (await DecideAsync(cycle, entry, token) != CompactionVerdict.Keep)
+        if (await DecideAsync(cycle, entry, token) != CompactionDecision.Keep)
         {
             cycle.Dropped++;
             await MaintenanceRunner.SpendAsync(pacer, IndexEntry.EncodedLength, token);
@@ -253,11 +253,11 @@ internal sealed class Compactor(
     /// Decides whether to keep a record. Dropping content is confirmed under the blob's lock: an undelete is either
     /// visible here, or runs later and finds the retention expired by the same clock.
     /// </summary>
-    private async ValueTask<CompactionVerdict> DecideAsync(
+    private async ValueTask<CompactionDecision> DecideAsync(
         CompactionCycle cycle, IndexEntry entry, CancellationToken token)
     {
-        CompactionVerdict verdict = await ApplyFilterAsync(cycle, entry, token);
-        if (verdict == CompactionVerdict.Keep || entry.Kind != StoreRecordKind.Put)
+        CompactionDecision verdict = await ApplyFilterAsync(cycle, entry, token);
+        if (verdict == CompactionDecision.Keep || entry.Kind != StoreRecordKind.Put)
         {
             return verdict;
         }
@@ -273,7 +273,7 @@ internal sealed class Compactor(
         }
     }
 
-    private async ValueTask<CompactionVerdict> ApplyFilterAsync(
+    private async ValueTask<CompactionDecision> ApplyFilterAsync(
         CompactionCycle cycle, IndexEntry entry, CancellationToken token)
     {
         cycle.Records.Clear();

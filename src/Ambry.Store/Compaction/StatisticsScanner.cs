@@ -124,7 +124,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
             records.Add(entry);
         }
 
-        bool isValid = CompactionFilter.Decide(entry, records, rules) == CompactionVerdict.Keep;
+        bool isValid = CompactionFilter.Decide(entry, records, rules) == CompactionDecision.Keep;
         long bytes = next is { } position && position.Segment == entry.Position.Segment
             ? position.Offset - entry.Position.Offset
             : await ReadSizeAsync(entry, token);

@@ -19,7 +19,7 @@ public sealed class AdminJobsTests : IAsyncDisposable
         {
             j.Count("names", 7);
             j.Find("one");
-            return Task.FromResult(new JobVerdict(IsClean: false, "over"));
+            return Task.FromResult(new JobResult(IsClean: false, "over"));
         })!;
 
         JobEnd end = await EndOfAsync(job);
@@ -33,13 +33,13 @@ public sealed class AdminJobsTests : IAsyncDisposable
     [Fact]
     public async Task One_runs_at_a_time()
     {
-        var go = new TaskCompletionSource<JobVerdict>();
+        var go = new TaskCompletionSource<JobResult>();
         AdminJob first = Start((_, _) => go.Task)!;
-        Start((_, _) => Task.FromResult(default(JobVerdict))).ShouldBeNull();
+        Start((_, _) => Task.FromResult(default(JobResult))).ShouldBeNull();
 
-        go.SetResult(new JobVerdict(IsClean: true, ""));
+        go.SetResult(new JobResult(IsClean: true, ""));
         (await EndOfAsync(first)).Outcome.ShouldBe(JobOutcome.Done);
-        Start((_, _) => Task.FromResult(default(JobVerdict))).ShouldNotBeNull();
+        Start((_, _) => Task.FromResult(default(JobResult))).ShouldNotBeNull();
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class AdminJobsTests : IAsyncDisposable
                 j.Count($"counter {i}", i);
             }
 
-            return new JobVerdict(IsClean: true, "");
+            return new JobResult(IsClean: true, "");
         })!;
 
         while (job.End is null)
@@ -110,7 +110,7 @@ public sealed class AdminJobsTests : IAsyncDisposable
         job.Counters.Count().ShouldBe(Counters);
     }
 
-    private static async Task<JobVerdict> ForeverAsync(AdminJob job, CancellationToken token)
+    private static async Task<JobResult> ForeverAsync(AdminJob job, CancellationToken token)
     {
         await new TaskCompletionSource().Task.WaitAsync(token);
         return default;

@@ -22,7 +22,7 @@ public class ClusterPlannerTests
     {
         DataNodeLayout node = Clusters.Node("a", "r", Clusters.Disk("/d0", 40)) with { Port = 0 };
         ClusterLayoutResult shapes = ClusterPlanner.Create(
-            "", [new DatacenterLayout("dc", 1, [node])], new PartitionWish(0, 99, 1));
+            "", [new DatacenterLayout("dc", 1, [node])], new PartitionRequest(0, 99, 1));
         shapes.Faults.ShouldContain(f => f.Contains("dataNodes[0].port"));
         shapes.Faults.ShouldContain(f => f.Contains("clusterName"));
         shapes.Faults.ShouldContain(f => f.StartsWith("partitions:"));
@@ -31,7 +31,7 @@ public class ClusterPlannerTests
 
         ClusterPlanner.Create(
             "c", [Clusters.Datacenter("a", 1, 1, 1, 1, 9), Clusters.Datacenter("b", 1, 1, 1, 1, 9)],
-            new PartitionWish(1, 1, Clusters.Unit))
+            new PartitionRequest(1, 1, Clusters.Unit))
             .Faults.Single().ShouldContain("shares its name or its id 1");
     }
 

@@ -26,7 +26,7 @@ internal static class Clusters
             [.. Enumerable.Range(0, disks).Select(d => Disk($"/d{d}", unitsPerDisk))]))]);
 
     public static ClusterLayout Create(int partitions, int replicas, params DatacenterLayout[] datacenters) =>
-        Good(ClusterPlanner.Create("c", datacenters, new PartitionWish(partitions, replicas, Unit)));
+        Good(ClusterPlanner.Create("c", datacenters, new PartitionRequest(partitions, replicas, Unit)));
 
     public static ClusterLayout Good(ClusterLayoutResult result)
     {

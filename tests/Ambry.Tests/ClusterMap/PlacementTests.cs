@@ -41,7 +41,7 @@ public class PlacementTests
 
             ClusterLayout wider = Clusters.Good(ClusterPlanner.AddNode(layout, first.Name, fresh, null));
             ClusterLayout grown = Clusters.Good(
-                ClusterPlanner.AddPartitions(wider, new PartitionWish(3, replicas, Clusters.Unit)));
+                ClusterPlanner.AddPartitions(wider, new PartitionRequest(3, replicas, Clusters.Unit)));
 
             wider.Version.ShouldBe(layout.Version + 1);
             wider.PartitionLayout.Version.ShouldBe(layout.PartitionLayout.Version);
@@ -74,7 +74,7 @@ public class PlacementTests
         layout = Clusters.Good(ClusterPlanner.AddNode(
             layout, "dc", Clusters.Node("fresh", "r9", Clusters.Disk("/d0", 100)), null));
 
-        layout = Clusters.Good(ClusterPlanner.AddPartitions(layout, new PartitionWish(6, 2, Clusters.Unit)));
+        layout = Clusters.Good(ClusterPlanner.AddPartitions(layout, new PartitionRequest(6, 2, Clusters.Unit)));
 
         Clusters.ReplicasByDisk(layout, "dc")[("fresh", "/d0")].ShouldBe(6);
     }
@@ -132,7 +132,7 @@ public class PlacementTests
         ClusterLayoutResult result = ClusterPlanner.Create(
             "c",
             [Clusters.Datacenter("east", 1, 3, 1, 1, 2), Clusters.Datacenter("west", 2, 2, 1, 1, 2)],
-            new PartitionWish(4, 3, Clusters.Unit));
+            new PartitionRequest(4, 3, Clusters.Unit));
 
         result.Layout.ShouldBeNull();
         result.Faults.ShouldBe([
@@ -140,7 +140,7 @@ public class PlacementTests
                 + $"{Clusters.Unit} bytes free",
         ]);
         ClusterPlanner.Create(
-            "c", [Clusters.Datacenter("east", 1, 3, 1, 1, 2)], new PartitionWish(4, 3, Clusters.Unit))
+            "c", [Clusters.Datacenter("east", 1, 3, 1, 1, 2)], new PartitionRequest(4, 3, Clusters.Unit))
             .Faults.ShouldBe([
                 "after 2 of 4 partitions, for replica 1 of 3: east has no other node with a disk of "
                     + $"{Clusters.Unit} bytes free",

@@ -31,7 +31,7 @@ internal sealed class FakeCluster : IAsyncDisposable
         ClusterLayout map = ClusterPlanner.Create(
             "c1",
             [new DatacenterLayout("dc1", 1, machines[..(nodes - spares)])],
-            new PartitionWish(partitions, Math.Min(3, nodes - spares), 1L << 36)).Layout!;
+            new PartitionRequest(partitions, Math.Min(3, nodes - spares), 1L << 36)).Layout!;
         foreach (DataNodeLayout spare in machines[(nodes - spares)..])
         {
             map = ClusterPlanner.AddNode(map, "dc1", spare, null).Layout!;

@@ -16,25 +16,25 @@ public class ReplicaLifeCycleTests
     {
         StateOf(Well).ShouldBe(ReplicaState.Standby);
         StateOf(Well with { IsFirst = true }).ShouldBe(ReplicaState.Leader);
-        StateOf(Well with { Wish = ReplicaState.Leader }).ShouldBe(ReplicaState.Standby);
-        StateOf(Well with { Wish = ReplicaState.Bootstrap, IsFirst = true }).ShouldBe(ReplicaState.Leader);
+        StateOf(Well with { Request = ReplicaState.Leader }).ShouldBe(ReplicaState.Standby);
+        StateOf(Well with { Request = ReplicaState.Bootstrap, IsFirst = true }).ShouldBe(ReplicaState.Leader);
     }
 
     [Fact]
     public void One_that_is_behind_catches_up_whatever_the_layout_calls_it()
     {
-        foreach (ReplicaState wish in new[] { ReplicaState.Standby, ReplicaState.Leader, ReplicaState.Bootstrap })
+        foreach (ReplicaState request in new[] { ReplicaState.Standby, ReplicaState.Leader, ReplicaState.Bootstrap })
         {
-            StateOf(Well with { Wish = wish, IsBehind = true, IsFirst = true }).ShouldBe(ReplicaState.Bootstrap);
+            StateOf(Well with { Request = request, IsBehind = true, IsFirst = true }).ShouldBe(ReplicaState.Bootstrap);
         }
     }
 
     [Fact]
     public void One_that_leaves_does_so_caught_up_or_not()
     {
-        StateOf(Well with { Wish = ReplicaState.Inactive }).ShouldBe(ReplicaState.Inactive);
-        StateOf(Well with { Wish = ReplicaState.Inactive, IsBehind = true }).ShouldBe(ReplicaState.Inactive);
-        StateOf(Well with { Wish = ReplicaState.Inactive, IsFirst = true }).ShouldBe(ReplicaState.Inactive);
+        StateOf(Well with { Request = ReplicaState.Inactive }).ShouldBe(ReplicaState.Inactive);
+        StateOf(Well with { Request = ReplicaState.Inactive, IsBehind = true }).ShouldBe(ReplicaState.Inactive);
+        StateOf(Well with { Request = ReplicaState.Inactive, IsFirst = true }).ShouldBe(ReplicaState.Inactive);
     }
 
     [Theory]
@@ -43,26 +43,26 @@ public class ReplicaLifeCycleTests
     [InlineData(StoreState.Closed)]
     public void Without_a_running_store_it_is_offline(StoreState? store)
     {
-        foreach (ReplicaState wish in new[] { ReplicaState.Standby, ReplicaState.Inactive, ReplicaState.Leader })
+        foreach (ReplicaState request in new[] { ReplicaState.Standby, ReplicaState.Inactive, ReplicaState.Leader })
         {
-            StateOf(Well with { Store = store, Wish = wish, IsFirst = true }).ShouldBe(ReplicaState.Offline);
+            StateOf(Well with { Store = store, Request = request, IsFirst = true }).ShouldBe(ReplicaState.Offline);
         }
     }
 
     [Fact]
     public void The_operator_puts_it_offline_in_the_layout_or_on_the_node()
     {
-        StateOf(Well with { Wish = ReplicaState.Offline, IsBehind = true }).ShouldBe(ReplicaState.Offline);
+        StateOf(Well with { Request = ReplicaState.Offline, IsBehind = true }).ShouldBe(ReplicaState.Offline);
         StateOf(Well with { IsStopped = true, IsFirst = true }).ShouldBe(ReplicaState.Offline);
     }
 
     [Fact]
     public void What_is_wrong_comes_before_what_is_wished_and_removal_before_all()
     {
-        StateOf(Well with { IsDefect = true, Wish = ReplicaState.Inactive }).ShouldBe(ReplicaState.Error);
+        StateOf(Well with { IsDefect = true, Request = ReplicaState.Inactive }).ShouldBe(ReplicaState.Error);
         StateOf(Well with { Store = StoreState.Quarantined, IsBehind = true }).ShouldBe(ReplicaState.Error);
-        StateOf(Well with { Wish = ReplicaState.Error }).ShouldBe(ReplicaState.Error);
-        StateOf(Well with { Wish = ReplicaState.Dropped }).ShouldBe(ReplicaState.Dropped);
+        StateOf(Well with { Request = ReplicaState.Error }).ShouldBe(ReplicaState.Error);
+        StateOf(Well with { Request = ReplicaState.Dropped }).ShouldBe(ReplicaState.Dropped);
         StateOf(Well with { IsRemoved = true, IsDefect = true }).ShouldBe(ReplicaState.Dropped);
     }
 

@@ -101,9 +101,9 @@ public class StorageNodeTests
     [InlineData(
         ReplicaState.Error, PeerError.ReplicaUnavailable, PeerError.ReplicaUnavailable, PeerError.ReplicaUnavailable)]
     public async Task A_replica_serves_what_its_state_allows(
-        ReplicaState wish, PeerError put, PeerError get, PeerError delete)
+        ReplicaState request, PeerError put, PeerError get, PeerError delete)
     {
-        await using StorageNode node = await OpenAsync(Embedded(1, PartitionState.ReadWrite, wish));
+        await using StorageNode node = await OpenAsync(Embedded(1, PartitionState.ReadWrite, request));
 
         (await node.GetAsync(new GetBlobRequest(NewId(0)), default)).Error.ShouldBe(get);
         (await DeleteAsync(node, NewId(0))).ShouldBe(delete);

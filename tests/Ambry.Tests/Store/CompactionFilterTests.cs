@@ -22,67 +22,67 @@ public class CompactionFilterTests
     [InlineData(-1, false)]
     public void Content_of_a_deleted_blob_goes_when_the_retention_is_over(int deletedAt, bool isDropped) =>
         Decide(1, [Delete(2, deletedAt), Put(1)])
-            .ShouldBe(isDropped ? CompactionVerdict.Deleted : CompactionVerdict.Keep);
+            .ShouldBe(isDropped ? CompactionDecision.Deleted : CompactionDecision.Keep);
 
     [Theory]
     [InlineData(-25, true)]
     [InlineData(-24, false)]
     [InlineData(5, false)]
     public void Content_of_an_expired_blob_goes_a_day_later(int expiresAt, bool isDropped) =>
-        Decide(1, [Put(1, expiresAt)]).ShouldBe(isDropped ? CompactionVerdict.Expired : CompactionVerdict.Keep);
+        Decide(1, [Put(1, expiresAt)]).ShouldBe(isDropped ? CompactionDecision.Expired : CompactionDecision.Keep);
 
     [Fact]
     public void The_newest_update_says_when_a_blob_expires()
     {
         IndexEntry[] prolonged = [Ttl(3, null), Ttl(2, -30), Put(1, -60)];
-        Decide(1, prolonged).ShouldBe(CompactionVerdict.Keep);
-        Decide(2, prolonged).ShouldBe(CompactionVerdict.Superseded);
-        Decide(3, prolonged).ShouldBe(CompactionVerdict.Keep);
+        Decide(1, prolonged).ShouldBe(CompactionDecision.Keep);
+        Decide(2, prolonged).ShouldBe(CompactionDecision.Superseded);
+        Decide(3, prolonged).ShouldBe(CompactionDecision.Keep);
     }
 
     [Fact]
     public void A_deleted_blob_that_can_come_back_keeps_the_record_of_its_expiry()
     {
         IndexEntry[] records = [Delete(4, -1), Ttl(3, null), Ttl(2, 10), Put(1, 5)];
-        Decide(1, records).ShouldBe(CompactionVerdict.Keep);
-        Decide(2, records).ShouldBe(CompactionVerdict.Superseded);
-        Decide(3, records).ShouldBe(CompactionVerdict.Keep);
-        Decide(4, records).ShouldBe(CompactionVerdict.Keep);
+        Decide(1, records).ShouldBe(CompactionDecision.Keep);
+        Decide(2, records).ShouldBe(CompactionDecision.Superseded);
+        Decide(3, records).ShouldBe(CompactionDecision.Keep);
+        Decide(4, records).ShouldBe(CompactionDecision.Keep);
     }
 
     [Fact]
     public void A_deleted_blob_that_expired_goes_before_its_retention_is_over()
     {
         IndexEntry[] records = [Delete(2, -1), Put(1, -25)];
-        Decide(1, records).ShouldBe(CompactionVerdict.Expired);
-        Decide(2, records, floor: 2).ShouldBe(CompactionVerdict.Keep);
+        Decide(1, records).ShouldBe(CompactionDecision.Expired);
+        Decide(2, records, floor: 2).ShouldBe(CompactionDecision.Keep);
     }
 
     [Fact]
     public void An_undeleted_blob_keeps_its_content_and_the_undelete_alone()
     {
         IndexEntry[] records = [Undelete(4), Delete(3, -100), Ttl(2, null), Put(1, 5)];
-        Decide(1, records).ShouldBe(CompactionVerdict.Keep);
-        Decide(2, records).ShouldBe(CompactionVerdict.Superseded);
-        Decide(3, records).ShouldBe(CompactionVerdict.Superseded);
-        Decide(4, records).ShouldBe(CompactionVerdict.Keep);
+        Decide(1, records).ShouldBe(CompactionDecision.Keep);
+        Decide(2, records).ShouldBe(CompactionDecision.Superseded);
+        Decide(3, records).ShouldBe(CompactionDecision.Superseded);
+        Decide(4, records).ShouldBe(CompactionDecision.Keep);
     }
 
     [Fact]
     public void Updates_go_with_their_content()
     {
         IndexEntry[] records = [Delete(3, -49), Ttl(2, null), Put(1)];
-        Decide(1, records).ShouldBe(CompactionVerdict.Deleted);
-        Decide(2, records).ShouldBe(CompactionVerdict.Orphaned);
-        Decide(3, records).ShouldBe(CompactionVerdict.Keep);
-        Decide(2, [Ttl(2, null)]).ShouldBe(CompactionVerdict.Orphaned);
+        Decide(1, records).ShouldBe(CompactionDecision.Deleted);
+        Decide(2, records).ShouldBe(CompactionDecision.Orphaned);
+        Decide(3, records).ShouldBe(CompactionDecision.Keep);
+        Decide(2, [Ttl(2, null)]).ShouldBe(CompactionDecision.Orphaned);
     }
 
     [Fact]
     public void An_update_stays_while_its_content_is_below_the_cycle()
     {
-        Decide(2, [Delete(3, -49), Ttl(2, null), Put(1)], firstLsn: 2).ShouldBe(CompactionVerdict.Keep);
-        Decide(3, [Delete(3, -49), Put(1)], firstLsn: 2, floor: 9).ShouldBe(CompactionVerdict.Keep);
+        Decide(2, [Delete(3, -49), Ttl(2, null), Put(1)], firstLsn: 2).ShouldBe(CompactionDecision.Keep);
+        Decide(3, [Delete(3, -49), Put(1)], firstLsn: 2, floor: 9).ShouldBe(CompactionDecision.Keep);
     }
 
     [Theory]
@@ -93,7 +93,7 @@ public class CompactionFilterTests
     public void A_tombstone_goes_only_below_the_floor_and_after_the_retention(
         int deletedAt, long floor, bool isDropped)
     {
-        CompactionVerdict expected = isDropped ? CompactionVerdict.Orphaned : CompactionVerdict.Keep;
+        CompactionDecision expected = isDropped ? CompactionDecision.Orphaned : CompactionDecision.Keep;
         Decide(2, [Delete(2, deletedAt)], floor: floor).ShouldBe(expected);
         if (deletedAt < -48)
         {
@@ -103,15 +103,15 @@ public class CompactionFilterTests
 
     [Fact]
     public void A_tombstone_under_a_newer_record_goes_at_any_time() =>
-        Decide(2, [Put(3), Delete(2, -1), Put(1)]).ShouldBe(CompactionVerdict.Superseded);
+        Decide(2, [Put(3), Delete(2, -1), Put(1)]).ShouldBe(CompactionDecision.Superseded);
 
     [Fact]
     public void An_expired_put_stays_above_an_older_one_that_the_cycle_does_not_reach()
     {
         IndexEntry[] records = [Put(3, -30), Put(1)];
-        Decide(3, records, firstLsn: 2).ShouldBe(CompactionVerdict.Keep);
-        Decide(3, records).ShouldBe(CompactionVerdict.Expired);
-        Decide(1, records).ShouldBe(CompactionVerdict.Superseded);
+        Decide(3, records, firstLsn: 2).ShouldBe(CompactionDecision.Keep);
+        Decide(3, records).ShouldBe(CompactionDecision.Expired);
+        Decide(1, records).ShouldBe(CompactionDecision.Superseded);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public class CompactionFilterTests
                 IndexEntry[] left =
                 [
                     .. records.Where(r => r.Lsn < firstLsn
-                        || CompactionFilter.Decide(r, records, rules) == CompactionVerdict.Keep),
+                        || CompactionFilter.Decide(r, records, rules) == CompactionDecision.Keep),
                 ];
                 (bool isLive, long expires) = Meaning(records);
                 (bool isLiveLeft, long expiresLeft) = Meaning(left);
@@ -178,7 +178,7 @@ public class CompactionFilterTests
     private static long? MaturityOf(IndexEntry[] records) =>
         CompactionFilter.MaturityOf(records, Rules(long.MaxValue, 0));
 
-    private static CompactionVerdict Decide(long lsn, IndexEntry[] records, long firstLsn = 1, long floor = 0) =>
+    private static CompactionDecision Decide(long lsn, IndexEntry[] records, long firstLsn = 1, long floor = 0) =>
         CompactionFilter.Decide(records.Single(r => r.Lsn == lsn), records, Rules(firstLsn, floor));
 
     private static IndexEntry Put(long lsn, int? expiresAt = null) => Entry(StoreRecordKind.Put, lsn, -200, expiresAt);

@@ -157,7 +157,7 @@ public class LifetimeRulesTests
             { } kind => [Entry(kind, life: hereLife, expires: In(30))],
         };
         var record = new StoreEntry(9, Id(1), there, thereLife, Start, UnixMillis.ToTimeOrNull(In(thereHours)), 0, 0);
-        MergeVerdict verdict = LifetimeRules.Merge(BlobState.Of(entries), hasContent: true, record);
+        MergeDecision verdict = LifetimeRules.Merge(BlobState.Of(entries), hasContent: true, record);
         verdict.Error.ShouldBe(error);
         verdict.Kind.ShouldBe(written ?? default);
         if (error == StoreError.None && written != StoreRecordKind.Delete)
@@ -176,7 +176,7 @@ public class LifetimeRulesTests
             Entry(D, lsn: 2, time: Now - Hour), Entry(P, expires: In(30)));
         DateTimeOffset? expiresAt = UnixMillis.ToTimeOrNull(In(thereHours));
         var update = new StoreEntry(9, Id(1), T, 0, UnixMillis.ToTime(Now), expiresAt, 0, 0);
-        MergeVerdict verdict = LifetimeRules.Merge(here, hasContent: true, update);
+        MergeDecision verdict = LifetimeRules.Merge(here, hasContent: true, update);
         verdict.Kind.ShouldBe(D);
         verdict.DeletedAtMillis.ShouldBe(Now - Hour, "the retention counts from the deletion");
 
@@ -196,7 +196,7 @@ public class LifetimeRulesTests
         BlobState here = StateOf(
             Entry(D, lsn: 3, expires: TombstoneExpiry.Say(In(50))), Entry(D, lsn: 2), Entry(P, expires: In(30)));
         var later = new StoreEntry(9, Id(1), D, 2, UnixMillis.ToTime(Now), null, 0, 0);
-        MergeVerdict verdict = LifetimeRules.Merge(here, hasContent: true, later);
+        MergeDecision verdict = LifetimeRules.Merge(here, hasContent: true, later);
         TombstoneExpiry.SaidBy(verdict.ExpiresAtMillis).ShouldBe(In(50));
         verdict.DeletedAtMillis.ShouldBeNull();
     }

@@ -70,10 +70,10 @@ internal static class InitCommand
         NewNode[] nodes = [.. parsed.GetValue(Nodes)!
             .Select(text => ClusterWords.NewNode(text, faults)).OfType<NewNode>()];
         IReadOnlyList<DatacenterLayout> datacenters = ToDatacenters(nodes, parsed.GetValue(Datacenters) ?? [], faults);
-        PartitionWish? wish = PartitionOptions.Read(parsed, replicasThere: null, faults);
+        PartitionRequest? request = PartitionOptions.Read(parsed, replicasThere: null, faults);
         faults.ThrowIfAny();
 
-        ClusterLayoutResult result = ClusterPlanner.Create(parsed.GetValue(Name)!, datacenters, wish!);
+        ClusterLayoutResult result = ClusterPlanner.Create(parsed.GetValue(Name)!, datacenters, request!);
         if (result.Layout is not { } layout)
         {
             await io.Error.WriteLineAsync($"ambryctl: {Faults.Text(result.Faults)}");

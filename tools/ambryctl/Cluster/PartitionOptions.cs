@@ -36,9 +36,9 @@ internal static class PartitionOptions
     };
 
     /// <summary>Null with a fault noted.</summary>
-    public static PartitionWish? Read(ParseResult parsed, int? replicasThere, Faults faults) =>
+    public static PartitionRequest? Read(ParseResult parsed, int? replicasThere, Faults faults) =>
         ClusterWords.Size(parsed.GetValue(Capacity)!, "--partition-capacity", faults) is { } bytes
-            ? new PartitionWish(
+            ? new PartitionRequest(
                 parsed.GetValue(Count),
                 parsed.GetValue(Replicas) ?? replicasThere ?? DefaultReplicas,
                 bytes,

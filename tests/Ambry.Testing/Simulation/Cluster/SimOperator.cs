@@ -92,8 +92,8 @@ internal sealed class SimOperator(ClusterWorld world)
     private void AddPartition()
     {
         int replicas = Math.Min(3, world.Layout.HardwareLayout.Datacenters.Min(center => center.DataNodes.Count));
-        var wish = new PartitionWish(1, replicas, ClusterShape.ReplicaBytes);
-        Take(ClusterPlanner.AddPartitions(world.Layout, wish), "add a partition");
+        var request = new PartitionRequest(1, replicas, ClusterShape.ReplicaBytes);
+        Take(ClusterPlanner.AddPartitions(world.Layout, request), "add a partition");
     }
 
     private void BeginMoves(MovePlan plan)

@@ -6,7 +6,7 @@ using static Ambry.Tests.Replication.ReplicationKit;
 
 namespace Ambry.Tests.Replication;
 
-public class PullVerdictTests
+public class PullDecisionTests
 {
     private static readonly Guid Old = new("00112233-4455-6677-8899-aabbccddeeff");
     private static readonly Guid New = new("ff112233-4455-6677-8899-aabbccddeeff");
@@ -15,29 +15,29 @@ public class PullVerdictTests
     [Fact]
     public void Records_behind_the_position_are_taken()
     {
-        PullVerdict verdict = PullVerdict.Of(Asked, Answer(new FindToken(Old, 60), 70, 51, 55, 60));
-        verdict.ShouldBe(new PullVerdict(PeerError.None, Asked.Next, IsRestart: false));
+        PullDecision verdict = PullDecision.Of(Asked, Answer(new FindToken(Old, 60), 70, 51, 55, 60));
+        verdict.ShouldBe(new PullDecision(PeerError.None, Asked.Next, IsRestart: false));
     }
 
     [Fact]
     public void A_replaced_store_is_read_from_its_start()
     {
-        PullVerdict verdict = PullVerdict.Of(Asked, Answer(new FindToken(New, 3), 3, 1, 2, 3));
-        verdict.ShouldBe(new PullVerdict(PeerError.None, new FindToken(New, 0), IsRestart: true));
+        PullDecision verdict = PullDecision.Of(Asked, Answer(new FindToken(New, 3), 3, 1, 2, 3));
+        verdict.ShouldBe(new PullDecision(PeerError.None, new FindToken(New, 0), IsRestart: true));
     }
 
     [Fact]
     public void A_store_that_lost_its_end_is_read_from_the_end_it_has()
     {
-        PullVerdict verdict = PullVerdict.Of(Asked, Answer(new FindToken(Old, 45), 45));
-        verdict.ShouldBe(new PullVerdict(PeerError.None, new FindToken(Old, 45), IsRestart: true));
+        PullDecision verdict = PullDecision.Of(Asked, Answer(new FindToken(Old, 45), 45));
+        verdict.ShouldBe(new PullDecision(PeerError.None, new FindToken(Old, 45), IsRestart: true));
     }
 
     [Fact]
     public void What_a_peer_refuses_is_not_a_position()
     {
         var refused = new ReplicaChanges(P0, PeerError.ReplicaUnavailable, default, 0, 0, []);
-        PullVerdict.Of(Asked, refused).ShouldBe(new PullVerdict(PeerError.ReplicaUnavailable, Asked.Next, false));
+        PullDecision.Of(Asked, refused).ShouldBe(new PullDecision(PeerError.ReplicaUnavailable, Asked.Next, false));
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public class PullVerdictTests
         ];
         foreach (ReplicaChanges answer in unsound)
         {
-            PullVerdict.Of(Asked, answer).ShouldBe(new PullVerdict(PeerError.BadRequest, Asked.Next, false));
+            PullDecision.Of(Asked, answer).ShouldBe(new PullDecision(PeerError.BadRequest, Asked.Next, false));
         }
     }
 

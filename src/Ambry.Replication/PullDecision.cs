@@ -6,13 +6,13 @@ namespace Ambry.Replication;
 /// <param name="Error">Why there is nothing to apply; BadRequest for an answer that contradicts itself.</param>
 /// <param name="From">Where its records begin: what was asked for, unless the peer's store is another by now.</param>
 /// <param name="IsRestart">The position asked for does not exist in the peer's store.</param>
-internal readonly record struct PullVerdict(PeerError Error, FindToken From, bool IsRestart)
+internal readonly record struct PullDecision(PeerError Error, FindToken From, bool IsRestart)
 {
-    public static PullVerdict Of(in ReplicaPosition asked, ReplicaChanges answer)
+    public static PullDecision Of(in ReplicaPosition asked, ReplicaChanges answer)
     {
         if (answer.Error != PeerError.None)
         {
-            return new PullVerdict(answer.Error, asked.Next, false);
+            return new PullDecision(answer.Error, asked.Next, false);
         }
 
         FindToken next = answer.Next;
@@ -20,8 +20,8 @@ internal readonly record struct PullVerdict(PeerError Error, FindToken From, boo
         bool isCut = !isReplaced && next.Lsn < asked.Next.Lsn;
         FindToken from = isReplaced ? next with { Lsn = 0 } : isCut ? next : asked.Next;
         return IsSound(asked.Partition, from, answer)
-            ? new PullVerdict(PeerError.None, from, isReplaced || isCut)
-            : new PullVerdict(PeerError.BadRequest, asked.Next, false);
+            ? new PullDecision(PeerError.None, from, isReplaced || isCut)
+            : new PullDecision(PeerError.BadRequest, asked.Next, false);
     }
 
     /// <summary>

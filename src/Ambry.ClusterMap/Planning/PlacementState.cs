@@ -12,14 +12,14 @@ namespace Ambry.ClusterMap.Planning;
 /// what a lost node held is spread over many; the emptiest disk of it; the first in the layout.
 /// </para>
 /// </summary>
-internal sealed class PlacementBoard
+internal sealed class PlacementState
 {
     private readonly Dictionary<string, List<DiskSlot>> _disksByDatacenter = new(StringComparer.Ordinal);
     private readonly Dictionary<(DataNodeId Node, string MountPath), DiskSlot> _disks = [];
     private readonly Dictionary<DataNodeId, NodeSlot> _nodes = [];
     private readonly Dictionary<(int First, int Second), int> _shared = [];
 
-    public PlacementBoard(ClusterLayout layout)
+    public PlacementState(ClusterLayout layout)
     {
         foreach (DatacenterLayout datacenter in layout.HardwareLayout.Datacenters)
         {

@@ -1,7 +1,7 @@
 namespace Ambry.Store.Compaction;
 
 /// <summary>What a compaction does with one record, and why.</summary>
-internal enum CompactionVerdict : byte
+internal enum CompactionDecision : byte
 {
     Keep = 0,
 
