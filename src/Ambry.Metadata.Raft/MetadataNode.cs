@@ -51,7 +51,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     internal IReadOnlyList<RaftShard> Shards => _shards;
 
     /// <summary>Of the system shard as applied here.</summary>
-    internal BucketCatalog Catalog => _parts.Catalog;
+    internal BucketCache BucketCache => _parts.BucketCache;
 
     /// <summary>
     /// Opens the member's folder, or creates it; takes over what a single member left there. Returns before the shards
@@ -242,7 +242,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
             await GroupOpening.ReconcileAsync(i, _parts.Logs.For(i), _parts.States[i], snapshots, token)
                 .ConfigureAwait(false);
             var parts = new RaftGroupParts(
-                i, Self, _parts.Logs.For(i), _parts.States[i], _parts.Catalog, _parts.Members[i], _setup.Client,
+                i, Self, _parts.Logs.For(i), _parts.States[i], _parts.BucketCache, _parts.Members[i], _setup.Client,
                 _setup.Timing, _setup.Time, _setup.Logs)
             { Snapshots = snapshots, Metrics = _setup.Options.Metrics };
             _shards.Add(new RaftShard(parts, limits, _setup.Ids));

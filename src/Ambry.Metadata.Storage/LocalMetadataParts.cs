@@ -21,7 +21,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
 
     public List<Shard> Shards { get; } = [];
 
-    public BucketCatalog Catalog { get; } = new();
+    public BucketCache BucketCache { get; } = new();
 
     public NodeLog NodeLog => _nodeLog ?? throw new InvalidOperationException("Not opened.");
 
@@ -56,7 +56,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
         var log = new ReplayLog(_log.FirstLsn, _nodeLog.SyncAsync);
         await OpenStatesAsync(shardCount, i => openState($"{folder}/shard-{i:D4}", log), options, logger);
         RequireLogReaches(_nodeLog, folder);
-        await CatalogLoader.LoadAsync(Shards[0].State, Catalog, token);
+        await BucketCacheLoader.LoadAsync(Shards[0].State, BucketCache, token);
         await ReplayAsync(_nodeLog, token);
     }
 
@@ -128,7 +128,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
                 {
                     var state = await opening[i];
                     Shards.Add(new Shard(
-                        i, state, NodeLog.ForShard(i), Catalog, ShardLimits.From(options), logger));
+                        i, state, NodeLog.ForShard(i), BucketCache, ShardLimits.From(options), logger));
                 }
             }
         }

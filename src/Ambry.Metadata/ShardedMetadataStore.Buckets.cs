@@ -37,7 +37,7 @@ public abstract partial class ShardedMetadataStore
 
         // Who asks for a name that is taken is told that, however much there is.
         var more = new OwnerTotals(1, seed.Settings.Sum(setting => DocumentBytes(setting.Key, setting.Value.Length)));
-        if (_catalog.Find(seed.Name) is not null)
+        if (_bucketCache.Find(seed.Name) is not null)
         {
             more = default;
         }
@@ -65,7 +65,7 @@ public abstract partial class ShardedMetadataStore
     }
 
     public virtual ValueTask<BucketRecord?> FindBucketAsync(string name, CancellationToken token) =>
-        ValueTask.FromResult(_catalog.Find(name));
+        ValueTask.FromResult(_bucketCache.Find(name));
 
     public async ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
         BucketRecord bucket, string name, CancellationToken token)
@@ -97,7 +97,7 @@ public abstract partial class ShardedMetadataStore
     }
 
     public virtual ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token) =>
-        ValueTask.FromResult(_catalog.List());
+        ValueTask.FromResult(_bucketCache.List());
 
     public async ValueTask<BucketResult> SetBucketSettingAsync(
         BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
@@ -107,7 +107,7 @@ public abstract partial class ShardedMetadataStore
             return new BucketResult(MetadataError.TooLarge, null);
         }
 
-        var present = _catalog.Find(bucket.Id) ?? bucket;
+        var present = _bucketCache.Find(bucket.Id) ?? bucket;
         long former = present.Documents.TryGetValue(name, out var document) ? document.Length : 0;
         var more = new OwnerTotals(0, Math.Max(0, DocumentBytes(name, value?.Length ?? 0) - former));
         var share = new OwnerShare(present.CurrentOwner, bucket.Name, more);
@@ -133,7 +133,7 @@ public abstract partial class ShardedMetadataStore
     public async ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token)
     {
         var error = CheckBucket(bucket);
-        if (error == MetadataError.NoSuchBucket && _catalog.IsDeleting(bucket))
+        if (error == MetadataError.NoSuchBucket && _bucketCache.IsDeleting(bucket))
         {
             error = MetadataError.None;
         }
@@ -144,7 +144,7 @@ public abstract partial class ShardedMetadataStore
         }
 
         // The common refusal must not make the bucket vanish for a moment.
-        error = _catalog.Contains(bucket) ? await CheckEmptyAsync(bucket, token) : MetadataError.None;
+        error = _bucketCache.Contains(bucket) ? await CheckEmptyAsync(bucket, token) : MetadataError.None;
         return error == MetadataError.None ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: false) : error;
     }
 
@@ -154,7 +154,7 @@ public abstract partial class ShardedMetadataStore
     private protected async ValueTask<List<(BucketRecord Bucket, MetadataError Outcome)>> ResumeDeletionsAsync()
     {
         var resumed = new List<(BucketRecord, MetadataError)>();
-        foreach (var bucket in _catalog.Deleting.Take(MaxResumedAtOnce).ToList())
+        foreach (var bucket in _bucketCache.Deleting.Take(MaxResumedAtOnce).ToList())
         {
             resumed.Add((bucket, await DeleteExclusivelyAsync(bucket, onlyIfMarked: true)));
         }
@@ -188,7 +188,7 @@ public abstract partial class ShardedMetadataStore
             try
             {
                 // Whoever had the gate before may have ended this deletion, and not by deleting.
-                if (onlyIfMarked && !_catalog.IsDeleting(bucket))
+                if (onlyIfMarked && !_bucketCache.IsDeleting(bucket))
                 {
                     return MetadataError.NoSuchBucket;
                 }

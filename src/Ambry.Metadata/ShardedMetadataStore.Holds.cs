@@ -105,7 +105,8 @@ public abstract partial class ShardedMetadataStore
     /// <summary>The shard of a name; when its bucket is gone, and with it how many shards it had, all that it may
     /// have been.</summary>
     private IEnumerable<IShard> OwningKeysOf(BucketId bucket, ObjectKey key) =>
-        SlotMap.OwningKeysOf(bucket, key, _catalog.Find(bucket)?.Width, ShardCount).Select(number => _shards[number]);
+        SlotMap.OwningKeysOf(
+            bucket, key, _bucketCache.Find(bucket)?.Width, ShardCount).Select(number => _shards[number]);
 
     private static async ValueTask<Holds> ReadHoldsAsync(
         IShard shard, BucketId bucket, ObjectKey key, BlobId? blob, CancellationToken token)

@@ -79,12 +79,12 @@ public abstract partial class ShardedMetadataStore
     /// How the bucket keeps versions now. The caller's record may be as old as a long upload: by that, what it replaces
     /// would be lost although versioning was enabled meanwhile.
     /// </summary>
-    private VersioningMode ModeOf(BucketRecord bucket) => (_catalog.Find(bucket.Id) ?? bucket).Versioning;
+    private VersioningMode ModeOf(BucketRecord bucket) => (_bucketCache.Find(bucket.Id) ?? bucket).Versioning;
 
     private async ValueTask<ObjectResult> ChangeObjectAsync(
         BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
     {
-        var outcome = _catalog.Contains(bucket)
+        var outcome = _bucketCache.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);
         return new ObjectResult(outcome.Error, outcome.Entry);

@@ -12,7 +12,7 @@ namespace Ambry.Metadata;
 public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
 {
     private readonly IReadOnlyList<IShard> _shards;
-    private readonly BucketCatalog _catalog;
+    private readonly BucketCache _bucketCache;
     private readonly int _defaultWidth;
     private readonly IIdSource _ids;
     private readonly TimeProvider _time;
@@ -22,7 +22,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
     /// <param name="ids">Gives this process the id that its blobs carry; null for random ids.</param>
     private protected ShardedMetadataStore(
         IReadOnlyList<IShard> shards,
-        BucketCatalog catalog,
+        BucketCache bucketCache,
         int defaultWidth,
         BucketLimits? limits,
         ICommandGate? gate = null,
@@ -32,10 +32,10 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
         _ids = ids ?? new RandomIdSource();
         _ownId = new OwnId(_ids.NextId());
         _time = time ?? TimeProvider.System;
-        Settings = new SystemSettings(shards[0], catalog.Changes, gate);
+        Settings = new SystemSettings(shards[0], bucketCache.Changes, gate);
         _shards = shards;
-        _catalog = catalog;
-        _ownerShares = new OwnerShares(catalog, limits ?? new BucketLimits());
+        _bucketCache = bucketCache;
+        _ownerShares = new OwnerShares(bucketCache, limits ?? new BucketLimits());
         _defaultWidth = defaultWidth is > 0 && defaultWidth < shards.Count ? defaultWidth : shards.Count;
     }
 
@@ -83,7 +83,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
     }
 
     /// <summary>None when the bucket is there.</summary>
-    private MetadataError CheckBucket(BucketRecord bucket) => _catalog.Contains(bucket)
+    private MetadataError CheckBucket(BucketRecord bucket) => _bucketCache.Contains(bucket)
         ? MetadataError.None
         : IsReady ? MetadataError.NoSuchBucket : MetadataError.Unavailable;
 }

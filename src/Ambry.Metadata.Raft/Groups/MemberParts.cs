@@ -28,7 +28,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
 
     public List<MemberStorage> Members { get; } = [];
 
-    public BucketCatalog Catalog { get; } = new();
+    public BucketCache BucketCache { get; } = new();
 
     public GroupLogs Logs => _logs ?? throw new InvalidOperationException("Not opened.");
 
@@ -59,7 +59,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
             await AdoptAsync(token).ConfigureAwait(false);
         }
 
-        await LoadCatalogAsync(token).ConfigureAwait(false);
+        await LoadBucketCacheAsync(token).ConfigureAwait(false);
     }
 
     public async ValueTask DisposeAsync()
@@ -158,13 +158,13 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
     private bool HasOthers(int shard) => Members[shard].Members.Nodes.Any(node => node != setup.Self);
 
     /// <summary>A system shard that is lost or damaged brings its buckets when it has been fetched.</summary>
-    private async ValueTask LoadCatalogAsync(CancellationToken token)
+    private async ValueTask LoadBucketCacheAsync(CancellationToken token)
     {
         try
         {
             if (!States[0].HasFailed)
             {
-                await CatalogLoader.LoadAsync(States[0], Catalog, token).ConfigureAwait(false);
+                await BucketCacheLoader.LoadAsync(States[0], BucketCache, token).ConfigureAwait(false);
             }
         }
         catch (CorruptRecordException) when (States[0].IsDamaged && HasOthers(0))

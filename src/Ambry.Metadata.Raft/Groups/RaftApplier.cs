@@ -9,7 +9,7 @@ namespace Ambry.Metadata.Raft.Groups;
 /// here. Thread safe; the machine belongs to whoever holds <see cref="PauseAsync"/>.
 /// </summary>
 internal sealed class RaftApplier(
-    RaftLogState log, IShardState state, BucketCatalog buckets, Action<Exception> onFailed) : IAsyncDisposable
+    RaftLogState log, IShardState state, BucketCache buckets, Action<Exception> onFailed) : IAsyncDisposable
 {
     private const int ReadBytesMax = 1 << 20;
 

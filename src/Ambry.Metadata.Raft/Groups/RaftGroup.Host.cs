@@ -81,7 +81,8 @@ internal sealed partial class RaftGroup
         Invariant.Check(installed.Index <= wanted.Index && installed.Index >= before);
         if (_parts.Shard == 0)
         {
-            await CatalogLoader.LoadAsync(_parts.State, _parts.Buckets, CancellationToken.None).ConfigureAwait(false);
+            await BucketCacheLoader.LoadAsync(_parts.State, _parts.Buckets, CancellationToken.None)
+                .ConfigureAwait(false);
         }
 
         Log.Installed(_logger, _parts.Shard, installed.Index, wanted.Source.ToString());

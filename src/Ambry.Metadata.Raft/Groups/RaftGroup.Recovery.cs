@@ -31,7 +31,8 @@ internal sealed partial class RaftGroup
         await State.TakeStateAsync(installed).ConfigureAwait(false);
         if (_parts.Shard == 0)
         {
-            await CatalogLoader.LoadAsync(_parts.State, _parts.Buckets, CancellationToken.None).ConfigureAwait(false);
+            await BucketCacheLoader.LoadAsync(_parts.State, _parts.Buckets, CancellationToken.None)
+                .ConfigureAwait(false);
         }
 
         await _life.WaitAsync(CancellationToken.None).ConfigureAwait(false);

@@ -12,7 +12,7 @@ internal sealed record RaftGroupParts(
     DataNodeId Self,
     IGroupLog Log,
     IShardState State,
-    BucketCatalog Buckets,
+    BucketCache Buckets,
     MemberStorage Members,
     IMappingClient Client,
     RaftTiming Timing,

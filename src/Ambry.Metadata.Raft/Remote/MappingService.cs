@@ -45,7 +45,7 @@ internal sealed class MappingService(MappingServiceParts parts) : IMappingServic
         MetadataNode node, MetadataNodeSetup setup, MemberSnapshots? snapshots = null) => new(new MappingServiceParts(
         node.Self,
         [.. node.Shards.Select(shard => new NodeShard(shard))],
-        node.Catalog.Changes,
+        node.BucketCache.Changes,
         setup.Client,
         setup.Time,
         setup.Logs.CreateLogger<MappingService>())

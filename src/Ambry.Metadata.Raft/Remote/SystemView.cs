@@ -29,7 +29,7 @@ internal sealed class SystemView(
     private long _freshAt = caller.Time.GetTimestamp();
     private bool _wasStale;
 
-    public BucketCatalog Buckets { get; } = new();
+    public BucketCache Buckets { get; } = new();
 
     /// <summary>How long ago the copy was certain to be whole.</summary>
     public TimeSpan Age => caller.Time.GetElapsedTime(Volatile.Read(ref _freshAt));

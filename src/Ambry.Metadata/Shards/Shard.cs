@@ -23,7 +23,7 @@ internal sealed class Shard : IShard
     private volatile bool _isOpen;
 
     public Shard(
-        int number, IShardState state, IShardLog log, BucketCatalog buckets, ShardLimits limits, ILogger logger)
+        int number, IShardState state, IShardLog log, BucketCache buckets, ShardLimits limits, ILogger logger)
     {
         Number = number;
         State = state;

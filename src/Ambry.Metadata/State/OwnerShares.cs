@@ -6,7 +6,7 @@ namespace Ambry.Metadata.State;
 /// version they are and whatever limits they were given. Several processes at once may go beyond a limit by what each
 /// of them had under way. Thread safe, guarded by <c>_gate</c>.
 /// </summary>
-internal sealed class OwnerShares(BucketCatalog catalog, BucketLimits limits)
+internal sealed class OwnerShares(BucketCache bucketCache, BucketLimits limits)
 {
     private readonly Lock _gate = new();
 
@@ -20,7 +20,7 @@ internal sealed class OwnerShares(BucketCatalog catalog, BucketLimits limits)
     {
         lock (_gate)
         {
-            var then = catalog.TotalsOf(share.Owner) + share.More;
+            var then = bucketCache.TotalsOf(share.Owner) + share.More;
             foreach (var other in _underWay)
             {
                 if (other.Owner == share.Owner && !IsCounted(other))
@@ -53,7 +53,7 @@ internal sealed class OwnerShares(BucketCatalog catalog, BucketLimits limits)
     }
 
     /// <summary>Whether the catalogue has a new bucket by now. A document may count twice for a moment.</summary>
-    private bool IsCounted(OwnerShare share) => share.More.Buckets > 0 && catalog.Find(share.Bucket) is not null;
+    private bool IsCounted(OwnerShare share) => share.More.Buckets > 0 && bucketCache.Find(share.Bucket) is not null;
 }
 
 /// <summary>What a change of a bucket adds to what its owner has.</summary>

@@ -9,7 +9,7 @@ namespace Ambry.Metadata.State;
 /// </summary>
 /// <param name="buckets">Told of changed bucket records, and its journal of changed settings, before the outcome is
 /// answered.</param>
-internal sealed class ShardMachine(IShardState state, BucketCatalog buckets)
+internal sealed class ShardMachine(IShardState state, BucketCache buckets)
 {
     private const int VersionBits = 16;
 

@@ -14,12 +14,12 @@ public sealed class InMemoryMetadataStore : ShardedMetadataStore
 {
     private InMemoryMetadataStore(
         IReadOnlyList<Shard> shards,
-        BucketCatalog catalog,
+        BucketCache bucketCache,
         IReadOnlyList<MemoryShardLog> logs,
         MetadataOptions options,
         IIdSource? ids,
         TimeProvider? time)
-        : base(shards, catalog, options.DefaultBucketWidth, options.Limits, gate: null, ids, time)
+        : base(shards, bucketCache, options.DefaultBucketWidth, options.Limits, gate: null, ids, time)
     {
         Logs = logs;
         States = [.. shards.Select(shard => (MemoryShardState)shard.State)];
@@ -34,14 +34,14 @@ public sealed class InMemoryMetadataStore : ShardedMetadataStore
     public static InMemoryMetadataStore Create(
         MetadataOptions options, IIdSource? ids = null, TimeProvider? time = null)
     {
-        var catalog = new BucketCatalog();
+        var bucketCache = new BucketCache();
         var limits = ShardLimits.From(options);
         var logs = Enumerable.Range(0, options.ShardCount).Select(_ => new MemoryShardLog()).ToList();
         var shards = logs
             .Select((log, i) => new Shard(
-                i, new MemoryShardState(isDurable: true), log, catalog, limits, NullLogger.Instance))
+                i, new MemoryShardState(isDurable: true), log, bucketCache, limits, NullLogger.Instance))
             .ToList();
         shards.ForEach(shard => shard.Start());
-        return new InMemoryMetadataStore(shards, catalog, logs, options, ids, time);
+        return new InMemoryMetadataStore(shards, bucketCache, logs, options, ids, time);
     }
 }

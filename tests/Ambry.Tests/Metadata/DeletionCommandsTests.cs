@@ -148,8 +148,8 @@ public sealed class DeletionCommandsTests
         public static async Task<World> CreateAsync(int seed)
         {
             var world = new World(seed);
-            var catalog = new BucketCatalog();
-            world._machines = [.. world._states.Select(state => new ShardMachine(state, catalog))];
+            var bucketCache = new BucketCache();
+            world._machines = [.. world._states.Select(state => new ShardMachine(state, bucketCache))];
             var create = new CreateBucketCommand("bucket", "owner", "region", Shards, MetadataSamples.Time);
             (await world.SubmitAsync(0, create)).Bucket!.Id.ShouldBe(Bucket.Id);
             return world;

@@ -122,7 +122,7 @@ public sealed class LargeEntryTests
 
     private static async Task<long> DeleteAsync(int versions)
     {
-        var machine = new ShardMachine(new MemoryShardState(isDurable: true), new BucketCatalog());
+        var machine = new ShardMachine(new MemoryShardState(isDurable: true), new BucketCache());
         var samples = new MetadataSamples(1);
         var key = MetadataSamples.Key("k");
         var numbers = new List<ulong>();

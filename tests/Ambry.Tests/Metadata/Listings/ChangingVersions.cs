@@ -116,7 +116,7 @@ internal sealed class ChangingVersions(Random random) : IShard, IShardState
 
     private ValueTask<CommandOutcome[]> ApplyAsync(params Command[] commands)
     {
-        _machine ??= new ShardMachine(_state, new BucketCatalog());
+        _machine ??= new ShardMachine(_state, new BucketCache());
         byte[] batch = BatchCodec.Encode([.. commands.Select(
             command => (ReadOnlyMemory<byte>)CommandCodec.Encode(command))]);
         return _machine.ApplyAsync(++_index, batch, CancellationToken.None);

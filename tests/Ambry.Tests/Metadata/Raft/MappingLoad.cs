@@ -46,7 +46,7 @@ internal sealed class MappingLoad(MappingCluster cluster, string prefix)
         foreach (var node in cluster.Nodes.Values)
         {
             await cluster.UntilAsync(
-                () => _acknowledged.Keys.All(name => node.Catalog.Find(name) is not null),
+                () => _acknowledged.Keys.All(name => node.BucketCache.Find(name) is not null),
                 $"{Acknowledged} acknowledged buckets on {node.Self}");
         }
 

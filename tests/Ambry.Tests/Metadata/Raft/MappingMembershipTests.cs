@@ -117,11 +117,11 @@ public sealed class MappingMembershipTests
         fake.IsStaged = true;
 
         await cluster.SubmitAsync(0, MappingLoad.Create("last"));
-        await cluster.UntilAsync(() => cluster.Nodes[late].Catalog.Find("last") is not null, "the late member");
+        await cluster.UntilAsync(() => cluster.Nodes[late].BucketCache.Find("last") is not null, "the late member");
         cluster.Nodes[late].Shards[0].Members.ShouldContain(four);
         fake.Installed.ShouldBeGreaterThan(0);
-        cluster.Nodes[late].Catalog.Find("early").ShouldNotBeNull();
-        cluster.Nodes[late].Catalog.Find("more-1").ShouldNotBeNull();
+        cluster.Nodes[late].BucketCache.Find("early").ShouldNotBeNull();
+        cluster.Nodes[late].BucketCache.Find("more-1").ShouldNotBeNull();
     }
 
     [Fact]

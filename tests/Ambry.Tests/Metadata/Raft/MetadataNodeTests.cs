@@ -21,7 +21,8 @@ public sealed class MetadataNodeTests
         (await cluster.SubmitAsync(0, MappingLoad.Create("one"))).Error.ShouldBe(MetadataError.BucketExists);
 
         await cluster.UntilAsync(
-            () => cluster.Nodes.Values.All(node => node.Catalog.Find("one") is not null), "the bucket on every member");
+            () => cluster.Nodes.Values.All(node => node.BucketCache.Find("one") is not null),
+            "the bucket on every member");
         (await cluster.ReadAsync(0, MappingLoad.Find("one"))).Rows.Count.ShouldBe(1);
         (await cluster.ReadAsync(0, MappingLoad.Find("two"))).Rows.ShouldBeEmpty();
         await cluster.UntilAsync(() => cluster.Nodes.Values.All(node => node.IsReady), "all to be ready");
@@ -180,7 +181,7 @@ public sealed class MetadataNodeTests
         int before = Volatile.Read(ref asked);
         await cluster.UntilAsync(() => Volatile.Read(ref asked) > before + 100, "reads of the old leader");
         cluster.Network.Rejoin(old.Self);
-        await cluster.UntilAsync(() => old.Catalog.Find("second") is not null, "the old leader to catch up");
+        await cluster.UntilAsync(() => old.BucketCache.Find("second") is not null, "the old leader to catch up");
         await stop.CancelAsync();
         await asking;
 
@@ -223,7 +224,7 @@ public sealed class MetadataNodeTests
         (await cluster.SubmitAsync(0, MappingLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(leader.Self);
         await cluster.UntilAsync(
-            () => cluster.Nodes[leader.Self].Catalog.Find("after") is not null, "the member to catch up");
+            () => cluster.Nodes[leader.Self].BucketCache.Find("after") is not null, "the member to catch up");
     }
 
     [Fact]

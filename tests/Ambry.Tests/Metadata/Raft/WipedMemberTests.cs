@@ -20,7 +20,7 @@ public sealed class WipedMemberTests
         var leader = (await cluster.LeaderAsync(0)).Self;
         var others = cluster.Nodes.Keys.Where(node => node != leader).ToArray();
         var (behind, wiped) = (others[0], others[1]);
-        await cluster.UntilAsync(() => cluster.Nodes[behind].Catalog.Find("early") is not null, "the first bucket");
+        await cluster.UntilAsync(() => cluster.Nodes[behind].BucketCache.Find("early") is not null, "the first bucket");
         cluster.Network.Isolate(behind);
         (await cluster.SubmitAsync(0, MappingLoad.Create("kept"))).Error.ShouldBe(MetadataError.None);
         await cluster.KillAsync(leader, seed: 1);

@@ -125,7 +125,7 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreBehaviour
         (await Store.DeleteBucketAsync(gone, Token)).ShouldBe(MetadataError.None);
         var come = await CreateBucketAsync("come");
 
-        _members.Catalog.Changes.Restart(1_000_000);
+        _members.BucketCache.Changes.Restart(1_000_000);
 
         (await other.FindBucketAsync("come", Token)).ShouldBe(come);
         (await other.FindBucketAsync("gone", Token)).ShouldBeNull();
@@ -142,10 +142,10 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreBehaviour
 
         // At the first look somebody may still be at it.
         await other.RunMaintenanceOnceAsync();
-        _members.Catalog.Deleting.Select(bucket => bucket.Id).ShouldBe([Bucket.Id]);
+        _members.BucketCache.Deleting.Select(bucket => bucket.Id).ShouldBe([Bucket.Id]);
         await other.RunMaintenanceOnceAsync();
 
-        _members.Catalog.Names.ShouldBeEmpty();
+        _members.BucketCache.Names.ShouldBeEmpty();
         (await other.CreateBucketAsync(Bucket.Name, "o", "r", 0, MetadataSamples.Time, Token)).Error
             .ShouldBe(MetadataError.None);
     }

@@ -98,7 +98,7 @@ public sealed class MappingServiceTests : IAsyncDisposable
         (nothing.IsComplete, nothing.Buckets.Count).ShouldBe((true, 0));
 
         (await WatchAsync(77, 60_000).InTimeAsync()).IsComplete.ShouldBeFalse();
-        _members.Catalog.Changes.Restart(100);
+        _members.BucketCache.Changes.Restart(100);
         (await WatchAsync(77, 60_000).InTimeAsync()).IsComplete.ShouldBeFalse();
     }
 
@@ -113,7 +113,7 @@ public sealed class MappingServiceTests : IAsyncDisposable
             var create = new CreateBucketCommand(
                 $"large-{i}", "owner", "region", 1, MetadataSamples.Time, settings);
             await AskAsync(0, new SubmitRequest(0, false, CommandCodec.Encode(create)));
-            positions.Add(_members.Catalog.Changes.Position);
+            positions.Add(_members.BucketCache.Changes.Position);
         }
 
         var all = await WatchAsync(0, 0);

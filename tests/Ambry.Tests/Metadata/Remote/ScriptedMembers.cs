@@ -55,11 +55,11 @@ internal sealed class ScriptedMembers : IAsyncDisposable
                 number,
                 new MemoryShardState(isDurable: true),
                 new MemoryShardLog(),
-                Catalog,
+                BucketCache,
                 limits,
                 NullLogger.Instance))),
         ];
-        Catalog.Changes.Restart(0);
+        BucketCache.Changes.Restart(0);
         foreach (var shard in _shards)
         {
             shard.Start();
@@ -70,7 +70,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
             .. Names.Select(name => new MappingService(new MappingServiceParts(
                 name,
                 [.. Enumerable.Range(0, shards).Select(shard => new Member(this, name, shard))],
-                Catalog.Changes,
+                BucketCache.Changes,
                 ClientOf(name),
                 TimeProvider.System,
                 NullLogger.Instance))),
@@ -80,7 +80,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
     public IReadOnlyList<DataNodeId> Names { get; }
 
     /// <summary>Of all members: they share it, as they share the shards.</summary>
-    public BucketCatalog Catalog { get; } = new();
+    public BucketCache BucketCache { get; } = new();
 
     public long[] Terms { get; }
 

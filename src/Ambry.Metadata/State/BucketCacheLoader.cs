@@ -2,14 +2,14 @@ namespace Ambry.Metadata.State;
 
 /// <summary>Brings the catalogue of buckets in line with the state of the system shard, and begins its journal anew
 /// there.</summary>
-internal static class CatalogLoader
+internal static class BucketCacheLoader
 {
     private const int LoadPage = 256;
 
     /// <summary>Nothing is applied to the state meanwhile.</summary>
-    public static async ValueTask LoadAsync(IShardState system, BucketCatalog catalog, CancellationToken token)
+    public static async ValueTask LoadAsync(IShardState system, BucketCache bucketCache, CancellationToken token)
     {
-        var gone = catalog.Names.ToHashSet(StringComparer.Ordinal);
+        var gone = bucketCache.Names.ToHashSet(StringComparer.Ordinal);
         ReadOnlyMemory<byte> from = StateKeys.Table(StateKeys.BucketTable);
         while (true)
         {
@@ -18,7 +18,7 @@ internal static class CatalogLoader
                 .Select(bucket => new BucketChange(bucket.Record.Name, bucket))
                 .ToArray();
             gone.ExceptWith(changes.Select(change => change.Name));
-            catalog.Apply(changes);
+            bucketCache.Apply(changes);
             if (page.Count < LoadPage)
             {
                 break;
@@ -27,7 +27,7 @@ internal static class CatalogLoader
             from = (byte[])[.. page[^1].Key.Span, 0];
         }
 
-        catalog.Apply([.. gone.Select(name => new BucketChange(name, null))]);
-        catalog.Changes.Restart((ulong)system.AppliedIndex);
+        bucketCache.Apply([.. gone.Select(name => new BucketChange(name, null))]);
+        bucketCache.Changes.Restart((ulong)system.AppliedIndex);
     }
 }

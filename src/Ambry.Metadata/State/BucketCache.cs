@@ -10,7 +10,7 @@ internal readonly record struct BucketChange(string Name, StoredBucket? Bucket);
 /// All buckets in memory, without their documents, and what each owner has of them. Written by the system shard's apply
 /// alone, which swaps immutable maps; read from any thread.
 /// </summary>
-internal sealed class BucketCatalog
+internal sealed class BucketCache
 {
     private volatile ImmutableSortedDictionary<string, StoredBucket> _byName =
         ImmutableSortedDictionary.Create<string, StoredBucket>(StringComparer.Ordinal);

@@ -8,7 +8,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// see whether it is empty, or made a bucket of the name anew. The copy of the buckets is brought up to date, and the
 /// shard is asked once more.
 /// </summary>
-internal sealed class CatalogShard(IShard shard, SystemView view) : IShard
+internal sealed class CachedSystemShard(IShard shard, SystemView view) : IShard
 {
     public int Number => shard.Number;
 
