@@ -61,14 +61,14 @@ internal static class ClusterLayoutWriter
             json.WriteString("rackId", node.RackId);
         }
 
-        json.WriteString("hardwareState", LayoutWords<HardwareState>.Of(node.HardwareState));
+        json.WriteString("hardwareState", LayoutNames<HardwareState>.Of(node.HardwareState));
         json.WriteStartArray("disks");
         foreach (DiskLayout disk in node.Disks)
         {
             json.WriteStartObject();
             json.WriteString("mountPath", disk.MountPath);
             json.WriteNumber("capacityInBytes", disk.CapacityInBytes);
-            json.WriteString("hardwareState", LayoutWords<HardwareState>.Of(disk.HardwareState));
+            json.WriteString("hardwareState", LayoutNames<HardwareState>.Of(disk.HardwareState));
             json.WriteEndObject();
         }
 
@@ -87,7 +87,7 @@ internal static class ClusterLayoutWriter
             json.WriteStartObject();
             json.WriteNumber("id", partition.Id);
             json.WriteString("partitionClass", partition.PartitionClass);
-            json.WriteString("partitionState", LayoutWords<PartitionState>.Of(partition.PartitionState));
+            json.WriteString("partitionState", LayoutNames<PartitionState>.Of(partition.PartitionState));
             json.WriteNumber("replicaCapacityInBytes", partition.ReplicaCapacityInBytes);
             json.WriteStartArray("replicas");
             foreach (ReplicaEntry replica in partition.Replicas)
@@ -96,7 +96,7 @@ internal static class ClusterLayoutWriter
                 json.WriteString("hostname", replica.Hostname);
                 json.WriteNumber("port", replica.Port);
                 json.WriteString("mountPath", replica.MountPath);
-                json.WriteString("replicaState", LayoutWords<ReplicaState>.Of(replica.ReplicaState));
+                json.WriteString("replicaState", LayoutNames<ReplicaState>.Of(replica.ReplicaState));
                 if (replica.Replaces is { } replaced)
                 {
                     json.WriteString("replaces", replaced.ToString());

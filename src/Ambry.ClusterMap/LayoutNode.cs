@@ -105,12 +105,12 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
         }
 
         if (member.ValueKind == JsonValueKind.String
-            && LayoutWords<T>.TryGet(member.GetString()!.Trim().ToUpperInvariant(), out T value))
+            && LayoutNames<T>.TryGet(member.GetString()!.Trim().ToUpperInvariant(), out T value))
         {
             return value;
         }
 
-        Refuse(name, $"must be one of {LayoutWords<T>.Known}");
+        Refuse(name, $"must be one of {LayoutNames<T>.Known}");
         return absent;
     }
 

@@ -10,7 +10,7 @@ internal static class CommandLine
     /// <summary>Exit code for words that could not be understood; 1 is for everything that went wrong later.</summary>
     public const int UsageError = 2;
 
-    private static readonly string[] RootWords = ["dev", "server", "--help", "-h", "-?", "/?", "--version"];
+    private static readonly string[] RootArguments = ["dev", "server", "--help", "-h", "-?", "/?", "--version"];
 
     public static async Task<int> InvokeAsync(string[] args)
     {
@@ -18,7 +18,7 @@ internal static class CommandLine
         {
             DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(),
         };
-        bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootWords.Contains(args[0]));
+        bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));
 
         // What begins with @ names no file with more arguments: it is what it is, such as a path.
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };

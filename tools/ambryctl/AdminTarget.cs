@@ -33,7 +33,7 @@ internal sealed class AdminTarget : IDisposable
     {
         var faults = new Faults();
         string text = parsed.GetValue(Admin)!;
-        DataNodeId? node = ClusterWords.Node(AdminLink.Bare(text), "--admin", faults);
+        DataNodeId? node = ClusterArguments.Node(AdminLink.Bare(text), "--admin", faults);
         faults.ThrowIfAny();
         DataNodeId address = node!.Value;
         string? bearer = ClusterOptions.TokenOf(parsed) ?? LocalToken.TryFind(address.Host, address.Port);

@@ -18,9 +18,9 @@ internal static class Banner
             ? $"from {RootCredentials.AccessKeyVariable} and {RootCredentials.SecretKeyVariable}"
             : $"kept in {keys}";
         PlainText folder = options.DataFolder;
-        ShellWord url = options.Listen.ClientUrl;
-        ShellWord region = options.Region;
-        ShellWord accessKey = credentials.AccessKey;
+        ShellArgument url = options.Listen.ClientUrl;
+        ShellArgument region = options.Region;
+        ShellArgument accessKey = credentials.AccessKey;
         text.AppendLine(CultureInfo.InvariantCulture, $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).");
         text.AppendLine(CultureInfo.InvariantCulture, $"  S3          {options.Listen.Url}");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Admin       {options.Admin.Url}/health/ready");
@@ -66,12 +66,12 @@ internal static class Banner
 
         if (credentials.IsNew && isTerminal)
         {
-            ShellWord secret = credentials.SecretKey;
+            ShellArgument secret = credentials.SecretKey;
             return secret.ToString();
         }
 
         // Only where the file holds it letter by letter, which it does unless somebody chose an odd one.
-        ShellWord path = file;
+        ShellArgument path = file;
         return !credentials.NeedsJsonParser
             && credentials.SecretKey.All(c => c is >= ' ' and <= '~' and not '"' and not '\\')
             ? $"\"$(sed -n 's/.*\"secretKey\" *: *\"\\([^\"]*\\)\".*/\\1/p' {path})\""

@@ -49,7 +49,7 @@ public sealed class PlainTextTests
     [InlineData("\u001b'\u202e", "$'\\033\\047\\342\\200\\256'")]
     public async Task A_word_for_a_shell_is_one_word(string value, string expected)
     {
-        ShellWord word = value;
+        ShellArgument word = value;
         word.ToString().ShouldBe(expected);
         if (OperatingSystem.IsLinux())
         {

@@ -55,7 +55,7 @@ internal static class ClusterOptions
     /// <summary>For a verb that needs a running cluster.</summary>
     public static ClusterNodes Cluster(string admin, ParseResult parsed, ControlStreams io, Faults faults)
     {
-        DataNodeId? entry = ClusterWords.Node(AdminLink.Bare(admin), "--admin", faults);
+        DataNodeId? entry = ClusterArguments.Node(AdminLink.Bare(admin), "--admin", faults);
         return new ClusterNodes(entry ?? default, Client(parsed, admin), io);
     }
 

@@ -44,7 +44,7 @@ internal static class DecommissionCommand
     private static async Task<int> RunAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
     {
         var faults = new Faults();
-        DataNodeId? word = ClusterWords.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
+        DataNodeId? word = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
         using IMapSource source = ClusterOptions.Source(parsed, io, faults);
         bool isPlan = parsed.GetValue(Plan);
         if (source.Nodes is null && !isPlan)

@@ -11,7 +11,7 @@ internal static class EditVerbs
 {
     private static readonly Argument<string> NewNode = new("NODE")
     {
-        Description = $"The new node: {ClusterWords.NodeSyntax}.",
+        Description = $"The new node: {ClusterArguments.NodeSyntax}.",
     };
 
     private static readonly Option<byte?> DatacenterId = new("--dc-id")
@@ -155,15 +155,15 @@ internal static class EditVerbs
 
     private static Func<ClusterLayout, ClusterLayoutResult> ReadAddNode(ParseResult parsed, Faults faults)
     {
-        NewNode? node = ClusterWords.NewNode(parsed.GetValue(NewNode)!, faults);
+        NewNode? node = ClusterArguments.NewNode(parsed.GetValue(NewNode)!, faults);
         byte? id = parsed.GetValue(DatacenterId);
         return layout => ClusterPlanner.AddNode(layout, node!.Datacenter, node.Node, id);
     }
 
     private static Func<ClusterLayout, ClusterLayoutResult> ReadAddDisk(ParseResult parsed, Faults faults)
     {
-        DataNodeId? node = ClusterWords.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
-        DiskLayout? disk = ClusterWords.Disk(parsed.GetValue(Disk)!, "--disk", faults);
+        DataNodeId? node = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
+        DiskLayout? disk = ClusterArguments.Disk(parsed.GetValue(Disk)!, "--disk", faults);
         return layout => ClusterPlanner.AddDisk(layout, node!.Value, disk!);
     }
 
@@ -172,8 +172,8 @@ internal static class EditVerbs
         ParseResult parsed, ClusterNodes nodes, ClusterLayout from, CancellationToken token)
     {
         var faults = new Faults();
-        DataNodeId node = ClusterWords.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults)!.Value;
-        DiskLayout disk = ClusterWords.Disk(parsed.GetValue(Disk)!, "--disk", faults)!;
+        DataNodeId node = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults)!.Value;
+        DiskLayout disk = ClusterArguments.Disk(parsed.GetValue(Disk)!, "--disk", faults)!;
         if (!ClusterNodes.AdminsOf(from).TryGetValue(node, out DataNodeId admin))
         {
             return null;
@@ -186,7 +186,7 @@ internal static class EditVerbs
 
     private static Func<ClusterLayout, ClusterLayoutResult> ReadRemoveDisk(ParseResult parsed, Faults faults)
     {
-        DataNodeId? node = ClusterWords.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
+        DataNodeId? node = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
         return layout => ClusterPlanner.RemoveDisk(layout, node!.Value, parsed.GetValue(EmptyDisk)!);
     }
 
@@ -210,7 +210,7 @@ internal static class EditVerbs
 
     private static Func<ClusterLayout, ClusterLayoutResult> ReadMaintenance(ParseResult parsed, Faults faults)
     {
-        DataNodeId? node = ClusterWords.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
+        DataNodeId? node = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
         string? mount = parsed.GetValue(OneDisk);
         bool isForced = parsed.GetValue(Force);
         HardwareState state = parsed.GetValue(OnOff) == "on" ? HardwareState.Unavailable : HardwareState.Available;
@@ -229,7 +229,7 @@ internal static class EditVerbs
 
     private static Func<ClusterLayout, ClusterLayoutResult> ReadCancel(ParseResult parsed, Faults faults)
     {
-        DataNodeId? node = ClusterWords.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
+        DataNodeId? node = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
         return layout => ReplicaMoves.InProgress(layout)
             .Where(move => move.From == node || move.To == node).ToList() is { Count: > 0 } ours
                 ? ReplicaMoves.Cancel(layout, ours)
@@ -241,7 +241,7 @@ internal static class EditVerbs
 
     private static EditCommand.Reader SetInService(bool isInService) => (parsed, faults) =>
     {
-        DataNodeId? node = parsed.GetValue(OnNode) is { } text ? ClusterWords.Node(text, "--node", faults) : null;
+        DataNodeId? node = parsed.GetValue(OnNode) is { } text ? ClusterArguments.Node(text, "--node", faults) : null;
         return layout => ClusterPlanner.SetInService(layout, Ids(parsed), node, isInService);
     };
 

@@ -28,7 +28,8 @@ internal static class InitCommand
 
     private static readonly Option<string[]> Nodes = new("--node")
     {
-        Description = $"A data node, {ClusterWords.NodeSyntax}; give it once for each. The admin port is that of its "
+        Description =
+            $"A data node, {ClusterArguments.NodeSyntax}; give it once for each. The admin port is that of its "
             + "admin listener, at the same host.",
         HelpName = "NODE",
         Required = true,
@@ -68,7 +69,7 @@ internal static class InitCommand
         }
 
         NewNode[] nodes = [.. parsed.GetValue(Nodes)!
-            .Select(text => ClusterWords.NewNode(text, faults)).OfType<NewNode>()];
+            .Select(text => ClusterArguments.NewNode(text, faults)).OfType<NewNode>()];
         IReadOnlyList<DatacenterLayout> datacenters = ToDatacenters(nodes, parsed.GetValue(Datacenters) ?? [], faults);
         PartitionRequest? request = PartitionOptions.Read(parsed, replicasThere: null, faults);
         faults.ThrowIfAny();
@@ -108,7 +109,7 @@ internal static class InitCommand
     {
         var known = new Dictionary<string, byte>(StringComparer.Ordinal);
         foreach ((string name, byte id) in ids
-            .Select(text => ClusterWords.Datacenter(text, faults)).OfType<(string, byte)>())
+            .Select(text => ClusterArguments.Datacenter(text, faults)).OfType<(string, byte)>())
         {
             if (!known.TryAdd(name, id))
             {

@@ -54,10 +54,10 @@ internal static class MappingHolds
         MappingHold.Member =>
             $"{node} is also a member of the mapping, and must not be stopped as one: add another member first "
             + "('ambryctl mapping add-member'), so that there are as many as before, then run "
-            + $"'ambryctl mapping remove-member {(ShellWord)node.ToString()}'",
+            + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
         MappingHold.Alone =>
             $"{node} also holds the mapping, and nobody else does: give it more members first "
-            + $"(docs/operations/metadata.md), then run 'ambryctl mapping remove-member {(ShellWord)node.ToString()}'",
+            + $"(docs/operations/metadata.md), then run 'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
         MappingHold.Unknown =>
             $"no node says whether {node} is also a member of the mapping: before it is stopped, look with "
             + "'ambryctl mapping status', through a gateway",

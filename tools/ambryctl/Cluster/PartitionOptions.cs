@@ -37,7 +37,7 @@ internal static class PartitionOptions
 
     /// <summary>Null with a fault noted.</summary>
     public static PartitionRequest? Read(ParseResult parsed, int? replicasThere, Faults faults) =>
-        ClusterWords.Size(parsed.GetValue(Capacity)!, "--partition-capacity", faults) is { } bytes
+        ClusterArguments.Size(parsed.GetValue(Capacity)!, "--partition-capacity", faults) is { } bytes
             ? new PartitionRequest(
                 parsed.GetValue(Count),
                 parsed.GetValue(Replicas) ?? replicasThere ?? DefaultReplicas,

@@ -41,7 +41,7 @@ internal static class PushCommand
     {
         var faults = new Faults();
         string[] named = parsed.GetValue(To) ?? [];
-        DataNodeId[] given = [.. named.Select(text => ClusterWords.Node(AdminLink.Bare(text), "--admin", faults))
+        DataNodeId[] given = [.. named.Select(text => ClusterArguments.Node(AdminLink.Bare(text), "--admin", faults))
             .OfType<DataNodeId>()];
         faults.ThrowIfAny();
         ClusterLayout layout = await MapFile.ReadAsync(parsed.GetValue(File)!, token);

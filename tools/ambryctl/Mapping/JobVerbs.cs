@@ -100,7 +100,7 @@ internal static class JobVerbs
     }
 
     private static string NodeOf(ParseResult parsed, Faults faults) =>
-        ClusterWords.Node(parsed.GetValue(Node)!, "NODE", faults) is { } node
+        ClusterArguments.Node(parsed.GetValue(Node)!, "NODE", faults) is { } node
             ? Uri.EscapeDataString(node.ToString())
             : "";
 

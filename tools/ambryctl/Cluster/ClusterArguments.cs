@@ -5,7 +5,7 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>What stands on the command line for nodes, disks and sizes. Each notes a fault and answers null.</summary>
-internal static class ClusterWords
+internal static class ClusterArguments
 {
     public const string NodeSyntax = "DC/[RACK/]HOST:PORT[,admin=PORT],disk=MOUNT:SIZE[,disk=MOUNT:SIZE...]";
 

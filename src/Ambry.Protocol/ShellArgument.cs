@@ -6,16 +6,16 @@ namespace Ambry.Protocol;
 /// <summary>
 /// A value as one word of a line that is printed to be pasted into a shell, whatever is in it. Immutable.
 /// </summary>
-public readonly record struct ShellWord
+public readonly record struct ShellArgument
 {
     private static readonly SearchValues<char> Bare = SearchValues.Create(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789@%_+=:,./-");
 
     private readonly string? _value;
 
-    private ShellWord(string? value) => _value = value;
+    private ShellArgument(string? value) => _value = value;
 
-    public static implicit operator ShellWord(string? value) => new(value);
+    public static implicit operator ShellArgument(string? value) => new(value);
 
     /// <summary>
     /// As it is where that is safe, else in quotes; with characters that a terminal would obey in bash's $'…', which

@@ -3,7 +3,7 @@ using System.Text;
 namespace Ambry.ClusterMap;
 
 /// <summary>The upper-case words of the layout files for the members of an enum: ReadWrite is READ_WRITE.</summary>
-internal static class LayoutWords<T>
+internal static class LayoutNames<T>
     where T : struct, Enum
 {
     private static readonly Dictionary<string, T> Values =
