@@ -42,7 +42,7 @@ internal static partial class Log
     public static partial void RaftStartFailed(ILogger logger, Exception cause, int shard);
 
     [LoggerMessage(5112, LogLevel.Warning, "Care for the members of the mapping failed; it is tried again.")]
-    public static partial void CareFailed(ILogger logger, Exception cause);
+    public static partial void SupervisionFailed(ILogger logger, Exception cause);
 
     [LoggerMessage(5113, LogLevel.Information, "Leads {Leading} shards of {Shards}: gives up shard {Shard}.")]
     public static partial void Balancing(ILogger logger, int leading, int shards, int shard);
@@ -57,10 +57,10 @@ internal static partial class Log
         5115,
         LogLevel.Warning,
         "The other members of the mapping have data and {Self} has none: it votes again when it has caught up.")]
-    public static partial void OnProbation(ILogger logger, string self);
+    public static partial void BecameLearner(ILogger logger, string self);
 
     [LoggerMessage(5116, LogLevel.Information, "Mapping shard {Shard}: this member has caught up, and votes.")]
-    public static partial void ProbationEnded(ILogger logger, int shard);
+    public static partial void BecameVoter(ILogger logger, int shard);
 
     [LoggerMessage(
         5117,

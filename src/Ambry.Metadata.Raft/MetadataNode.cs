@@ -40,7 +40,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
         _setup = setup;
         _parts = parts;
         _logger = logger;
-        _timer = new PeriodicTimer(setup.Timing.CarePeriod, setup.Time);
+        _timer = new PeriodicTimer(setup.Timing.SupervisionPeriod, setup.Time);
     }
 
     /// <summary>Every shard has a leader that this member knows, and this member's own copies are well.</summary>
@@ -155,7 +155,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     }
 
     /// <summary>One round of what the loop does: log given back, groups cared for, leadership spread.</summary>
-    internal async ValueTask CareOnceAsync(CancellationToken token)
+    internal async ValueTask SuperviseOnceAsync(CancellationToken token)
     {
         foreach (var shard in _shards.Where(shard => shard.IsOpen || (_isStarted && shard.State.HasFailed)))
         {
@@ -166,7 +166,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
             }
 
             await _parts.Logs.For(shard.Number).TruncateToAsync(NeededFrom(shard), token).ConfigureAwait(false);
-            await shard.Group.CareAsync(token).ConfigureAwait(false);
+            await shard.Group.SuperviseAsync(token).ConfigureAwait(false);
         }
 
         int led = _shards.Count(shard => shard.IsLeader);
@@ -262,7 +262,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
             await StartShardsAsync().ConfigureAwait(false);
             while (await _timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
             {
-                await CareSafelyAsync().ConfigureAwait(false);
+                await SuperviseSafelyAsync().ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -301,15 +301,15 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
         }
     }
 
-    private async ValueTask CareSafelyAsync()
+    private async ValueTask SuperviseSafelyAsync()
     {
         try
         {
-            await CareOnceAsync(_stop.Token).ConfigureAwait(false);
+            await SuperviseOnceAsync(_stop.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            Log.CareFailed(_logger, failure);
+            Log.SupervisionFailed(_logger, failure);
         }
     }
 }

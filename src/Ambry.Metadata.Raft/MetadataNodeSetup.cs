@@ -44,7 +44,7 @@ public sealed record MetadataNodeSetup
     /// <summary>Bounds of time of the Raft groups.</summary>
     internal RaftTiming Timing { get; init; } = RaftTiming.For(TimeSpan.FromSeconds(1));
 
-    internal GroupLogOptions LogOptions { get; init; } = new();
+    internal RaftLogOptions LogOptions { get; init; } = new();
 
     /// <summary>Answers requests of others; made before any shard starts.</summary>
     internal Func<MetadataNode, IMappingCalls>? Calls { get; init; }

@@ -142,7 +142,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMappingBackup
         {
             foreach (var shard in Shards.Where(shard => shard.IsOpen))
             {
-                await shard.NudgeAsync();
+                await shard.WakeAsync();
                 while (!await shard.State.TryForgetAsync(token))
                 {
                     await Task.Delay(BusyPause, _time, token);

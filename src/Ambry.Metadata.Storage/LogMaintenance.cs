@@ -18,7 +18,7 @@ internal sealed class LogMaintenance(NodeLog log, IReadOnlyList<Shard> shards)
             token.ThrowIfCancellationRequested();
             if (shard.IsOpen && log.DurableIndex - shard.State.AppliedIndex > MaxTrail)
             {
-                await shard.NudgeAsync();
+                await shard.WakeAsync();
             }
 
             await shard.TruncateLogAsync(token);

@@ -47,7 +47,7 @@ internal sealed class NodeLog(IAppendLog log, int shardCount)
 
         await foreach (var record in log.ReadFromAsync(log.DurableLsn, token))
         {
-            if (record.Header.Kind is >= NodeLogKind.Entries and <= NodeLogKind.Adoption)
+            if (record.Header.Kind is >= NodeLogKind.Entries and <= NodeLogKind.Migration)
             {
                 throw new IOException(
                     $"The mapping in {folder} belongs to a member of a metadata group now and cannot be opened by a "

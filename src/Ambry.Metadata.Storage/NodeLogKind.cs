@@ -7,5 +7,5 @@ internal static class NodeLogKind
     public const byte Entries = 2;
     public const byte Term = 3;
     public const byte Base = 4;
-    public const byte Adoption = 5;
+    public const byte Migration = 5;
 }

@@ -164,7 +164,7 @@ public abstract partial class ShardedMetadataStore
 
     private protected static async ValueTask<MetadataError> StepAsync(IShard shard, Command command)
     {
-        var outcome = await shard.SubmitPatientlyAsync(CommandCodec.Encode(command));
+        var outcome = await shard.SubmitWithRetryAsync(CommandCodec.Encode(command));
         return outcome.Error;
     }
 
@@ -211,7 +211,7 @@ public abstract partial class ShardedMetadataStore
     private async ValueTask<MetadataError> DeleteStepwiseAsync(BucketRecord bucket, bool onlyIfMarked)
     {
         var begin = new BeginDeletionCommand(bucket.Id, bucket.Name, onlyIfMarked);
-        var begun = await SystemShard.SubmitPatientlyAsync(CommandCodec.Encode(begin));
+        var begun = await SystemShard.SubmitWithRetryAsync(CommandCodec.Encode(begin));
         if (begun.Error != MetadataError.None)
         {
             return begun.Error;

@@ -20,7 +20,7 @@ internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILo
     {
         DataNodeId[] others =
         [
-            .. parts.Members.Where(members => members.IsOnProbation)
+            .. parts.Members.Where(members => members.IsLearner)
                 .SelectMany(members => members.Members.Nodes)
                 .Distinct()
                 .Where(node => node != setup.Self),
@@ -36,7 +36,7 @@ internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILo
             bool?[] areNew = await Task.WhenAll(others.Select(node => IsNewAsync(node, token))).ConfigureAwait(false);
             if (areNew.Contains(false))
             {
-                Log.OnProbation(logger, setup.Self.ToString());
+                Log.BecameLearner(logger, setup.Self.ToString());
                 return;
             }
 
@@ -56,7 +56,7 @@ internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILo
 
         foreach (var members in parts.Members)
         {
-            await members.EndProbationAsync().ConfigureAwait(false);
+            await members.BecomeVoterAsync().ConfigureAwait(false);
         }
     }
 

@@ -11,7 +11,7 @@ internal static class GroupOpening
     /// </summary>
     /// <exception cref="MappingLostException">Entries between the state and the log are missing.</exception>
     public static async ValueTask ReconcileAsync(
-        int shard, IGroupLog log, IShardState state, IGroupSnapshots? snapshots, CancellationToken token)
+        int shard, IRaftLog log, IShardState state, IGroupSnapshots? snapshots, CancellationToken token)
     {
         if (state.HasFailed)
         {

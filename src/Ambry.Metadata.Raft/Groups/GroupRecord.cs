@@ -24,4 +24,4 @@ internal sealed class GroupRecord(long lsn, LogPosition position, int payloadByt
 }
 
 /// <summary>One entry of a group as memory keeps it: its term and where its payload is.</summary>
-internal readonly record struct GroupLogSlot(GroupRecord Record, long Term, int Offset, int Length, byte Kind);
+internal readonly record struct RaftLogSlot(GroupRecord Record, long Term, int Offset, int Length, byte Kind);

@@ -17,10 +17,10 @@ internal static class GroupRecordCodec
     private const byte Version = 1;
     private const int TermHeaderBytes = 12;
     private const int BaseBytes = 20;
-    private const int AdoptionHeaderBytes = 12;
+    private const int MigrationHeaderBytes = 12;
     private const byte EmptyFlag = 1;
 
-    public static byte[] WriteEntries(int shard, long startIndex, IReadOnlyList<GroupLogEntry> entries)
+    public static byte[] WriteEntries(int shard, long startIndex, IReadOnlyList<RaftLogEntry> entries)
     {
         byte[] bytes = Start(shard, EntriesHeaderBytes + (SlotBytes * entries.Count));
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(4), startIndex);
@@ -54,13 +54,13 @@ internal static class GroupRecordCodec
         return bytes;
     }
 
-    public static byte[] WriteAdoption(long term, IReadOnlyList<long> indexes)
+    public static byte[] WriteMigration(long term, IReadOnlyList<long> indexes)
     {
-        byte[] bytes = Start(indexes.Count, AdoptionHeaderBytes + (8 * indexes.Count));
+        byte[] bytes = Start(indexes.Count, MigrationHeaderBytes + (8 * indexes.Count));
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(4), term);
         for (int i = 0; i < indexes.Count; i++)
         {
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(AdoptionHeaderBytes + (8 * i)), indexes[i]);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(MigrationHeaderBytes + (8 * i)), indexes[i]);
         }
 
         return bytes;
@@ -86,7 +86,7 @@ internal static class GroupRecordCodec
         return shard;
     }
 
-    public static (long StartIndex, GroupLogSlot[] Slots) ReadEntries(LogRecord record)
+    public static (long StartIndex, RaftLogSlot[] Slots) ReadEntries(LogRecord record)
     {
         var bytes = record.Part0.Span;
         long start = BinaryPrimitives.ReadInt64LittleEndian(bytes[4..]);
@@ -96,7 +96,7 @@ internal static class GroupRecordCodec
             record,
             "has not the entries it says");
         var owningKey = new GroupRecord(record.Header.Lsn, record.Position, record.Part3.Length);
-        var slots = new GroupLogSlot[count];
+        var slots = new RaftLogSlot[count];
         long offset = 0;
         for (int i = 0; i < count; i++)
         {
@@ -105,7 +105,7 @@ internal static class GroupRecordCodec
             int length = BinaryPrimitives.ReadInt32LittleEndian(slot[8..]);
             Require(
                 term >= 0 && length >= 0 && offset + length <= record.Part3.Length, record, "has a false entry");
-            slots[i] = new GroupLogSlot(owningKey, term, (int)offset, length, slot[12]);
+            slots[i] = new RaftLogSlot(owningKey, term, (int)offset, length, slot[12]);
             offset += length;
         }
 
@@ -130,11 +130,11 @@ internal static class GroupRecordCodec
         return (index, term, bytes[1] == EmptyFlag);
     }
 
-    public static (long Term, long[] Indexes) ReadAdoption(LogRecord record, int shardCount)
+    public static (long Term, long[] Indexes) ReadMigration(LogRecord record, int shardCount)
     {
         var bytes = record.Part0.Span;
         Require(
-            bytes.Length == AdoptionHeaderBytes + (8 * shardCount)
+            bytes.Length == MigrationHeaderBytes + (8 * shardCount)
                 && bytes[0] == Version
                 && bytes[1] == 0
                 && BinaryPrimitives.ReadUInt16LittleEndian(bytes[2..]) == shardCount,
@@ -143,7 +143,7 @@ internal static class GroupRecordCodec
         var indexes = new long[shardCount];
         for (int i = 0; i < shardCount; i++)
         {
-            indexes[i] = BinaryPrimitives.ReadInt64LittleEndian(bytes[(AdoptionHeaderBytes + (8 * i))..]);
+            indexes[i] = BinaryPrimitives.ReadInt64LittleEndian(bytes[(MigrationHeaderBytes + (8 * i))..]);
             Require(indexes[i] >= 0, record, "has a false index");
         }
 

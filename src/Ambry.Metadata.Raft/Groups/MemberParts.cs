@@ -21,7 +21,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
     private readonly string _folder = setup.Folder;
     private IDisposable? _lock;
     private AppendLog? _log;
-    private GroupLogs? _logs;
+    private RaftLogs? _logs;
     private IDisposable? _logGauge;
 
     public List<IShardState> States { get; } = [];
@@ -30,19 +30,19 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
 
     public BucketCache BucketCache { get; } = new();
 
-    public GroupLogs Logs => _logs ?? throw new InvalidOperationException("Not opened.");
+    public RaftLogs Logs => _logs ?? throw new InvalidOperationException("Not opened.");
 
     /// <summary>It has been in a group before, and may have promised something to somebody.</summary>
     public bool HasPast { get; private set; }
 
     public async ValueTask OpenAsync(CancellationToken token)
     {
-        bool isAdopting = false;
+        bool isMigrating = false;
         await OpenLogAsync(token).ConfigureAwait(false);
-        if (Logs.NeedsAdoption)
+        if (Logs.NeedsMigration)
         {
             RequireAlone();
-            isAdopting = true;
+            isMigrating = true;
             await CloseLogAsync().ConfigureAwait(false);
             await FlushSingleMemberAsync(token).ConfigureAwait(false);
             await OpenLogAsync(token).ConfigureAwait(false);
@@ -54,9 +54,9 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
             States.Add(await OpenStateAsync(i, token).ConfigureAwait(false));
         }
 
-        if (isAdopting)
+        if (isMigrating)
         {
-            await AdoptAsync(token).ConfigureAwait(false);
+            await MigrateAsync(token).ConfigureAwait(false);
         }
 
         await LoadBucketCacheAsync(token).ConfigureAwait(false);
@@ -86,10 +86,10 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
         int shardCount = await MetadataManifest.ReadOrCreateAsync(_disk, _folder, setup.Options.ShardCount, token)
             .ConfigureAwait(false);
         _log = await AppendLog.OpenAsync(
-            _disk, $"{_folder}/log", GroupLogs.LogOptions(setup.Options), setup.Time, logger, token)
+            _disk, $"{_folder}/log", RaftLogs.LogOptions(setup.Options), setup.Time, logger, token)
             .ConfigureAwait(false);
         _logGauge = setup.Options.Metrics.Watch(MetadataGauge.LogBytes, () => _log?.UsedBytes ?? 0);
-        _logs = await GroupLogs.OpenAsync(_log, shardCount, setup.LogOptions, logger, token).ConfigureAwait(false);
+        _logs = await RaftLogs.OpenAsync(_log, shardCount, setup.LogOptions, logger, token).ConfigureAwait(false);
     }
 
     private async ValueTask CloseLogAsync()
@@ -129,7 +129,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
     }
 
     /// <summary>Every group begins behind what its shard holds by itself, which must be all that there is.</summary>
-    private async ValueTask AdoptAsync(CancellationToken token)
+    private async ValueTask MigrateAsync(CancellationToken token)
     {
         long[] ends = [.. States.Select(state => state.FlushedIndex)];
         for (int i = 0; i < ends.Length; i++)
@@ -142,15 +142,15 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
             }
         }
 
-        await Logs.AdoptAsync(ends, token).ConfigureAwait(false);
+        await Logs.MigrateAsync(ends, token).ConfigureAwait(false);
     }
 
     private ValueTask<IShardState> OpenStateAsync(int shard, CancellationToken token)
     {
-        long oldest = Logs.NeedsAdoption ? Logs.FirstLsn : Logs.For(shard).BaseIndex + 1;
+        long oldest = Logs.NeedsMigration ? Logs.FirstLsn : Logs.For(shard).BaseIndex + 1;
         var log = new ReplayLog(oldest, Logs.SyncAsync)
         {
-            HasOtherCopies = !Logs.NeedsAdoption && HasOthers(shard),
+            HasOtherCopies = !Logs.NeedsMigration && HasOthers(shard),
         };
         return OpenStateAsync($"{_folder}/shard-{shard:D4}", log, token);
     }

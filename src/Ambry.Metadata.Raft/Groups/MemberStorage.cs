@@ -22,8 +22,8 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
     private const int HeaderBytes = 16;
     private const int HashBytes = 8;
     private const int FlagsAt = 4;
-    private const byte ProbationFlag = 1;
-    private const byte WelcomeFlag = 2;
+    private const byte LearnerFlag = 1;
+    private const byte PromotionFlag = 2;
     private const int FileBytesMax = 1 << 20;
 
     private readonly IDisk _disk;
@@ -49,10 +49,10 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
     public long Version => _kept.Version;
 
     /// <summary>Its log may be behind what this member acknowledged before its disk was emptied.</summary>
-    public bool IsOnProbation => _kept.IsOnProbation;
+    public bool IsLearner => _kept.IsLearner;
 
     /// <summary>It votes, or leads: it has to mind what it promised before it was started.</summary>
-    public bool IsOneOfSeveral => _kept.Members.Nodes.Count > 1 || _kept.Electors is not null;
+    public bool IsOneOfSeveral => _kept.Members.Nodes.Count > 1 || _kept.Voters is not null;
 
     /// <summary>What the library is shown.</summary>
     public MemberSet Effective
@@ -60,20 +60,20 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         get
         {
             var kept = _kept;
-            return kept.IsOnProbation ? MemberSet.Empty : _seen?.Members ?? kept.Electors ?? kept.Members;
+            return kept.IsLearner ? MemberSet.Empty : _seen?.Members ?? kept.Voters ?? kept.Members;
         }
     }
 
     /// <summary>Reads the file, or begins with the first members when there is none.</summary>
-    /// <param name="isOnProbation">How it begins when there is none.</param>
+    /// <param name="isLearner">How it begins when there is none.</param>
     /// <exception cref="CorruptRecordException">The file is damaged.</exception>
     public static async ValueTask<MemberStorage> OpenAsync(
-        IDisk disk, string folder, int shard, MemberSet first, bool isOnProbation, CancellationToken token)
+        IDisk disk, string folder, int shard, MemberSet first, bool isLearner, CancellationToken token)
     {
         string path = $"{folder}/members-{shard:D4}";
         if (!disk.FileExists(path))
         {
-            var kept = new Kept(0, first, isOnProbation, null);
+            var kept = new Kept(0, first, isLearner, null);
             var storage = new MemberStorage(disk, folder, path, kept);
             await storage.WriteAsync(kept, token).ConfigureAwait(false);
             return storage;
@@ -113,7 +113,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
                 return false;
             }
 
-            var next = _kept with { Version = version, Members = members, Electors = null };
+            var next = _kept with { Version = version, Members = members, Voters = null };
             await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
             _kept = next;
             if (_seen is { } seen && seen.Version <= version)
@@ -155,17 +155,17 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
     }
 
     /// <summary>It has all that its leader had committed, or certainly acknowledged nothing before.</summary>
-    public async ValueTask<bool> EndProbationAsync()
+    public async ValueTask<bool> BecomeVoterAsync()
     {
         await _gate.WaitAsync().ConfigureAwait(false);
         try
         {
-            if (!_kept.IsOnProbation)
+            if (!_kept.IsLearner)
             {
                 return false;
             }
 
-            var next = _kept with { IsOnProbation = false };
+            var next = _kept with { IsLearner = false };
             await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
             _kept = next;
             await TellAsync().ConfigureAwait(false);
@@ -180,7 +180,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
     /// <summary>Before it is added, and certain to have caught up: it votes for the members there are. False when a
     /// newer membership is known here.</summary>
     /// <param name="asOf">No membership up to this index is newer than the given one.</param>
-    public async ValueTask<bool> WelcomeAsync(MemberSet electors, long asOf)
+    public async ValueTask<bool> PromoteAsync(MemberSet voters, long asOf)
     {
         await _gate.WaitAsync().ConfigureAwait(false);
         try
@@ -190,7 +190,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
                 return false;
             }
 
-            var next = _kept with { IsOnProbation = false, Electors = electors };
+            var next = _kept with { IsLearner = false, Voters = voters };
             await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
             _kept = next;
             await TellAsync().ConfigureAwait(false);
@@ -217,27 +217,27 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
             throw new CorruptRecordException($"{path} does not hold the members of a Raft group.");
         }
 
-        var (members, electors) = MemberSet.DecodePair(
-            bytes[HeaderBytes..^HashBytes], (bytes[FlagsAt] & WelcomeFlag) != 0);
+        var (members, voters) = MemberSet.DecodePair(
+            bytes[HeaderBytes..^HashBytes], (bytes[FlagsAt] & PromotionFlag) != 0);
         return new Kept(
             BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]),
             members,
-            (bytes[FlagsAt] & ProbationFlag) != 0,
-            electors);
+            (bytes[FlagsAt] & LearnerFlag) != 0,
+            voters);
     }
 
     private ValueTask TellAsync() =>
-        !_kept.IsOnProbation && ConfigurationChanged is { } changed
+        !_kept.IsLearner && ConfigurationChanged is { } changed
             ? changed(Effective, CancellationToken.None)
             : ValueTask.CompletedTask;
 
     private async ValueTask WriteAsync(Kept kept, CancellationToken token)
     {
-        byte[] members = [.. kept.Members.Encoded.Span, .. kept.Electors is { } set ? set.Encoded.Span : default];
+        byte[] members = [.. kept.Members.Encoded.Span, .. kept.Voters is { } set ? set.Encoded.Span : default];
         byte[] bytes = new byte[HeaderBytes + members.Length + HashBytes];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Magic);
         bytes[FlagsAt] = (byte)(
-            (kept.IsOnProbation ? ProbationFlag : 0) | (kept.Electors is null ? 0 : WelcomeFlag));
+            (kept.IsLearner ? LearnerFlag : 0) | (kept.Voters is null ? 0 : PromotionFlag));
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(8), kept.Version);
         members.CopyTo(bytes, HeaderBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(^HashBytes..), StableHash.Of(bytes.AsSpan(..^HashBytes)));
@@ -253,8 +253,8 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         await _disk.SyncDirectoryAsync(_folder, token).ConfigureAwait(false);
     }
 
-    /// <param name="Electors">Of a member that is about to be added: those it votes for meanwhile.</param>
-    private sealed record Kept(long Version, MemberSet Members, bool IsOnProbation, MemberSet? Electors);
+    /// <param name="Voters">Of a member that is about to be added: those it votes for meanwhile.</param>
+    private sealed record Kept(long Version, MemberSet Members, bool IsLearner, MemberSet? Voters);
 
     private sealed record Seen(long Version, MemberSet Members);
 }

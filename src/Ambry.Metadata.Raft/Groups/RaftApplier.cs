@@ -102,9 +102,9 @@ internal sealed class RaftApplier(
         }
     }
 
-    private async ValueTask ApplyAsync(GroupLogEntry entry, CancellationToken token)
+    private async ValueTask ApplyAsync(RaftLogEntry entry, CancellationToken token)
     {
-        if (entry.Kind != GroupLogKinds.Batch)
+        if (entry.Kind != RaftLogKinds.Batch)
         {
             state.Apply(entry.Index, []);
             return;

@@ -38,9 +38,9 @@ internal sealed partial class RaftGroup
 
     async ValueTask IRaftLogHost.OnCaughtUpAsync()
     {
-        if (_parts.Members.IsOnProbation && await _parts.Members.EndProbationAsync().ConfigureAwait(false))
+        if (_parts.Members.IsLearner && await _parts.Members.BecomeVoterAsync().ConfigureAwait(false))
         {
-            Log.ProbationEnded(_logger, _parts.Shard);
+            Log.BecameVoter(_logger, _parts.Shard);
         }
     }
 

@@ -24,12 +24,12 @@ namespace Ambry.Metadata.Raft.Groups;
 /// </remarks>
 internal sealed partial class RaftGroup
 {
-    private const int WelcomeTries = 5;
+    private const int PromotionTries = 5;
 
     private Newcomer? _newcomer;
 
     /// <summary>At a member that is about to be added.</summary>
-    public async ValueTask<MetadataError> WelcomeAsync(WelcomeRequest request, CancellationToken token)
+    public async ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token)
     {
         await _life.WaitAsync(token).ConfigureAwait(false);
         try
@@ -39,15 +39,15 @@ internal sealed partial class RaftGroup
                 return MetadataError.Unavailable;
             }
 
-            bool wasOnProbation = _parts.Members.IsOnProbation;
-            if (!await _parts.Members.WelcomeAsync(new MemberSet(request.Members), request.AsOf).ConfigureAwait(false))
+            bool wasLearner = _parts.Members.IsLearner;
+            if (!await _parts.Members.PromoteAsync(new MemberSet(request.Members), request.AsOf).ConfigureAwait(false))
             {
                 return MetadataError.Unavailable;
             }
 
-            if (wasOnProbation)
+            if (wasLearner)
             {
-                Log.ProbationEnded(_logger, _parts.Shard);
+                Log.BecameVoter(_logger, _parts.Shard);
             }
 
             return MetadataError.None;
@@ -58,13 +58,13 @@ internal sealed partial class RaftGroup
         }
     }
 
-    async ValueTask IRaftLogHost.WelcomeAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token)
+    async ValueTask IRaftLogHost.PromoteAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token)
     {
         foreach (var node in MemberSet.Decode(members.Span).Nodes.Except(Members))
         {
             var newcomer = Volatile.Read(ref _newcomer);
             Invariant.Check(newcomer?.Node == node);
-            await WelcomeNodeAsync(node, newcomer!.CaughtUpTo, token).ConfigureAwait(false);
+            await PromoteNodeAsync(node, newcomer!.CaughtUpTo, token).ConfigureAwait(false);
         }
     }
 
@@ -90,20 +90,20 @@ internal sealed partial class RaftGroup
         }
     }
 
-    private async ValueTask WelcomeNodeAsync(DataNodeId node, long caughtUpTo, CancellationToken token)
+    private async ValueTask PromoteNodeAsync(DataNodeId node, long caughtUpTo, CancellationToken token)
     {
-        var request = new WelcomeRequest(
+        var request = new PromotionRequest(
             _parts.Shard, State.Term, caughtUpTo, State.LastCommittedEntryIndex, Members);
         byte[] encoded = MappingRequestCodec.Encode(request);
         for (int tries = 1; ; tries++)
         {
-            var error = await TryWelcomeAsync(node, encoded, token).ConfigureAwait(false);
+            var error = await TryPromoteAsync(node, encoded, token).ConfigureAwait(false);
             if (error == MetadataError.None)
             {
                 return;
             }
 
-            if (error is not null || tries == WelcomeTries)
+            if (error is not null || tries == PromotionTries)
             {
                 throw new IOException($"{node} is not ready to be a member of shard {_parts.Shard}.");
             }
@@ -113,7 +113,7 @@ internal sealed partial class RaftGroup
     }
 
     /// <summary>Null when there is no answer.</summary>
-    private async ValueTask<MetadataError?> TryWelcomeAsync(
+    private async ValueTask<MetadataError?> TryPromoteAsync(
         DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
     {
         using var limit = new CancellationTokenSource(_parts.Timing.ReadTimeout, _parts.Time);

@@ -10,7 +10,7 @@ namespace Ambry.Metadata.Raft.Groups;
 internal sealed record RaftGroupParts(
     int Shard,
     DataNodeId Self,
-    IGroupLog Log,
+    IRaftLog Log,
     IShardState State,
     BucketCache Buckets,
     MemberStorage Members,
@@ -122,7 +122,7 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
 
     /// <summary>Starts the library's part again when it gave up though the log is well: no room for a vote, or for a
     /// leader's first entry.</summary>
-    public async ValueTask CareAsync(CancellationToken token)
+    public async ValueTask SuperviseAsync(CancellationToken token)
     {
         await _life.WaitAsync(token).ConfigureAwait(false);
         try
@@ -240,7 +240,7 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
             _failure = failure;
         }
 
-        // What lacks its state alone comes back to vote: see CareAsync.
+        // What lacks its state alone comes back to vote: see SuperviseAsync.
         Metadata.Log.ShardFailed(_logger, failure, _parts.Shard);
         _ = LeaveAsync();
     }

@@ -4,7 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>What the kind of a log entry says; stored, so the values never change.</summary>
-internal static class GroupLogKinds
+internal static class RaftLogKinds
 {
     public const byte Batch = 0;
     public const byte Configuration = 1;
@@ -17,7 +17,7 @@ internal readonly struct RaftLogItem(long term, byte kind, bool isSnapshot, Read
 {
     public long Term => term;
 
-    public bool IsConfiguration => kind == GroupLogKinds.Configuration;
+    public bool IsConfiguration => kind == RaftLogKinds.Configuration;
 
     public bool IsSnapshot => isSnapshot;
 

@@ -16,7 +16,7 @@ internal sealed partial class RaftLogState
         var proposal = entry as RaftProposal;
         if (entry.IsConfiguration)
         {
-            await _host.WelcomeAddedAsync(payload, token).ConfigureAwait(false);
+            await _host.PromoteAddedAsync(payload, token).ConfigureAwait(false);
         }
 
         try
@@ -35,13 +35,13 @@ internal sealed partial class RaftLogState
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
     {
-        var incoming = new List<GroupLogEntry>((int)Math.Min(entries.RemainingCount, 1024));
+        var incoming = new List<RaftLogEntry>((int)Math.Min(entries.RemainingCount, 1024));
         long index = startIndex;
         while (await entries.MoveNextAsync().ConfigureAwait(false))
         {
             var entry = entries.Current;
             byte[] payload = await entry.ToByteArrayAsync(null, token).ConfigureAwait(false);
-            incoming.Add(new GroupLogEntry(index++, entry.Term, KindOf(entry, payload), payload));
+            incoming.Add(new RaftLogEntry(index++, entry.Term, KindOf(entry, payload), payload));
         }
 
         await ChangeAsync(() => FollowAsync(startIndex, incoming, skipCommitted), token).ConfigureAwait(false);
@@ -58,7 +58,7 @@ internal sealed partial class RaftLogState
             return;
         }
 
-        var single = new GroupLogEntry(startIndex, entry.Term, KindOf(entry, payload), payload);
+        var single = new RaftLogEntry(startIndex, entry.Term, KindOf(entry, payload), payload);
         await ChangeAsync(() => FollowAsync(startIndex, [single], skipCommitted: false), token).ConfigureAwait(false);
     }
 
@@ -81,7 +81,7 @@ internal sealed partial class RaftLogState
         ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, LastEntryIndex);
         if (reader.LogEntryMetadataOnly && startIndex == endIndex && _log.TermAt(startIndex) is { } term)
         {
-            RaftLogItem[] item = [new RaftLogItem(term, GroupLogKinds.Nothing, isSnapshot: false, default)];
+            RaftLogItem[] item = [new RaftLogItem(term, RaftLogKinds.Nothing, isSnapshot: false, default)];
             return await reader.ReadAsync<RaftLogItem, RaftLogItem[]>(item, null, token).ConfigureAwait(false);
         }
 
@@ -120,8 +120,8 @@ internal sealed partial class RaftLogState
         entry.IsSnapshot
             ? throw new InvalidOperationException("A snapshot is no entry of the log.")
             : entry.IsConfiguration
-                ? GroupLogKinds.Configuration
-                : payload.Length == 0 ? GroupLogKinds.Nothing : GroupLogKinds.Batch;
+                ? RaftLogKinds.Configuration
+                : payload.Length == 0 ? RaftLogKinds.Nothing : RaftLogKinds.Batch;
 
     private async ValueTask<long> LeadAsync<TEntry>(TEntry entry, byte[] payload, RaftProposal? proposal)
         where TEntry : IRaftLogEntry
@@ -143,7 +143,7 @@ internal sealed partial class RaftLogState
         proposal?.MayBeAppended = true;
         try
         {
-            GroupLogEntry[] appended = [new(index, entry.Term, KindOf(entry, payload), payload)];
+            RaftLogEntry[] appended = [new(index, entry.Term, KindOf(entry, payload), payload)];
             await _log.AppendAsync(index, appended, CancellationToken.None).ConfigureAwait(false);
             NoteConfigurations(index, appended);
         }
@@ -165,7 +165,7 @@ internal sealed partial class RaftLogState
         return index;
     }
 
-    private async ValueTask<long> FollowAsync(long startIndex, List<GroupLogEntry> incoming, bool skipCommitted)
+    private async ValueTask<long> FollowAsync(long startIndex, List<RaftLogEntry> incoming, bool skipCommitted)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(startIndex, _lastIndex + 1);
         _isInstallUnheard = false;
@@ -207,7 +207,7 @@ internal sealed partial class RaftLogState
     }
 
     /// <summary>A leader may send more than this member's log takes at once.</summary>
-    private static int CountOfPart(List<GroupLogEntry> incoming, int from)
+    private static int CountOfPart(List<RaftLogEntry> incoming, int from)
     {
         int bytes = incoming[from].Payload.Length;
         int count = 1;
@@ -219,7 +219,7 @@ internal sealed partial class RaftLogState
         return count;
     }
 
-    private bool IsKnown(GroupLogEntry entry) =>
+    private bool IsKnown(RaftLogEntry entry) =>
         entry.Index <= _log.BaseIndex || (entry.Index <= _lastIndex && _log.TermAt(entry.Index) == entry.Term);
 
     private async ValueTask<long> InstallAsync(ReadOnlyMemory<byte> reference, CancellationToken token)
@@ -252,11 +252,11 @@ internal sealed partial class RaftLogState
 
     /// <summary>Keeps in mind the changes of membership that are not committed yet; what was there from an index on is
     /// gone.</summary>
-    private void NoteConfigurations(long from, IReadOnlyList<GroupLogEntry> appended)
+    private void NoteConfigurations(long from, IReadOnlyList<RaftLogEntry> appended)
     {
         _scanTo = Math.Min(_scanTo, from - 1);
         _configurations.RemoveAll(entry => entry.Index >= from);
-        _configurations.AddRange(appended.Where(entry => entry.Kind == GroupLogKinds.Configuration));
+        _configurations.AddRange(appended.Where(entry => entry.Kind == RaftLogKinds.Configuration));
     }
 
     /// <summary>Without this a member that did not hear of the commit would give the group's newest member no vote, and
@@ -279,12 +279,12 @@ internal sealed partial class RaftLogState
     /// be looked through.</summary>
     private async ValueTask TakeConfigurationAsync(long from, long to)
     {
-        GroupLogEntry? newest = null;
+        RaftLogEntry? newest = null;
         for (long index = from; index <= Math.Min(to, _scanTo);)
         {
             var entries = await _log.ReadAsync(
                 index, Math.Min(to, _scanTo), ReplicateBytesMax, CancellationToken.None).ConfigureAwait(false);
-            foreach (var entry in entries.Where(entry => entry.Kind == GroupLogKinds.Configuration))
+            foreach (var entry in entries.Where(entry => entry.Kind == RaftLogKinds.Configuration))
             {
                 newest = entry;
             }
@@ -327,7 +327,7 @@ internal sealed partial class RaftLogState
     {
         var reference = _host.MakeReference();
         byte[] payload = SnapshotReferenceCodec.Encode(reference);
-        RaftLogItem[] items = [new RaftLogItem(reference.Term, GroupLogKinds.Nothing, isSnapshot: true, payload)];
+        RaftLogItem[] items = [new RaftLogItem(reference.Term, RaftLogKinds.Nothing, isSnapshot: true, payload)];
         var answer = await reader.ReadAsync<RaftLogItem, RaftLogItem[]>(items, reference.Index, token)
             .ConfigureAwait(false);
         return DotNextInternals.CorrectSnapshotAnswer(answer, _log.Term);

@@ -24,7 +24,7 @@ internal sealed partial class RaftLogState
 
     private const int AppendBytesMax = 512 * 1024;
 
-    private IGroupLog _log = null!;
+    private IRaftLog _log = null!;
     private IRaftLogHost _host = null!;
     private SemaphoreSlim _gate = null!;
     private IndexSignal _committed = null!;
@@ -39,7 +39,7 @@ internal sealed partial class RaftLogState
     private bool _isWhole;
     private bool _isInstallUnheard;
     private long _heardAt;
-    private List<GroupLogEntry> _configurations = null!;
+    private List<RaftLogEntry> _configurations = null!;
     private volatile bool _isFailed;
 
     private RaftLogState()
@@ -57,7 +57,7 @@ internal sealed partial class RaftLogState
 
     public IndexSignal Applied => _applied;
 
-    public IGroupLog Log => _log;
+    public IRaftLog Log => _log;
 
     public long Term => _log.Term;
 
@@ -82,7 +82,7 @@ internal sealed partial class RaftLogState
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
     /// <param name="knownCommitted">What the state has applied, or has by itself: certainly committed.</param>
-    public static RaftLogState Create(IGroupLog log, IRaftLogHost host, long knownCommitted)
+    public static RaftLogState Create(IRaftLog log, IRaftLogHost host, long knownCommitted)
     {
         var state = DotNextInternals.CreateLog();
         state._log = log;
@@ -113,7 +113,7 @@ internal sealed partial class RaftLogState
         for (long index = Math.Max(_committed.Value, _log.BaseIndex) + 1; index <= _lastIndex;)
         {
             var entries = await _log.ReadAsync(index, _lastIndex, ReplicateBytesMax, token).ConfigureAwait(false);
-            foreach (var entry in entries.Where(entry => entry.Kind == GroupLogKinds.Configuration))
+            foreach (var entry in entries.Where(entry => entry.Kind == RaftLogKinds.Configuration))
             {
                 _seenIndex = entry.Index;
                 await _host.SeeConfigurationAsync(entry.Index, entry.Payload).ConfigureAwait(false);
@@ -293,7 +293,7 @@ internal interface IRaftLogHost
 
     /// <summary>Before a leader appends a membership: whoever it adds has to be able to vote by then.</summary>
     /// <exception cref="Exception">It is not: nothing is appended.</exception>
-    ValueTask WelcomeAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token);
+    ValueTask PromoteAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token);
 
     /// <summary>All that the leader had committed a moment ago is here.</summary>
     ValueTask OnCaughtUpAsync();

@@ -61,7 +61,7 @@ internal sealed class RaftShard : IShard
     public IReadOnlyList<DataNodeId> Members => _group.Members;
 
     /// <summary>It neither votes nor leads yet.</summary>
-    public bool IsOnProbation => _parts.Members.IsOnProbation;
+    public bool IsLearner => _parts.Members.IsLearner;
 
     /// <summary>Takes part in the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
@@ -160,9 +160,9 @@ internal sealed class RaftShard : IShard
             : new CommandOutcome(MetadataError.NoLeader);
     }
 
-    public async ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
+    public async ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command) =>
         IsLeader
-            ? await _queue.SubmitPatientlyAsync(command, MetadataError.NoLeader).ConfigureAwait(false)
+            ? await _queue.SubmitWithRetryAsync(command, MetadataError.NoLeader).ConfigureAwait(false)
             : new CommandOutcome(MetadataError.NoLeader);
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token) =>

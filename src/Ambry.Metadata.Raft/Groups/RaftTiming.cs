@@ -43,7 +43,7 @@ internal sealed record RaftTiming
 
     /// <summary>How often members look whether leadership is spread evenly, and whether a group has to be
     /// restarted.</summary>
-    public TimeSpan CarePeriod { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan SupervisionPeriod { get; init; } = TimeSpan.FromSeconds(5);
 
     public TimeSpan ElectionMax => TimeSpan.FromMilliseconds(ElectionMaxMilliseconds);
 }

@@ -23,8 +23,8 @@ internal sealed class CachedSystemShard(IShard shard, SystemView view) : IShard
             : outcome;
     }
 
-    public ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
-        shard.SubmitPatientlyAsync(command);
+    public ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command) =>
+        shard.SubmitWithRetryAsync(command);
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token)
     {

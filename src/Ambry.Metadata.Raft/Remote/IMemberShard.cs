@@ -21,7 +21,7 @@ internal interface IMemberShard
 
     /// <summary>At a member that is about to be added: it votes from now on. None when that is durable; Unavailable
     /// when it has not caught up, or knows better.</summary>
-    ValueTask<MetadataError> WelcomeAsync(WelcomeRequest request, CancellationToken token);
+    ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token);
 
     /// <summary>At the leader only; absent members are no error.</summary>
     ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token);

@@ -23,7 +23,7 @@ internal sealed class MappingDirectory
     private readonly Dictionary<DataNodeId, long> _suspects = [];
 
     // Suspects that others reach.
-    private readonly HashSet<DataNodeId> _bypassed = [];
+    private readonly HashSet<DataNodeId> _relayed = [];
     private DataNodeId[] _members;
     private Lead[] _leads = [];
     private TaskCompletionSource _changed = NewSignal();
@@ -131,11 +131,11 @@ internal sealed class MappingDirectory
     }
 
     /// <summary>The leader of a shard when others reach it and this process does not; null otherwise.</summary>
-    public DataNodeId? BypassedLeaderOf(int shard)
+    public DataNodeId? RelayedLeaderOf(int shard)
     {
         lock (_gate)
         {
-            return shard < _leads.Length && _leads[shard].Node is { } leader && _bypassed.Contains(leader)
+            return shard < _leads.Length && _leads[shard].Node is { } leader && _relayed.Contains(leader)
                 ? leader
                 : null;
         }
@@ -145,13 +145,13 @@ internal sealed class MappingDirectory
     /// Another member passed a request on to a leader that does not answer here. Until it does, that is the way to it,
     /// and nobody waits again to find that out.
     /// </summary>
-    public void Bypass(DataNodeId leader)
+    public void Relay(DataNodeId leader)
     {
         lock (_gate)
         {
             if (_suspects.ContainsKey(leader))
             {
-                _bypassed.Add(leader);
+                _relayed.Add(leader);
             }
         }
     }
@@ -166,11 +166,11 @@ internal sealed class MappingDirectory
     }
 
     /// <summary>The way through others does not lead to it any more.</summary>
-    public void EndBypass(DataNodeId leader)
+    public void EndRelay(DataNodeId leader)
     {
         lock (_gate)
         {
-            _bypassed.Remove(leader);
+            _relayed.Remove(leader);
         }
     }
 
@@ -289,14 +289,14 @@ internal sealed class MappingDirectory
     private void AnsweredLocked(DataNodeId node)
     {
         _suspects.Remove(node);
-        _bypassed.Remove(node);
+        _relayed.Remove(node);
     }
 
     private bool IsSuspectLocked(DataNodeId node) =>
         _suspects.TryGetValue(node, out long since)
-        && (_bypassed.Contains(node) || _time.GetElapsedTime(since) < SuspectFor);
+        && (_relayed.Contains(node) || _time.GetElapsedTime(since) < SuspectFor);
 
-    private bool MayLeadLocked(DataNodeId node) => _bypassed.Contains(node) || !IsSuspectLocked(node);
+    private bool MayLeadLocked(DataNodeId node) => _relayed.Contains(node) || !IsSuspectLocked(node);
 
     private void LearnLocked(DataNodeId from, MappingShardStatus shard)
     {

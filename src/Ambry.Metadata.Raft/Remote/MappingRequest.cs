@@ -15,7 +15,7 @@ internal enum MappingRequestKind : byte
     RemoveMember = 7,
     GiveLeadership = 8,
     Snapshot = 9,
-    Welcome = 10,
+    Promote = 10,
 
     /// <summary>As Watch, and a member that does not lead may ask the one that does.</summary>
     WatchThrough = 11,
@@ -60,6 +60,6 @@ internal sealed record SnapshotRequest(ReadOnlyMemory<byte> Body) : MappingReque
 /// <param name="Term">The leader's.</param>
 /// <param name="CaughtUpTo">Everything that was committed when the adding began is up to here.</param>
 /// <param name="AsOf">What is committed now; no change of members is between.</param>
-internal sealed record WelcomeRequest(
+internal sealed record PromotionRequest(
     int Shard, long Term, long CaughtUpTo, long AsOf, IReadOnlyList<DataNodeId> Members)
-    : MappingRequest(MappingRequestKind.Welcome);
+    : MappingRequest(MappingRequestKind.Promote);

@@ -49,12 +49,12 @@ internal static class MappingRequestCodec
             case SnapshotRequest snapshot:
                 writer.Bytes(snapshot.Body.Span, PeerLimits.MaxMappingBytes - 16);
                 break;
-            case WelcomeRequest welcome:
-                writer.Count(welcome.Shard, MaxShard);
-                writer.Number(welcome.Term);
-                writer.Number(welcome.CaughtUpTo);
-                writer.Number(welcome.AsOf);
-                NodeCodec.WriteMany(writer, welcome.Members);
+            case PromotionRequest promote:
+                writer.Count(promote.Shard, MaxShard);
+                writer.Number(promote.Term);
+                writer.Number(promote.CaughtUpTo);
+                writer.Number(promote.AsOf);
+                NodeCodec.WriteMany(writer, promote.Members);
                 break;
             default:
                 throw new UnreachableException();
@@ -85,7 +85,7 @@ internal static class MappingRequestCodec
                 new GiveLeadershipRequest(reader.Count(MaxShard), NodeCodec.ReadOptional(ref reader)),
             MappingRequestKind.Snapshot =>
                 new SnapshotRequest(View.Read(ref reader, source, PeerLimits.MaxMappingBytes)),
-            MappingRequestKind.Welcome => new WelcomeRequest(
+            MappingRequestKind.Promote => new PromotionRequest(
                 reader.Count(MaxShard),
                 reader.NumberUpTo(long.MaxValue),
                 reader.NumberUpTo(long.MaxValue),

@@ -28,7 +28,7 @@ internal static class MappingRights
             [MappingRequestKind.RemoveMember] = Metadata,
             [MappingRequestKind.GiveLeadership] = Metadata,
             [MappingRequestKind.Snapshot] = Metadata,
-            [MappingRequestKind.Welcome] = Metadata,
+            [MappingRequestKind.Promote] = Metadata,
         }.ToFrozenDictionary();
 
     /// <summary>Whether the roles permit the request; one that does not decode is refused by whoever answers.</summary>

@@ -112,7 +112,7 @@ internal sealed class MappingService(MappingServiceParts parts) : IMappingServic
             WatchRequest watch => await WatchAsync(watch, token).ConfigureAwait(false),
             MemberRequest member => await ChangeAsync(member, token).ConfigureAwait(false),
             GiveLeadershipRequest give => await GiveAsync(give, token).ConfigureAwait(false),
-            WelcomeRequest welcome => await WelcomeAsync(welcome, token).ConfigureAwait(false),
+            PromotionRequest promote => await PromoteAsync(promote, token).ConfigureAwait(false),
             SnapshotRequest snapshot => await SnapshotAsync(snapshot, token).ConfigureAwait(false),
             _ => throw new UnreachableException(),
         };
@@ -331,10 +331,10 @@ internal sealed class MappingService(MappingServiceParts parts) : IMappingServic
             : MappingReply.NotLeader(FindOther(member));
     }
 
-    private async ValueTask<MappingReply> WelcomeAsync(WelcomeRequest request, CancellationToken token) =>
+    private async ValueTask<MappingReply> PromoteAsync(PromotionRequest request, CancellationToken token) =>
         request.Shard < parts.Shards.Count
             ? MappingReply.Done(ReplyCodec.Write(
-                await parts.Shards[request.Shard].WelcomeAsync(request, token).ConfigureAwait(false)))
+                await parts.Shards[request.Shard].PromoteAsync(request, token).ConfigureAwait(false)))
             : MappingReply.Of(ReplyStatus.BadRequest);
 
     private async ValueTask<MappingReply> SnapshotAsync(SnapshotRequest request, CancellationToken token) =>

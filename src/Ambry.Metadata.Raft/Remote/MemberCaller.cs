@@ -134,7 +134,7 @@ internal sealed class MemberCaller(
         private DataNodeId? _named;
 
         // Whom others are asked to pass the request on to.
-        private DataNodeId? _bypassed;
+        private DataNodeId? _relayed;
         private byte[]? _request;
         private bool _hasFailed;
 
@@ -166,9 +166,9 @@ internal sealed class MemberCaller(
             var (reply, wasSent) = await caller.SendAsync(
                 node, _request!, AttemptLimit(), call.MayRepeat ? token : CancellationToken.None)
                 .ConfigureAwait(false);
-            if (_bypassed is { } lost && reply is not { Status: ReplyStatus.Done or ReplyStatus.Busy })
+            if (_relayed is { } lost && reply is not { Status: ReplyStatus.Done or ReplyStatus.Busy })
             {
-                caller.Directory.EndBypass(lost);
+                caller.Directory.EndRelay(lost);
             }
 
             if (reply is null)
@@ -199,15 +199,15 @@ internal sealed class MemberCaller(
 
         private void Encode(DataNodeId node)
         {
-            var leader = caller.Directory.BypassedLeaderOf(call.Shard)
+            var leader = caller.Directory.RelayedLeaderOf(call.Shard)
                 ?? (Elapsed >= caller.Limits.ForwardAfter ? _unreached : null);
-            var bypassed = leader == node ? null : leader;
-            if (_request is null || bypassed.HasValue != _bypassed.HasValue)
+            var relayed = leader == node ? null : leader;
+            if (_request is null || relayed.HasValue != _relayed.HasValue)
             {
-                _request = MappingRequestCodec.Encode(Request(mayForward: bypassed is not null));
+                _request = MappingRequestCodec.Encode(Request(mayForward: relayed is not null));
             }
 
-            _bypassed = bypassed;
+            _relayed = relayed;
         }
 
         private MappingRequest Request(bool mayForward) => call.Request switch
@@ -224,7 +224,7 @@ internal sealed class MemberCaller(
         /// <summary>The leader answered: itself, or by way of a member that had named it.</summary>
         private void NoteWay(DataNodeId node)
         {
-            if (_bypassed is not { } leader)
+            if (_relayed is not { } leader)
             {
                 caller.Directory.Confirm(call.Shard, node);
                 return;
@@ -233,7 +233,7 @@ internal sealed class MemberCaller(
             caller.Directory.ConfirmThroughOthers(call.Shard);
             if (leader == _named)
             {
-                caller.Directory.Bypass(leader);
+                caller.Directory.Relay(leader);
             }
         }
 

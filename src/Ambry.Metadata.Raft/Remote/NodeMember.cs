@@ -25,8 +25,8 @@ internal sealed class NodeShard(RaftShard shard) : IMemberShard
     public ValueTask<MetadataError> AddMemberAsync(DataNodeId member, CancellationToken token) =>
         shard.AddMemberAsync(member, token);
 
-    public ValueTask<MetadataError> WelcomeAsync(WelcomeRequest request, CancellationToken token) =>
-        shard.Group.WelcomeAsync(request, token);
+    public ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token) =>
+        shard.Group.PromoteAsync(request, token);
 
     public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token) =>
         shard.RemoveMemberAsync(member, token);

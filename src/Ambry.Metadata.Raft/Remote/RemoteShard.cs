@@ -31,7 +31,7 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
         return await SubmitAsync(command, caller.Limits.Call, token).ConfigureAwait(false);
     }
 
-    public async ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command)
+    public async ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command)
     {
         var pause = caller.Limits.PauseMin;
         long started = caller.Time.GetTimestamp();

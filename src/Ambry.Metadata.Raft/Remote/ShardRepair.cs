@@ -7,7 +7,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// Fetches anew, from other members, what this member holds of a shard and cannot use any more: because its files are
 /// damaged or gone, or because the disk failed them. The old files stay until the new ones are whole. Run by one loop.
 /// </summary>
-internal sealed class ShardRepair(GroupSnapshots snapshots, GroupLogs logs, TimeProvider time, ILogger logger)
+internal sealed class ShardRepair(GroupSnapshots snapshots, RaftLogs logs, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(10);
 

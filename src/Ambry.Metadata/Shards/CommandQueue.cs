@@ -41,7 +41,7 @@ internal sealed class CommandQueue
     }
 
     /// <summary>As <see cref="SubmitAsync"/>, but waits for room.</summary>
-    public async ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command, MetadataError closed)
+    public async ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command, MetadataError closed)
     {
         long begun = _limits.Metrics.Now;
         var pending = new PendingCommand(command, CancellationToken.None);

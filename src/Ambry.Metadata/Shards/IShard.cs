@@ -20,7 +20,7 @@ internal interface IShard : IAsyncDisposable
     ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token);
 
     /// <summary>As <see cref="SubmitAsync"/>, but waits for room: for steps that must not stop half-way.</summary>
-    ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command);
+    ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command);
 
     /// <summary>Answers from a state that has every change that was answered before the call.</summary>
     ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token);

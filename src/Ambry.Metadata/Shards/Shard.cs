@@ -87,14 +87,14 @@ internal sealed class Shard : IShard
 
     /// <summary>As <see cref="SubmitAsync"/>, but waits for room in a full queue: for steps that must not stop
     /// half-way.</summary>
-    public ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
-        _queue.SubmitPatientlyAsync(command, MetadataError.Unavailable);
+    public ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command) =>
+        _queue.SubmitWithRetryAsync(command, MetadataError.Unavailable);
 
     /// <summary>
     /// Appends an entry without commands, so that the folded index of a shard that nobody writes to follows the log and
     /// the log can be cut.
     /// </summary>
-    public async ValueTask NudgeAsync() => await SubmitPatientlyAsync(ReadOnlyMemory<byte>.Empty);
+    public async ValueTask WakeAsync() => await SubmitWithRetryAsync(ReadOnlyMemory<byte>.Empty);
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token) =>
         await CanReadAsync(token)

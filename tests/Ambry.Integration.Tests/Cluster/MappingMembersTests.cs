@@ -62,7 +62,7 @@ public sealed class MappingMembersTests : IAsyncLifetime
     {
         using AmazonS3Client s3 = CreateClient(AmbryProcess.AccessKey, AmbryProcess.SecretKey);
         await StartFirstAsync(members: null);
-        await PatientlyAsync(() => s3.PutBucketAsync("kept"));
+        await WithRetryAsync(() => s3.PutBucketAsync("kept"));
         await PutAsync(s3, "alone");
         await First.StopAsync();
 
@@ -112,7 +112,7 @@ public sealed class MappingMembersTests : IAsyncLifetime
         string[] passing = [.. Enumerable.Range(0, 40).Select(i => $"passing {i}")];
         using AmazonS3Client s3 = CreateClient(AmbryProcess.AccessKey, AmbryProcess.SecretKey);
         await StartFirstAsync(members: null);
-        await PatientlyAsync(() => s3.PutBucketAsync("kept"));
+        await WithRetryAsync(() => s3.PutBucketAsync("kept"));
         foreach (string key in (string[])["lasting", .. passing])
         {
             await PutAsync(s3, key);
@@ -145,7 +145,7 @@ public sealed class MappingMembersTests : IAsyncLifetime
         await ControlAsync("mapping", "balance", "--admin", First.Admin);
         foreach (string key in passing)
         {
-            await PatientlyAsync(() => s3.DeleteObjectAsync("kept", key));
+            await WithRetryAsync(() => s3.DeleteObjectAsync("kept", key));
         }
 
         await EventuallyAsync(
@@ -224,7 +224,7 @@ public sealed class MappingMembersTests : IAsyncLifetime
     }
 
     /// <summary>Tries again while it is answered 503: how long nobody may lead is not asked here.</summary>
-    private static async Task<T> PatientlyAsync<T>(Func<Task<T>> request)
+    private static async Task<T> WithRetryAsync<T>(Func<Task<T>> request)
     {
         long began = TimeProvider.System.GetTimestamp();
         while (true)
@@ -241,7 +241,7 @@ public sealed class MappingMembersTests : IAsyncLifetime
         }
     }
 
-    private static Task PutAsync(AmazonS3Client s3, string key) => PatientlyAsync(
+    private static Task PutAsync(AmazonS3Client s3, string key) => WithRetryAsync(
         () => s3.PutObjectAsync(new PutObjectRequest
         {
             BucketName = "kept",
@@ -251,7 +251,7 @@ public sealed class MappingMembersTests : IAsyncLifetime
 
     private static async Task ShouldHaveAsync(AmazonS3Client s3, string key)
     {
-        using GetObjectResponse found = await PatientlyAsync(() => s3.GetObjectAsync("kept", key));
+        using GetObjectResponse found = await WithRetryAsync(() => s3.GetObjectAsync("kept", key));
         using var reader = new StreamReader(found.ResponseStream);
         (await reader.ReadToEndAsync()).ShouldBe($"content of {key}");
     }

@@ -41,9 +41,9 @@ internal sealed class MappingCluster(int shards = 1) : IAsyncDisposable
     /// <summary>Longer than in earnest: tests run beside each other, and a leader that gets no processor for a second
     /// is not what they are about.</summary>
     public RaftTiming Timing { get; init; } =
-        RaftTiming.For(TimeSpan.FromSeconds(2)) with { CarePeriod = TimeSpan.FromSeconds(1) };
+        RaftTiming.For(TimeSpan.FromSeconds(2)) with { SupervisionPeriod = TimeSpan.FromSeconds(1) };
 
-    public GroupLogOptions LogOptions { get; init; } = new();
+    public RaftLogOptions LogOptions { get; init; } = new();
 
     public Func<MetadataNode, IGroupSnapshots>? Snapshots { get; init; }
 

@@ -239,7 +239,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
     private async Task MarkDeletingAsync()
     {
         var mark = new Ambry.Metadata.Commands.BeginDeletionCommand(Bucket.Id, Bucket.Name, OnlyIfBegun: false);
-        await _store!.Shards[0].SubmitPatientlyAsync(Ambry.Metadata.Commands.CommandCodec.Encode(mark));
+        await _store!.Shards[0].SubmitWithRetryAsync(Ambry.Metadata.Commands.CommandCodec.Encode(mark));
     }
 
     private async Task<Dictionary<string, ObjectEntry>> FillAsync()

@@ -67,7 +67,7 @@ internal sealed class ChangingVersions(Random random) : IShard, IShardState
     public ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token) =>
         throw new NotSupportedException();
 
-    public ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
+    public ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command) =>
         throw new NotSupportedException();
 
     public void Apply(long index, IReadOnlyList<ShardChange> changes) => throw new NotSupportedException();

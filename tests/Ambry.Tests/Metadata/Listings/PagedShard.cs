@@ -30,7 +30,7 @@ internal sealed class PagedShard(int number, Random random) : IShard
     public ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token) =>
         throw new NotSupportedException();
 
-    public ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
+    public ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command) =>
         throw new NotSupportedException();
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token)

@@ -43,7 +43,7 @@ public sealed class CommandLevelGuardTests : IAsyncLifetime
     {
         Task<MetadataError>? raising = null;
         _cluster.Network.Answered = (_, _, body) =>
-            raising ??= MappingRequestCodec.TryDecode(body) is WelcomeRequest ? RaiseAsync() : null;
+            raising ??= MappingRequestCodec.TryDecode(body) is PromotionRequest ? RaiseAsync() : null;
 
         (await AddAsync()).ShouldBe(MetadataError.None);
 

@@ -24,7 +24,7 @@ public sealed class JoiningTests
         await cluster.OpenAsync(One, One);
         (await cluster.SubmitAsync(0, MappingLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Two);
-        CutAfterWelcome(cluster, Two);
+        CutAfterPromote(cluster, Two);
         using var stop = new CancellationTokenSource();
         var adding = AddAsync(cluster.Nodes[One], Two, stop.Token);
         await cluster.UntilAsync(() => cluster.Nodes[One].Shards[0].Members.Count == 2, "two members");
@@ -56,7 +56,7 @@ public sealed class JoiningTests
         (await AddAsync(cluster.Nodes[One], Two, default)).ShouldBe(MetadataError.None);
         (await cluster.SubmitAsync(0, MappingLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Three);
-        CutAfterWelcome(cluster, Three);
+        CutAfterPromote(cluster, Three);
         var leader = await cluster.LeaderAsync(0);
         var other = leader.Self == One ? Two : One;
         using var stop = new CancellationTokenSource();
@@ -79,7 +79,7 @@ public sealed class JoiningTests
         await cluster.OpenAsync(One, One);
         (await cluster.SubmitAsync(0, MappingLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Two);
-        cluster.Network.Refuses = (_, request) => MappingRequestCodec.TryDecode(request) is WelcomeRequest;
+        cluster.Network.Refuses = (_, request) => MappingRequestCodec.TryDecode(request) is PromotionRequest;
 
         (await AddAsync(cluster.Nodes[One], Two, default)).ShouldBe(MetadataError.Unavailable);
 
@@ -99,20 +99,20 @@ public sealed class JoiningTests
         var two = await cluster.OpenAsync(Two);
         await cluster.UntilAsync(() => two.Shards[0].Group.IsStarted, "the newcomer");
         var status = cluster.Nodes[One].Status().Shards[0];
-        var request = new WelcomeRequest(0, status.Term, status.CommittedIndex, status.CommittedIndex, [One]);
+        var request = new PromotionRequest(0, status.Term, status.CommittedIndex, status.CommittedIndex, [One]);
 
-        (await two.Shards[0].Group.WelcomeAsync(request, default)).ShouldBe(MetadataError.Unavailable);
+        (await two.Shards[0].Group.PromoteAsync(request, default)).ShouldBe(MetadataError.Unavailable);
 
-        two.Shards[0].IsOnProbation.ShouldBeTrue();
+        two.Shards[0].IsLearner.ShouldBeTrue();
         (await AddAsync(cluster.Nodes[One], Two, default)).ShouldBe(MetadataError.None);
-        two.Shards[0].IsOnProbation.ShouldBeFalse();
+        two.Shards[0].IsLearner.ShouldBeFalse();
     }
 
     /// <summary>From the moment that the newcomer may vote, the one that welcomed it reaches it no more.</summary>
-    private static void CutAfterWelcome(MappingCluster cluster, DataNodeId newcomer) =>
+    private static void CutAfterPromote(MappingCluster cluster, DataNodeId newcomer) =>
         cluster.Network.Answered = (from, to, request) =>
         {
-            if (to == newcomer && MappingRequestCodec.TryDecode(request) is WelcomeRequest)
+            if (to == newcomer && MappingRequestCodec.TryDecode(request) is PromotionRequest)
             {
                 cluster.Network.Cut(from, to);
             }

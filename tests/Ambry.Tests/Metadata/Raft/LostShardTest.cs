@@ -29,8 +29,8 @@ public abstract class LostShardTest
             LogSegmentBytes = 1 << 20,
             MaintenancePeriod = TimeSpan.FromHours(1),
         },
-        Timing = RaftTiming.For(TimeSpan.FromSeconds(2)) with { CarePeriod = TimeSpan.FromMilliseconds(200) },
-        LogOptions = new GroupLogOptions { RetainBytes = 0 },
+        Timing = RaftTiming.For(TimeSpan.FromSeconds(2)) with { SupervisionPeriod = TimeSpan.FromMilliseconds(200) },
+        LogOptions = new RaftLogOptions { RetainBytes = 0 },
         Engine = new ShardEngineOptions
         {
             FlushAgeMax = TimeSpan.FromMilliseconds(200),

@@ -93,7 +93,7 @@ public sealed class MappingMembershipTests
             OpenState = fake.OpenerOf,
             Snapshots = fake.Of,
             Options = new MetadataOptions { ShardCount = 1, LogSegmentBytes = 64 * 1024 },
-            LogOptions = new GroupLogOptions { RetainBytes = 0 },
+            LogOptions = new RaftLogOptions { RetainBytes = 0 },
         };
         await cluster.OpenAllAsync(3);
         await cluster.SubmitAsync(0, MappingLoad.Create("early"));

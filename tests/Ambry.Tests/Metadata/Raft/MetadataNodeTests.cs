@@ -92,7 +92,7 @@ public sealed class MetadataNodeTests
         await using var cluster = new MappingCluster
         {
             Options = new MetadataOptions { ShardCount = 1, LogSegmentBytes = 64 * 1024 },
-            LogOptions = new GroupLogOptions { RetainBytes = 0, CopyBytesMax = 0 },
+            LogOptions = new RaftLogOptions { RetainBytes = 0, CopyBytesMax = 0 },
             Engine = new ShardEngineOptions { FlushEntries = 40, JournalPreallocateBytes = 0 },
         };
         var random = new Random(seed);

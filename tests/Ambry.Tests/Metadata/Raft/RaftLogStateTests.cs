@@ -18,7 +18,7 @@ public sealed class RaftLogStateTests
     private static readonly ClusterMemberId One =
         ClusterMemberId.FromEndPoint(MemberSet.EndOf(new DataNodeId("one", 1)));
 
-    private readonly MemoryGroupLog _log = new();
+    private readonly MemoryRaftLog _log = new();
     private readonly Host _host = new();
 
     [Fact]
@@ -279,7 +279,7 @@ public sealed class RaftLogStateTests
         var members = new MemberSet([new DataNodeId("one", 1), new DataNodeId("two", 2)]);
         await _log.SetTermAsync(1, default, default);
         await _log.AppendAsync(
-            1, [new GroupLogEntry(1, 1, GroupLogKinds.Configuration, members.Encoded), new(2, 1, 2, default)], default);
+            1, [new RaftLogEntry(1, 1, RaftLogKinds.Configuration, members.Encoded), new(2, 1, 2, default)], default);
         var state = Open();
         _host.Members.ShouldBeNull();
 
@@ -342,7 +342,7 @@ public sealed class RaftLogStateTests
     private static async Task FollowConfigurationAsync(IPersistentState state, long start, MemberSet members) =>
         await state.AppendAsync(
             new LogEntryProducer<RaftLogItem>(
-                [new RaftLogItem(1, GroupLogKinds.Configuration, isSnapshot: false, members.Encoded)]),
+                [new RaftLogItem(1, RaftLogKinds.Configuration, isSnapshot: false, members.Encoded)]),
             start,
             skipCommitted: true);
 
@@ -420,7 +420,7 @@ public sealed class RaftLogStateTests
             return ValueTask.CompletedTask;
         }
 
-        public ValueTask WelcomeAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token) =>
+        public ValueTask PromoteAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token) =>
             ValueTask.CompletedTask;
 
         public ValueTask OnCaughtUpAsync()

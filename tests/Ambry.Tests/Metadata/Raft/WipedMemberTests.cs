@@ -32,7 +32,7 @@ public sealed class WipedMemberTests
 
         await OpenAgainAsync(cluster, leader);
         (await cluster.ReadAsync(0, MappingLoad.Find("kept"))).Rows.Count.ShouldBe(1);
-        await cluster.UntilAsync(() => !cluster.Nodes[wiped].Shards[0].IsOnProbation, "the wiped member to catch up");
+        await cluster.UntilAsync(() => !cluster.Nodes[wiped].Shards[0].IsLearner, "the wiped member to catch up");
         var next = (await cluster.LeaderAsync(0)).Self;
         await cluster.KillAsync(next == wiped ? behind : next, seed: 2);
         (await cluster.SubmitAsync(0, MappingLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
@@ -52,7 +52,7 @@ public sealed class WipedMemberTests
 
         (await cluster.SubmitAsync(0, MappingLoad.Create("begun"))).Error.ShouldBe(MetadataError.None);
         await cluster.UntilAsync(
-            () => cluster.Nodes.Values.All(node => !node.Shards[0].IsOnProbation), "all to have begun");
+            () => cluster.Nodes.Values.All(node => !node.Shards[0].IsLearner), "all to have begun");
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class MappingRightsTests
     {
         ShouldBeFor(Metadata, new GiveLeadershipRequest(0, null));
         ShouldBeFor(Metadata, new SnapshotRequest(new byte[] { 1 }));
-        ShouldBeFor(Metadata, new WelcomeRequest(0, 1, 1, 1, []));
+        ShouldBeFor(Metadata, new PromotionRequest(0, 1, 1, 1, []));
     }
 
     [Fact]

@@ -146,8 +146,8 @@ public sealed class RemoteCodecTests
             new GiveLeadershipRequest(3, Node),
             new GiveLeadershipRequest(3, null),
             new SnapshotRequest(new byte[] { 1, 2, 3 }),
-            new WelcomeRequest(3, 5, 70, 1L << 40, [Node, new DataNodeId("n2", 1)]),
-            new WelcomeRequest(3, 0, 0, 0, []),
+            new PromotionRequest(3, 5, 70, 1L << 40, [Node, new DataNodeId("n2", 1)]),
+            new PromotionRequest(3, 0, 0, 0, []),
         ];
         int number = 0;
         foreach (var request in requests)

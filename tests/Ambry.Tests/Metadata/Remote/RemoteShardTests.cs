@@ -188,7 +188,7 @@ public sealed class RemoteShardTests : IAsyncDisposable
         _members.Shards[0].Refusal = MetadataError.Busy;
         byte[] command = NextCommand();
         int before = _members.Calls;
-        var submitted = shard.SubmitPatientlyAsync(command).AsTask();
+        var submitted = shard.SubmitWithRetryAsync(command).AsTask();
         await Eventually.ShouldBeTrueAsync(() => _members.Calls >= before + 2, "It is tried again.");
 
         _members.Shards[0].Refusal = MetadataError.None;

@@ -185,7 +185,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
         public ValueTask<MetadataError> AddMemberAsync(DataNodeId member, CancellationToken token) =>
             ValueTask.FromResult(MetadataError.None);
 
-        public ValueTask<MetadataError> WelcomeAsync(WelcomeRequest request, CancellationToken token) =>
+        public ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token) =>
             ValueTask.FromResult(MetadataError.None);
 
         public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token) =>
@@ -229,7 +229,7 @@ internal sealed class CountingShard(Shard shard) : IShard
         return await shard.SubmitAsync(command.ToArray(), token);
     }
 
-    public ValueTask<CommandOutcome> SubmitPatientlyAsync(ReadOnlyMemory<byte> command) =>
+    public ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command) =>
         SubmitAsync(command, CancellationToken.None);
 
     public ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token) =>

@@ -9,40 +9,40 @@ namespace Ambry.Metadata.Raft.Groups;
 /// on the disk when a call completes, in every durability mode: a vote or an entry that a power cut takes back would
 /// break the promise to the other members. Thread safe. The append log belongs to the caller.
 /// </summary>
-internal sealed partial class GroupLogs
+internal sealed partial class RaftLogs
 {
     /// <summary>The term of everything a single member wrote before it became one of several.</summary>
-    public const long AdoptedTerm = 1;
+    public const long MigratedTerm = 1;
 
     private const int ReadStartBytes = 64;
 
     private readonly IAppendLog _log;
-    private readonly GroupLogOptions _options;
+    private readonly RaftLogOptions _options;
     private readonly ILogger _logger;
-    private readonly GroupLog[] _groups;
+    private readonly RaftLog[] _groups;
     private readonly long[] _lastBatches;
-    private volatile bool _needsAdoption;
+    private volatile bool _needsMigration;
 
     // Whoever has set _isCutting owns _isStuck.
     private int _isCutting;
     private bool _isStuck;
 
-    private GroupLogs(IAppendLog log, GroupLogOptions options, GroupLogReplay replay, ILogger logger)
+    private RaftLogs(IAppendLog log, RaftLogOptions options, RaftLogReplay replay, ILogger logger)
     {
         (_log, _options, _logger) = (log, options, logger);
-        _needsAdoption = replay.NeedsAdoption;
+        _needsMigration = replay.NeedsMigration;
         _lastBatches = replay.LastBatches;
         Cache = new GroupRecordCache(options.CacheBytes);
         // An eighth is room for what frames a record.
         AppendBytesMax = (int)(Math.Min(log.Segments[^1].SizeBytes, options.SegmentBytes) / 8 * 7);
-        _groups = [.. replay.States.Select((state, shard) => new GroupLog(shard, this, state))];
+        _groups = [.. replay.States.Select((state, shard) => new RaftLog(shard, this, state))];
     }
 
     /// <summary>
-    /// The log is a single member's: its batches are folded into the shards by it, then <see cref="AdoptAsync"/> lets
+    /// The log is a single member's: its batches are folded into the shards by it, then <see cref="MigrateAsync"/> lets
     /// the groups begin where the shards are.
     /// </summary>
-    public bool NeedsAdoption => _needsAdoption;
+    public bool NeedsMigration => _needsMigration;
 
     /// <summary>Of the single member: the newest batch of each shard; 0 for none.</summary>
     public IReadOnlyList<long> LastBatches => _lastBatches;
@@ -76,22 +76,22 @@ internal sealed partial class GroupLogs
 
     /// <summary>Reads the whole log and finds what each group has.</summary>
     /// <exception cref="CorruptRecordException">A record is damaged, missing, or makes no sense.</exception>
-    public static async ValueTask<GroupLogs> OpenAsync(
-        IAppendLog log, int shardCount, GroupLogOptions options, ILogger logger, CancellationToken token)
+    public static async ValueTask<RaftLogs> OpenAsync(
+        IAppendLog log, int shardCount, RaftLogOptions options, ILogger logger, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(shardCount, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(shardCount, ushort.MaxValue);
         options.Validate();
         // What is read must be on the disk before anybody builds on it.
         await log.SyncAsync(token);
-        var replay = new GroupLogReplay(log, shardCount);
+        var replay = new RaftLogReplay(log, shardCount);
         await replay.RunAsync(token);
-        Log.GroupLogsOpened(logger, shardCount, replay.Records, log.FirstLsn, log.DurableLsn);
-        return new GroupLogs(log, options, replay, logger);
+        Log.RaftLogsOpened(logger, shardCount, replay.Records, log.FirstLsn, log.DurableLsn);
+        return new RaftLogs(log, options, replay, logger);
     }
 
     /// <exception cref="InvalidOperationException">The log is a single member's as yet.</exception>
-    public IGroupLog For(int shard) => _needsAdoption
+    public IRaftLog For(int shard) => _needsMigration
         ? throw new InvalidOperationException("The node log is a single member's and has to be adopted first.")
         : _groups[shard];
 
@@ -99,11 +99,11 @@ internal sealed partial class GroupLogs
     /// Lets every group begin behind what the single member's shard has applied and folded. One record: after a crash
     /// it is done or not begun.
     /// </summary>
-    public async ValueTask AdoptAsync(IReadOnlyList<long> appliedIndexPerShard, CancellationToken token)
+    public async ValueTask MigrateAsync(IReadOnlyList<long> appliedIndexPerShard, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(
             appliedIndexPerShard.Count, _groups.Length, nameof(appliedIndexPerShard));
-        if (!_needsAdoption)
+        if (!_needsMigration)
         {
             throw new InvalidOperationException("The node log is no single member's.");
         }
@@ -114,15 +114,15 @@ internal sealed partial class GroupLogs
             ArgumentOutOfRangeException.ThrowIfGreaterThan(index, _log.DurableLsn, nameof(appliedIndexPerShard));
         }
 
-        byte[] header = GroupRecordCodec.WriteAdoption(AdoptedTerm, appliedIndexPerShard);
-        var record = await WriteAsync(new LogAppend(NodeLogKind.Adoption, header), token);
+        byte[] header = GroupRecordCodec.WriteMigration(MigratedTerm, appliedIndexPerShard);
+        var record = await WriteAsync(new LogAppend(NodeLogKind.Migration, header), token);
         for (int shard = 0; shard < _groups.Length; shard++)
         {
-            _groups[shard].Adopt(appliedIndexPerShard[shard], AdoptedTerm, record.Lsn);
+            _groups[shard].Migrate(appliedIndexPerShard[shard], MigratedTerm, record.Lsn);
         }
 
-        _needsAdoption = false;
-        Log.GroupLogsAdopted(_logger, _groups.Length, record.Lsn);
+        _needsMigration = false;
+        Log.RaftLogsMigrated(_logger, _groups.Length, record.Lsn);
     }
 
     /// <summary>Everything that was answered is durable anyway; this waits for what is on its way.</summary>
@@ -143,7 +143,7 @@ internal sealed partial class GroupLogs
 
     /// <summary>What entries take in one record.</summary>
     /// <exception cref="ArgumentException">There is none, or they do not follow each other.</exception>
-    internal long BytesOf(IReadOnlyList<GroupLogEntry> entries, long startIndex)
+    internal long BytesOf(IReadOnlyList<RaftLogEntry> entries, long startIndex)
     {
         ArgumentOutOfRangeException.ThrowIfZero(entries.Count, nameof(entries));
         long bytes = 0;
@@ -158,10 +158,10 @@ internal sealed partial class GroupLogs
     }
 
     /// <summary>The entries of slots: from memory, or with one read for all of a record.</summary>
-    internal async ValueTask<IReadOnlyList<GroupLogEntry>> ReadPayloadsAsync(
-        long fromIndex, IReadOnlyList<GroupLogSlot> slots, CancellationToken token)
+    internal async ValueTask<IReadOnlyList<RaftLogEntry>> ReadPayloadsAsync(
+        long fromIndex, IReadOnlyList<RaftLogSlot> slots, CancellationToken token)
     {
-        var entries = new GroupLogEntry[slots.Count];
+        var entries = new RaftLogEntry[slots.Count];
         (GroupRecord? record, byte[] payload) = (null, []);
         for (int i = 0; i < entries.Length; i++)
         {
@@ -172,7 +172,7 @@ internal sealed partial class GroupLogs
                 payload = record.Payload ?? await ReadPayloadAsync(record, token);
             }
 
-            entries[i] = new GroupLogEntry(
+            entries[i] = new RaftLogEntry(
                 fromIndex + i, slot.Term, slot.Kind, payload.AsMemory(slot.Offset, slot.Length));
         }
 

@@ -10,7 +10,7 @@ using Xunit;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A single member's node log becomes the log of groups.</summary>
-public sealed class GroupLogAdoptionTests
+public sealed class RaftLogMigrationTests
 {
     private readonly SimDisk _disk = new();
 
@@ -20,25 +20,26 @@ public sealed class GroupLogAdoptionTests
     public async Task Groups_begin_where_the_shards_of_the_single_member_are()
     {
         await WriteAloneAsync(20);
-        var node = await GroupLogNode.OpenAsync(_disk);
-        node.Groups.NeedsAdoption.ShouldBeTrue();
+        var node = await RaftLogNode.OpenAsync(_disk);
+        node.Groups.NeedsMigration.ShouldBeTrue();
         Should.Throw<InvalidOperationException>(() => node.For(0));
-        await Should.ThrowAsync<ArgumentException>(async () => await node.Groups.AdoptAsync([1, 2], Token));
-        await Should.ThrowAsync<ArgumentException>(async () => await node.Groups.AdoptAsync([1, 2, 21], Token));
+        await Should.ThrowAsync<ArgumentException>(async () => await node.Groups.MigrateAsync([1, 2], Token));
+        await Should.ThrowAsync<ArgumentException>(async () => await node.Groups.MigrateAsync([1, 2, 21], Token));
 
-        await node.Groups.AdoptAsync([18, 19, 20], Token);
+        await node.Groups.MigrateAsync([18, 19, 20], Token);
         await node.For(1).SetTermAsync(2, new byte[] { 1 }, Token);
-        await GroupLogTests.AppendAsync(node.For(1), 20, 2, count: 1);
+        await RaftLogTests.AppendAsync(node.For(1), 20, 2, count: 1);
 
         ShouldHave(node);
-        await Should.ThrowAsync<InvalidOperationException>(async () => await node.Groups.AdoptAsync([1, 2, 3], Token));
+        await Should.ThrowAsync<InvalidOperationException>(
+            async () => await node.Groups.MigrateAsync([1, 2, 3], Token));
         await node.DisposeAsync();
-        await using var again = await GroupLogNode.OpenAsync(_disk);
+        await using var again = await RaftLogNode.OpenAsync(_disk);
         ShouldHave(again);
 
-        static void ShouldHave(GroupLogNode node)
+        static void ShouldHave(RaftLogNode node)
         {
-            node.Groups.NeedsAdoption.ShouldBeFalse();
+            node.Groups.NeedsMigration.ShouldBeFalse();
             (node.For(0).BaseIndex, node.For(0).BaseTerm, node.For(0).LastIndex, node.For(0).Term)
                 .ShouldBe((18, 1, 18, 1));
             (node.For(1).BaseIndex, node.For(1).LastIndex, node.For(1).Term).ShouldBe((19, 20, 2));
@@ -54,11 +55,11 @@ public sealed class GroupLogAdoptionTests
         for (int stop = 1; !isDone; stop++)
         {
             var disk = _disk.Copy();
-            var node = await GroupLogNode.OpenAsync(disk);
+            var node = await RaftLogNode.OpenAsync(disk);
             disk.StopAtCall = disk.MutatingCalls + stop;
             try
             {
-                await node.Groups.AdoptAsync([18, 19, 20], Token);
+                await node.Groups.MigrateAsync([18, 19, 20], Token);
                 isDone = true;
             }
             catch (IOException)
@@ -66,11 +67,11 @@ public sealed class GroupLogAdoptionTests
                 isDone = false;
             }
 
-            await using var after = await GroupLogNode.OpenAsync(disk.Crash(stop));
-            (isDone && after.Groups.NeedsAdoption).ShouldBeFalse();
-            if (after.Groups.NeedsAdoption)
+            await using var after = await RaftLogNode.OpenAsync(disk.Crash(stop));
+            (isDone && after.Groups.NeedsMigration).ShouldBeFalse();
+            if (after.Groups.NeedsMigration)
             {
-                await after.Groups.AdoptAsync([18, 19, 20], Token);
+                await after.Groups.MigrateAsync([18, 19, 20], Token);
             }
 
             Enumerable.Range(0, 3).Select(shard => after.For(shard).BaseIndex).ShouldBe([18, 19, 20]);
@@ -81,17 +82,17 @@ public sealed class GroupLogAdoptionTests
     public async Task The_single_members_records_are_cut_like_others()
     {
         await WriteAloneAsync(40, batchBytes: 5000);
-        await using var node = await GroupLogNode.OpenAsync(_disk);
-        await node.Groups.AdoptAsync([40, 40, 40], Token);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
+        await node.Groups.MigrateAsync([40, 40, 40], Token);
         for (int i = 41; i < 80; i++)
         {
-            await GroupLogTests.AppendAsync(node.For(0), i, 2, count: 1, bytes: 5000);
+            await RaftLogTests.AppendAsync(node.For(0), i, 2, count: 1, bytes: 5000);
             await node.For(0).TruncateToAsync(i, Token);
         }
 
         node.Groups.FirstLsn.ShouldBeGreaterThan(41);
         await node.DisposeAsync();
-        await using var again = await GroupLogNode.OpenAsync(_disk);
+        await using var again = await RaftLogNode.OpenAsync(_disk);
         (again.For(2).BaseIndex, again.For(2).BaseTerm, again.For(2).Term).ShouldBe((40, 1, 1));
     }
 
@@ -106,14 +107,14 @@ public sealed class GroupLogAdoptionTests
         await log.DisposeAsync();
 
         // Cut off where its last segment begins, as a crash in a roll leaves it.
-        string name = _disk.ListFiles(GroupLogNode.Folder)[^1];
-        byte[] bytes = _disk.Contents($"{GroupLogNode.Folder}/{name}");
+        string name = _disk.ListFiles(RaftLogNode.Folder)[^1];
+        byte[] bytes = _disk.Contents($"{RaftLogNode.Folder}/{name}");
         bytes.AsSpan(64).Clear();
-        _disk.Overwrite($"{GroupLogNode.Folder}/{name}", bytes);
+        _disk.Overwrite($"{RaftLogNode.Folder}/{name}", bytes);
 
-        await using var node = await GroupLogNode.OpenAsync(_disk);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
         node.AppendLog.DurableLsn.ShouldBeLessThan(node.AppendLog.FirstLsn);
-        node.Groups.NeedsAdoption.ShouldBeTrue();
+        node.Groups.NeedsMigration.ShouldBeTrue();
     }
 
     [Fact]
@@ -124,9 +125,9 @@ public sealed class GroupLogAdoptionTests
         await store.CreateBucketAsync("bucket", "o", "r", 0, MetadataSamples.Time, Token);
         long[] applied = [.. store.Shards.Select(shard => shard.State.AppliedIndex)];
         await store.DisposeAsync();
-        await using (var node = await GroupLogNode.OpenAsync(_disk))
+        await using (var node = await RaftLogNode.OpenAsync(_disk))
         {
-            await node.Groups.AdoptAsync(applied, Token);
+            await node.Groups.MigrateAsync(applied, Token);
         }
 
         var refused = await Should.ThrowAsync<IOException>(() => OpenStoreAsync(options));
@@ -134,8 +135,8 @@ public sealed class GroupLogAdoptionTests
         refused.Message.ShouldBe(
             "The mapping in meta belongs to a member of a metadata group now and cannot be opened by a process alone: "
             + "start it as that member.");
-        await using var again = await GroupLogNode.OpenAsync(_disk);
-        again.Groups.NeedsAdoption.ShouldBeFalse();
+        await using var again = await RaftLogNode.OpenAsync(_disk);
+        again.Groups.NeedsMigration.ShouldBeFalse();
     }
 
     [Fact]
@@ -145,7 +146,7 @@ public sealed class GroupLogAdoptionTests
         var store = await OpenStoreAsync(options);
         await store.CreateBucketAsync("bucket", "o", "r", 0, MetadataSamples.Time, Token);
         await store.DisposeAsync();
-        await (await GroupLogNode.OpenAsync(_disk)).DisposeAsync();
+        await (await RaftLogNode.OpenAsync(_disk)).DisposeAsync();
 
         await using var again = await OpenStoreAsync(options);
 
@@ -156,7 +157,7 @@ public sealed class GroupLogAdoptionTests
         _disk, "meta", options, new FakeTimeProvider(), NullLoggerFactory.Instance, Token).AsTask();
 
     private static Task<AppendLog> OpenLogAsync(SimDisk disk) => AppendLog.OpenAsync(
-        disk, GroupLogNode.Folder, GroupLogNode.LogOptions(), new FakeTimeProvider(), null, Token).AsTask();
+        disk, RaftLogNode.Folder, RaftLogNode.LogOptions(), new FakeTimeProvider(), null, Token).AsTask();
 
     /// <summary>A folder's node log as a single member of three shards leaves it.</summary>
     internal static async Task WriteAloneAsync(SimDisk disk, int batches, int batchBytes)

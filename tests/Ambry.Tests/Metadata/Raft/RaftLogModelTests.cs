@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Random histories of several groups on one log, through every way a process or a machine can end.</summary>
-public sealed class GroupLogModelTests(ITestOutputHelper output)
+public sealed class RaftLogModelTests(ITestOutputHelper output)
 {
     private const int Groups = 4;
 
@@ -75,8 +75,8 @@ public sealed class GroupLogModelTests(ITestOutputHelper output)
         for (int seed = 0; seed < 10; seed++)
         {
             output.WriteLine($"seed {seed}");
-            var model = new GroupLogModel(0, new Random(seed));
-            var log = new MemoryGroupLog();
+            var model = new RaftLogModel(0, new Random(seed));
+            var log = new MemoryRaftLog();
             for (int i = 0; i < 200; i++)
             {
                 (await model.ChangeAsync(log)).ShouldBeTrue();
@@ -101,7 +101,7 @@ public sealed class GroupLogModelTests(ITestOutputHelper output)
         {
             var random = new Random(seed);
             var models = Enumerable.Range(0, Groups)
-                .Select(shard => new GroupLogModel(shard, new Random((seed * 100) + shard)))
+                .Select(shard => new RaftLogModel(shard, new Random((seed * 100) + shard)))
                 .ToArray();
             try
             {
@@ -119,16 +119,16 @@ public sealed class GroupLogModelTests(ITestOutputHelper output)
 
     private static async Task<long> RunSeedAsync(
         Random random,
-        GroupLogModel[] models,
+        RaftLogModel[] models,
         DurabilityMode mode,
         bool isConcurrent,
         Func<SimDisk, Random, Func<SimDisk, SimDisk>> rig)
     {
         var disk = new SimDisk();
-        var options = GroupLogNode.Small(random.Next(3) * 50_000, random.Next(3) * 3000, random.Next(3) * 20_000);
+        var options = RaftLogNode.Small(random.Next(3) * 50_000, random.Next(3) * 3000, random.Next(3) * 20_000);
         for (int round = 0; round < 5; round++)
         {
-            await using var node = await GroupLogNode.OpenAsync(disk, Groups, options, GroupLogNode.LogOptions(mode));
+            await using var node = await RaftLogNode.OpenAsync(disk, Groups, options, RaftLogNode.LogOptions(mode));
             foreach (var model in models)
             {
                 await model.ShouldBeAsync(node.For(model.Shard));
@@ -144,7 +144,7 @@ public sealed class GroupLogModelTests(ITestOutputHelper output)
             disk = next(disk);
         }
 
-        await using var last = await GroupLogNode.OpenAsync(disk, Groups, options, GroupLogNode.LogOptions(mode));
+        await using var last = await RaftLogNode.OpenAsync(disk, Groups, options, RaftLogNode.LogOptions(mode));
         foreach (var model in models)
         {
             await model.ShouldBeAsync(last.For(model.Shard));
@@ -153,7 +153,7 @@ public sealed class GroupLogModelTests(ITestOutputHelper output)
         return last.Groups.FirstLsn;
     }
 
-    private static async Task WriteInTurnAsync(GroupLogNode node, GroupLogModel[] models, Random random)
+    private static async Task WriteInTurnAsync(RaftLogNode node, RaftLogModel[] models, Random random)
     {
         for (int i = 0; i < 150; i++)
         {
@@ -170,9 +170,9 @@ public sealed class GroupLogModelTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task WriteAtOnceAsync(GroupLogNode node, GroupLogModel[] models)
+    private static async Task WriteAtOnceAsync(RaftLogNode node, RaftLogModel[] models)
     {
-        async Task WriteAsync(GroupLogModel model)
+        async Task WriteAsync(RaftLogModel model)
         {
             await Task.Yield();
             for (int i = 0; i < 60; i++)
@@ -192,7 +192,7 @@ public sealed class GroupLogModelTests(ITestOutputHelper output)
         await Task.WhenAll(models.Select(WriteAsync));
     }
 
-    private static async Task ReadsBackAsync(GroupLogNode node, GroupLogModel model)
+    private static async Task ReadsBackAsync(RaftLogNode node, RaftLogModel model)
     {
         try
         {

@@ -1,7 +1,7 @@
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>Bounds of what a node keeps of its groups' logs. Immutable.</summary>
-internal sealed record GroupLogOptions
+internal sealed record RaftLogOptions
 {
     /// <summary>
     /// Bytes of the node log that stay although no group needs them, so that a member that was away for a while gets
@@ -26,7 +26,7 @@ internal sealed record GroupLogOptions
     /// record.</summary>
     public long SegmentBytes { get; init; } = long.MaxValue;
 
-    public static GroupLogOptions From(MetadataOptions options) => new() { SegmentBytes = options.LogSegmentBytes };
+    public static RaftLogOptions From(MetadataOptions options) => new() { SegmentBytes = options.LogSegmentBytes };
 
     /// <exception cref="ArgumentOutOfRangeException">A bound is outside its own bounds.</exception>
     internal void Validate()

@@ -8,19 +8,19 @@ namespace Ambry.Metadata.Raft.Groups;
 /// write or sync every later call fails: what the disk has is then known only by opening the log anew. Thread safe;
 /// changes take turns, the node's cut of the log among them.
 /// </summary>
-internal sealed class GroupLog : IGroupLog
+internal sealed class RaftLog : IRaftLog
 {
     private const int ReadTries = 4;
 
     private readonly int _shard;
-    private readonly GroupLogs _node;
-    private readonly GroupLogState _state;
+    private readonly RaftLogs _node;
+    private readonly RaftLogIndex _state;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _changing = new(1);
     private long _releasable;
     private volatile IOException? _fault;
 
-    public GroupLog(int shard, GroupLogs node, GroupLogState state)
+    public RaftLog(int shard, RaftLogs node, RaftLogIndex state)
     {
         (_shard, _node, _state) = (shard, node, state);
         _releasable = state.BaseIndex;
@@ -113,9 +113,9 @@ internal sealed class GroupLog : IGroupLog
     }
 
     /// <exception cref="ArgumentException">The entries do not follow each other, or are more than <see
-    /// cref="GroupLogs.AppendBytesMax"/>.</exception>
+    /// cref="RaftLogs.AppendBytesMax"/>.</exception>
     public async ValueTask AppendAsync(
-        long startIndex, IReadOnlyList<GroupLogEntry> entries, CancellationToken token)
+        long startIndex, IReadOnlyList<RaftLogEntry> entries, CancellationToken token)
     {
         long bytes = _node.BytesOf(entries, startIndex);
         if (bytes > _node.AppendBytesMax)
@@ -174,7 +174,7 @@ internal sealed class GroupLog : IGroupLog
         ThrowIfFaulted();
     }
 
-    public async ValueTask<IReadOnlyList<GroupLogEntry>> ReadAsync(
+    public async ValueTask<IReadOnlyList<RaftLogEntry>> ReadAsync(
         long fromIndex, long toIndex, int bytesMax, CancellationToken token)
     {
         for (int tries = 1; ; tries++)
@@ -195,7 +195,7 @@ internal sealed class GroupLog : IGroupLog
     }
 
     /// <summary>Takes an adoption as this group's beginning.</summary>
-    public void Adopt(long index, long term, long lsn)
+    public void Migrate(long index, long term, long lsn)
     {
         lock (_gate)
         {
@@ -292,7 +292,7 @@ internal sealed class GroupLog : IGroupLog
     }
 
     private async ValueTask WriteEntriesAsync(
-        long startIndex, IReadOnlyList<GroupLogEntry> entries, CancellationToken token)
+        long startIndex, IReadOnlyList<RaftLogEntry> entries, CancellationToken token)
     {
         byte[] header = GroupRecordCodec.WriteEntries(_shard, startIndex, entries);
         byte[] payload = new byte[entries.Sum(entry => entry.Payload.Length)];
@@ -306,11 +306,11 @@ internal sealed class GroupLog : IGroupLog
         var append = new LogAppend(NodeLogKind.Entries, header, Part3: payload);
         var record = await WriteAsync(append, token);
         var owningKey = new GroupRecord(record.Lsn, record.Position, payload.Length);
-        var slots = new GroupLogSlot[entries.Count];
+        var slots = new RaftLogSlot[entries.Count];
         offset = 0;
         for (int i = 0; i < slots.Length; i++)
         {
-            slots[i] = new GroupLogSlot(owningKey, entries[i].Term, offset, entries[i].Payload.Length, entries[i].Kind);
+            slots[i] = new RaftLogSlot(owningKey, entries[i].Term, offset, entries[i].Payload.Length, entries[i].Kind);
             offset += slots[i].Length;
         }
 
@@ -336,13 +336,13 @@ internal sealed class GroupLog : IGroupLog
         }
     }
 
-    private GroupLogSlot[] SlotsOf(long fromIndex, long toIndex, int bytesMax)
+    private RaftLogSlot[] SlotsOf(long fromIndex, long toIndex, int bytesMax)
     {
         lock (_gate)
         {
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(fromIndex, _state.BaseIndex);
             ArgumentOutOfRangeException.ThrowIfGreaterThan(fromIndex, _state.LastIndex + 1);
-            var slots = new List<GroupLogSlot>();
+            var slots = new List<RaftLogSlot>();
             long bytes = 0;
             for (long index = fromIndex; index <= Math.Min(toIndex, _state.LastIndex); index++)
             {

@@ -7,15 +7,15 @@ using Microsoft.Extensions.Time.Testing;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>The groups' logs of one node on a simulated disk, with the append log under them.</summary>
-internal sealed class GroupLogNode : IAsyncDisposable
+internal sealed class RaftLogNode : IAsyncDisposable
 {
     public const string Folder = "meta/log";
 
-    private GroupLogNode(AppendLog log, GroupLogs groups) => (AppendLog, Groups) = (log, groups);
+    private RaftLogNode(AppendLog log, RaftLogs groups) => (AppendLog, Groups) = (log, groups);
 
     public AppendLog AppendLog { get; }
 
-    public GroupLogs Groups { get; }
+    public RaftLogs Groups { get; }
 
     public static AppendLogOptions LogOptions(DurabilityMode mode = DurabilityMode.Group) => new()
     {
@@ -24,23 +24,23 @@ internal sealed class GroupLogNode : IAsyncDisposable
         ZeroAheadBytes = 0,
     };
 
-    public static GroupLogOptions Small(long retain = 0, int copy = 4096, int cache = 16 * 1024) => new()
+    public static RaftLogOptions Small(long retain = 0, int copy = 4096, int cache = 16 * 1024) => new()
     {
         RetainBytes = retain,
         CopyBytesMax = copy,
         CacheBytes = cache,
     };
 
-    public static async Task<GroupLogNode> OpenAsync(
-        SimDisk disk, int shards = 3, GroupLogOptions? options = null, AppendLogOptions? log = null)
+    public static async Task<RaftLogNode> OpenAsync(
+        SimDisk disk, int shards = 3, RaftLogOptions? options = null, AppendLogOptions? log = null)
     {
         var time = new FakeTimeProvider();
         var append = await AppendLog.OpenAsync(disk, Folder, log ?? LogOptions(), time, null, default);
         try
         {
-            return new GroupLogNode(
+            return new RaftLogNode(
                 append,
-                await GroupLogs.OpenAsync(append, shards, options ?? Small(), NullLogger.Instance, default));
+                await RaftLogs.OpenAsync(append, shards, options ?? Small(), NullLogger.Instance, default));
         }
         catch
         {
@@ -49,7 +49,7 @@ internal sealed class GroupLogNode : IAsyncDisposable
         }
     }
 
-    public IGroupLog For(int shard) => Groups.For(shard);
+    public IRaftLog For(int shard) => Groups.For(shard);
 
     public ValueTask DisposeAsync() => AppendLog.DisposeAsync();
 }

@@ -7,21 +7,21 @@ namespace Ambry.Metadata.Raft.Groups;
 /// Reads a node log from its beginning and works out the state of every group. Of a log whose beginning was cut the
 /// first records may be about entries that are gone; what remains at the end has to be whole.
 /// </summary>
-internal sealed class GroupLogReplay
+internal sealed class RaftLogReplay
 {
     private readonly IAppendLog _log;
     private bool _hasBatches;
     private bool _hasGroups;
 
-    public GroupLogReplay(IAppendLog log, int shardCount)
+    public RaftLogReplay(IAppendLog log, int shardCount)
     {
         _log = log;
         bool isWhole = log.FirstLsn == 1;
-        States = [.. Enumerable.Range(0, shardCount).Select(_ => new GroupLogState(isWhole))];
+        States = [.. Enumerable.Range(0, shardCount).Select(_ => new RaftLogIndex(isWhole))];
         LastBatches = new long[shardCount];
     }
 
-    public GroupLogState[] States { get; }
+    public RaftLogIndex[] States { get; }
 
     /// <summary>Of the single member: the newest batch of each shard; 0 for none.</summary>
     public long[] LastBatches { get; }
@@ -30,7 +30,7 @@ internal sealed class GroupLogReplay
 
     /// <summary>Only a single member has written here. A member of a group leaves records when it cuts, so a log
     /// that was cut to nothing is a single member's too.</summary>
-    public bool NeedsAdoption => !_hasGroups && (_hasBatches || _log.FirstLsn > 1);
+    public bool NeedsMigration => !_hasGroups && (_hasBatches || _log.FirstLsn > 1);
 
     public async ValueTask RunAsync(CancellationToken token)
     {
@@ -41,7 +41,7 @@ internal sealed class GroupLogReplay
             Replay(record);
         }
 
-        for (int shard = 0; !NeedsAdoption && shard < States.Length; shard++)
+        for (int shard = 0; !NeedsMigration && shard < States.Length; shard++)
         {
             States[shard].RequireWhole(shard, isCut: first > 1);
         }
@@ -56,9 +56,9 @@ internal sealed class GroupLogReplay
                 _hasBatches = true;
                 LastBatches[GroupRecordCodec.ReadShard(record, States.Length)] = record.Header.Lsn;
                 break;
-            case NodeLogKind.Adoption:
+            case NodeLogKind.Migration:
                 GroupRecordCodec.Require(!_hasGroups, record, "takes over what groups have written already");
-                Adopt(record);
+                Migrate(record);
                 break;
             default:
                 GroupRecordCodec.Require(
@@ -69,9 +69,9 @@ internal sealed class GroupLogReplay
         }
     }
 
-    private void Adopt(LogRecord record)
+    private void Migrate(LogRecord record)
     {
-        var (term, indexes) = GroupRecordCodec.ReadAdoption(record, States.Length);
+        var (term, indexes) = GroupRecordCodec.ReadMigration(record, States.Length);
         for (int shard = 0; shard < States.Length; shard++)
         {
             States[shard].Reset(indexes[shard], term, record.Header.Lsn);

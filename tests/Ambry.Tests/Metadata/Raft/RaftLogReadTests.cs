@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Readers beside a group that appends, takes back and lets go, while the log is cut.</summary>
-public sealed class GroupLogReadTests(ITestOutputHelper output)
+public sealed class RaftLogReadTests(ITestOutputHelper output)
 {
     private const int Readers = 3;
 
@@ -23,9 +23,9 @@ public sealed class GroupLogReadTests(ITestOutputHelper output)
     {
         int seed = cache + 7;
         output.WriteLine($"seed {seed}");
-        await using var node = await GroupLogNode.OpenAsync(
-            _disk, options: GroupLogNode.Small(retain: 50_000, copy: 20_000, cache: cache));
-        await GroupLogTests.AppendAsync(node.For(0), 1, 1, count: 1, bytes: 400);
+        await using var node = await RaftLogNode.OpenAsync(
+            _disk, options: RaftLogNode.Small(retain: 50_000, copy: 20_000, cache: cache));
+        await RaftLogTests.AppendAsync(node.For(0), 1, 1, count: 1, bytes: 400);
 
         var begun = Enumerable.Range(0, Readers).Select(_ => new TaskCompletionSource()).ToArray();
         var readers = begun
@@ -47,7 +47,7 @@ public sealed class GroupLogReadTests(ITestOutputHelper output)
         node.Groups.Cache.Bytes.ShouldBeLessThanOrEqualTo(cache);
     }
 
-    private static async Task WriteAsync(GroupLogNode node, Random random)
+    private static async Task WriteAsync(RaftLogNode node, Random random)
     {
         var log = node.For(0);
         long term = 1;
@@ -61,7 +61,7 @@ public sealed class GroupLogReadTests(ITestOutputHelper output)
                 term++;
             }
 
-            await GroupLogTests.AppendAsync(log, start, term, random.Next(1, 5), bytes: 400);
+            await RaftLogTests.AppendAsync(log, start, term, random.Next(1, 5), bytes: 400);
             if (random.Next(5) == 0)
             {
                 settled = Math.Max(settled, log.LastIndex - random.Next(20));
@@ -70,7 +70,7 @@ public sealed class GroupLogReadTests(ITestOutputHelper output)
         }
     }
 
-    private async Task<long> ReadAsync(IGroupLog log, Random random, TaskCompletionSource begun)
+    private async Task<long> ReadAsync(IRaftLog log, Random random, TaskCompletionSource begun)
     {
         long read = 0;
         while (!_isDone)
@@ -85,7 +85,7 @@ public sealed class GroupLogReadTests(ITestOutputHelper output)
                 {
                     var entry = entries[i];
                     entry.Index.ShouldBe(from + i);
-                    entry.Payload.ToArray().ShouldBe(GroupLogTests.Payload(entry.Index, entry.Term, 400));
+                    entry.Payload.ToArray().ShouldBe(RaftLogTests.Payload(entry.Index, entry.Term, 400));
                 }
 
                 entries.Select(entry => entry.Term).ShouldBeInOrder();

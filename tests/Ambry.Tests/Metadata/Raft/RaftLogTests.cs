@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Ambry.Tests.Metadata.Raft;
 
-public sealed class GroupLogTests
+public sealed class RaftLogTests
 {
     private readonly SimDisk _disk = new();
 
@@ -15,7 +15,7 @@ public sealed class GroupLogTests
     [Fact]
     public async Task A_new_log_is_empty()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
         var log = node.For(2);
 
         (log.Term, log.BaseIndex, log.BaseTerm, log.LastIndex).ShouldBe((0, 0, 0, 0));
@@ -23,7 +23,7 @@ public sealed class GroupLogTests
         log.TermAt(0).ShouldBe(0);
         log.TermAt(1).ShouldBeNull();
         (await log.ReadAsync(1, 10, 100, Token)).ShouldBeEmpty();
-        node.Groups.NeedsAdoption.ShouldBeFalse();
+        node.Groups.NeedsMigration.ShouldBeFalse();
     }
 
     [Theory]
@@ -31,14 +31,14 @@ public sealed class GroupLogTests
     [InlineData(false)]
     public async Task Entries_come_back_as_many_as_fit(bool isReopened)
     {
-        var node = await GroupLogNode.OpenAsync(_disk);
+        var node = await RaftLogNode.OpenAsync(_disk);
         await AppendAsync(node.For(0), 1, 3, count: 4, bytes: 100);
         await AppendAsync(node.For(1), 1, 1, count: 2, bytes: 10);
         await AppendAsync(node.For(0), 5, 4, count: 2, bytes: 0);
         if (isReopened)
         {
             await node.DisposeAsync();
-            node = await GroupLogNode.OpenAsync(_disk);
+            node = await RaftLogNode.OpenAsync(_disk);
         }
 
         var log = node.For(0);
@@ -55,12 +55,12 @@ public sealed class GroupLogTests
     [Fact]
     public async Task What_is_written_over_is_gone_with_all_behind_it_after_a_power_cut_too()
     {
-        var node = await GroupLogNode.OpenAsync(_disk);
+        var node = await RaftLogNode.OpenAsync(_disk);
         await AppendAsync(node.For(0), 1, 1, count: 10);
         await AppendAsync(node.For(0), 4, 2, count: 2);
         node.For(0).LastIndex.ShouldBe(5);
 
-        await using var again = await GroupLogNode.OpenAsync(_disk.Crash(1));
+        await using var again = await RaftLogNode.OpenAsync(_disk.Crash(1));
         var log = again.For(0);
 
         log.LastIndex.ShouldBe(5);
@@ -73,12 +73,12 @@ public sealed class GroupLogTests
     [InlineData(DurabilityMode.Interval)]
     public async Task A_vote_is_on_the_disk_when_the_call_completes(DurabilityMode mode)
     {
-        var node = await GroupLogNode.OpenAsync(_disk, log: GroupLogNode.LogOptions(mode));
+        var node = await RaftLogNode.OpenAsync(_disk, log: RaftLogNode.LogOptions(mode));
         for (int term = 1; term < 20; term++)
         {
             await node.For(1).SetTermAsync(term, new byte[] { 7, (byte)term }, Token);
             await AppendAsync(node.For(0), term, term, count: 1);
-            var after = await GroupLogNode.OpenAsync(_disk.CrashedCopy(term), log: GroupLogNode.LogOptions(mode));
+            var after = await RaftLogNode.OpenAsync(_disk.CrashedCopy(term), log: RaftLogNode.LogOptions(mode));
             after.For(1).Term.ShouldBe(term);
             after.For(1).Vote.ToArray().ShouldBe([7, (byte)term]);
             after.For(0).LastIndex.ShouldBe(term);
@@ -91,7 +91,7 @@ public sealed class GroupLogTests
     [Fact]
     public async Task The_same_vote_again_costs_nothing_and_an_older_term_is_refused()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
         await node.For(0).SetTermAsync(5, new byte[] { 1 }, Token);
         int syncs = _disk.Syncs;
 
@@ -106,7 +106,7 @@ public sealed class GroupLogTests
     [Fact]
     public async Task A_vote_does_not_change_with_the_memory_it_came_in()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
         byte[] vote = [1, 2];
         await node.For(0).SetTermAsync(1, vote, Token);
         vote[0] = 9;
@@ -117,7 +117,7 @@ public sealed class GroupLogTests
     [Fact]
     public async Task A_reset_log_is_empty_behind_its_base()
     {
-        var node = await GroupLogNode.OpenAsync(_disk);
+        var node = await RaftLogNode.OpenAsync(_disk);
         await AppendAsync(node.For(0), 1, 1, count: 5);
         await node.For(0).ResetAsync(100, 7, Token);
         await AppendAsync(node.For(0), 101, 8, count: 1);
@@ -125,7 +125,7 @@ public sealed class GroupLogTests
         await Should.ThrowAsync<ArgumentOutOfRangeException>(() => AppendAsync(node.For(0), 103, 8, count: 1));
         await node.DisposeAsync();
 
-        await using var again = await GroupLogNode.OpenAsync(_disk);
+        await using var again = await RaftLogNode.OpenAsync(_disk);
         var log = again.For(0);
 
         (log.BaseIndex, log.BaseTerm, log.LastIndex).ShouldBe((100, 7, 101));
@@ -135,16 +135,16 @@ public sealed class GroupLogTests
     [Fact]
     public async Task Entries_that_do_not_follow_each_other_or_fill_more_than_a_record_are_refused()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
         var log = node.For(0);
-        GroupLogEntry[] apart = [GroupLogModel.Entry(1, 1), GroupLogModel.Entry(3, 1)];
-        GroupLogEntry[] large = [GroupLogModel.Entry(1, 1, new byte[node.Groups.AppendBytesMax])];
+        RaftLogEntry[] apart = [RaftLogModel.Entry(1, 1), RaftLogModel.Entry(3, 1)];
+        RaftLogEntry[] large = [RaftLogModel.Entry(1, 1, new byte[node.Groups.AppendBytesMax])];
         byte[] most = new byte[node.Groups.AppendBytesMax - GroupRecordCodec.SlotBytes];
 
         await Should.ThrowAsync<ArgumentException>(async () => await log.AppendAsync(1, apart, Token));
         await Should.ThrowAsync<ArgumentException>(async () => await log.AppendAsync(1, large, Token));
         await Should.ThrowAsync<ArgumentException>(async () => await log.AppendAsync(1, [], Token));
-        await log.AppendAsync(1, [GroupLogModel.Entry(1, 1, most)], Token);
+        await log.AppendAsync(1, [RaftLogModel.Entry(1, 1, most)], Token);
 
         log.LastIndex.ShouldBe(1);
         (await log.ReadAsync(1, 1, 1, Token))[0].Payload.Length.ShouldBe(most.Length);
@@ -155,9 +155,9 @@ public sealed class GroupLogTests
     {
         _disk.CapacityBytes = 5 * AppendLogOptions.MinSegmentBytes;
         _disk.KeepsReservations = true;
-        var options = GroupLogs.LogOptions(
+        var options = RaftLogs.LogOptions(
             new Ambry.Metadata.MetadataOptions { LogSegmentBytes = (int)AppendLogOptions.MinSegmentBytes });
-        await using var node = await GroupLogNode.OpenAsync(_disk, log: options);
+        await using var node = await RaftLogNode.OpenAsync(_disk, log: options);
         var log = node.For(0);
         long full = 0;
         while (full == 0)
@@ -179,14 +179,14 @@ public sealed class GroupLogTests
 
         log.BaseIndex.ShouldBeGreaterThan(1);
         await node.DisposeAsync();
-        await using var again = await GroupLogNode.OpenAsync(_disk, log: options);
+        await using var again = await RaftLogNode.OpenAsync(_disk, log: options);
         (again.For(0).LastIndex, again.For(0).Term).ShouldBe((full + 1, 2));
     }
 
     [Fact]
     public async Task After_a_failed_sync_every_call_fails_and_nothing_has_changed_for_readers()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
         var log = node.For(0);
         await AppendAsync(log, 1, 1, count: 2);
         _disk.SyncFault = _ => new IOException("broken");
@@ -208,7 +208,7 @@ public sealed class GroupLogTests
     [Fact]
     public async Task All_groups_share_a_sync()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk, shards: 32);
+        await using var node = await RaftLogNode.OpenAsync(_disk, shards: 32);
         var barrier = new TaskCompletionSource();
         _disk.SyncBarrier = barrier.Task;
         var first = AppendAsync(node.For(0), 1, 1, count: 1);
@@ -225,11 +225,11 @@ public sealed class GroupLogTests
     [Fact]
     public async Task A_cancelled_change_has_no_effect()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk);
+        await using var node = await RaftLogNode.OpenAsync(_disk);
         var cancelled = new CancellationToken(canceled: true);
 
         await Should.ThrowAsync<OperationCanceledException>(
-            async () => await node.For(0).AppendAsync(1, [GroupLogModel.Entry(1, 1)], cancelled));
+            async () => await node.For(0).AppendAsync(1, [RaftLogModel.Entry(1, 1)], cancelled));
         await Should.ThrowAsync<OperationCanceledException>(
             async () => await node.For(0).SetTermAsync(1, default, cancelled));
 
@@ -237,11 +237,11 @@ public sealed class GroupLogTests
         await AppendAsync(node.For(0), 1, 1, count: 1);
     }
 
-    internal static async Task AppendAsync(IGroupLog log, long start, long term, int count, int bytes = 20) =>
+    internal static async Task AppendAsync(IRaftLog log, long start, long term, int count, int bytes = 20) =>
         await log.AppendAsync(
             start,
             [.. Enumerable.Range(0, count).Select(
-                i => GroupLogModel.Entry(start + i, term, Payload(start + i, term, bytes)))],
+                i => RaftLogModel.Entry(start + i, term, Payload(start + i, term, bytes)))],
             Token);
 
     internal static byte[] Payload(long index, long term, int bytes) =>

@@ -6,10 +6,10 @@ namespace Ambry.Testing.Metadata;
 /// The model of a group's log: a list behind a lock, with faults on demand. What it answered it keeps, so a node that
 /// starts again over the same object has lost nothing. Thread safe.
 /// </summary>
-internal sealed class MemoryGroupLog : IGroupLog
+internal sealed class MemoryRaftLog : IRaftLog
 {
     private readonly Lock _gate = new();
-    private readonly List<GroupLogEntry> _entries = [];
+    private readonly List<RaftLogEntry> _entries = [];
     private ReadOnlyMemory<byte> _vote;
     private long _term;
     private long _baseIndex;
@@ -35,7 +35,7 @@ internal sealed class MemoryGroupLog : IGroupLog
     private long End => _baseIndex + _entries.Count;
 
     /// <summary>All entries it has, in order.</summary>
-    public IReadOnlyList<GroupLogEntry> Entries() => Locked(() => _entries.ToArray());
+    public IReadOnlyList<RaftLogEntry> Entries() => Locked(() => _entries.ToArray());
 
     /// <summary>Makes changes wait until <see cref="Release"/>: a disk that is slow to sync.</summary>
     public void Hold() => _held ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,7 +52,7 @@ internal sealed class MemoryGroupLog : IGroupLog
             },
             token);
 
-    public ValueTask AppendAsync(long startIndex, IReadOnlyList<GroupLogEntry> entries, CancellationToken token)
+    public ValueTask AppendAsync(long startIndex, IReadOnlyList<RaftLogEntry> entries, CancellationToken token)
     {
         for (int i = 0; i < entries.Count; i++)
         {
@@ -84,7 +84,7 @@ internal sealed class MemoryGroupLog : IGroupLog
         }
     }
 
-    public ValueTask<IReadOnlyList<GroupLogEntry>> ReadAsync(
+    public ValueTask<IReadOnlyList<RaftLogEntry>> ReadAsync(
         long fromIndex, long toIndex, int bytesMax, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -92,7 +92,7 @@ internal sealed class MemoryGroupLog : IGroupLog
         {
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(fromIndex, _baseIndex);
             ArgumentOutOfRangeException.ThrowIfGreaterThan(fromIndex, End + 1);
-            var found = new List<GroupLogEntry>();
+            var found = new List<RaftLogEntry>();
             long bytes = 0;
             for (long index = fromIndex; index <= Math.Min(toIndex, End); index++)
             {
@@ -106,7 +106,7 @@ internal sealed class MemoryGroupLog : IGroupLog
                 found.Add(entry);
             }
 
-            return ValueTask.FromResult<IReadOnlyList<GroupLogEntry>>(found);
+            return ValueTask.FromResult<IReadOnlyList<RaftLogEntry>>(found);
         }
     }
 

@@ -4,7 +4,7 @@ namespace Ambry.Metadata.Raft.Groups;
 /// Giving the beginning of the node log back. A quiet group must not hold it for ever: the few entries that a group
 /// still needs from there are copied forward; only who needs many holds it.
 /// </content>
-internal sealed partial class GroupLogs
+internal sealed partial class RaftLogs
 {
     /// <summary>
     /// Deletes segments that no group needs, but for what is retained. One at a time; a second call returns at once. A
@@ -12,7 +12,7 @@ internal sealed partial class GroupLogs
     /// </summary>
     internal async ValueTask CutAsync(CancellationToken token)
     {
-        if (_needsAdoption || RetainedFrom() <= _log.FirstLsn || Interlocked.Exchange(ref _isCutting, 1) != 0)
+        if (_needsMigration || RetainedFrom() <= _log.FirstLsn || Interlocked.Exchange(ref _isCutting, 1) != 0)
         {
             return;
         }
@@ -23,7 +23,7 @@ internal sealed partial class GroupLogs
             if (_isStuck)
             {
                 _isStuck = false;
-                Log.GroupLogsCutAgain(_logger);
+                Log.RaftLogsCutAgain(_logger);
             }
         }
         catch (IOException failure)
@@ -31,7 +31,7 @@ internal sealed partial class GroupLogs
             if (!_isStuck)
             {
                 _isStuck = true;
-                Log.GroupLogsNotCut(_logger, failure);
+                Log.RaftLogsNotCut(_logger, failure);
             }
         }
         finally

@@ -5,7 +5,7 @@ namespace Ambry.Metadata.Raft.Groups;
 /// groups of a node share one append log and its syncs. A change is durable when its call completes. One changer at a
 /// time; reads are thread safe.
 /// </summary>
-internal interface IGroupLog
+internal interface IRaftLog
 {
     /// <summary>The newest term seen; 0 in a new log.</summary>
     long Term { get; }
@@ -30,7 +30,7 @@ internal interface IGroupLog
     /// </summary>
     /// <exception cref="Ambry.Log.LogFullException">There is no room; nothing changed.</exception>
     /// <exception cref="IOException">The outcome is unknown: the group must stop.</exception>
-    ValueTask AppendAsync(long startIndex, IReadOnlyList<GroupLogEntry> entries, CancellationToken token);
+    ValueTask AppendAsync(long startIndex, IReadOnlyList<RaftLogEntry> entries, CancellationToken token);
 
     /// <summary>The term of an entry or of the base; null when it is neither.</summary>
     long? TermAt(long index);
@@ -40,7 +40,7 @@ internal interface IGroupLog
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The index is at or below the base, which may have moved since it
     /// was asked for, or beyond the end + 1.</exception>
-    ValueTask<IReadOnlyList<GroupLogEntry>> ReadAsync(
+    ValueTask<IReadOnlyList<RaftLogEntry>> ReadAsync(
         long fromIndex, long toIndex, int bytesMax, CancellationToken token);
 
     /// <summary>The state machine was replaced: the log is empty behind a new base.</summary>
@@ -54,4 +54,4 @@ internal interface IGroupLog
 }
 
 /// <param name="Kind">0 for a batch of commands, 1 for a configuration, 2 for nothing.</param>
-internal readonly record struct GroupLogEntry(long Index, long Term, byte Kind, ReadOnlyMemory<byte> Payload);
+internal readonly record struct RaftLogEntry(long Index, long Term, byte Kind, ReadOnlyMemory<byte> Payload);

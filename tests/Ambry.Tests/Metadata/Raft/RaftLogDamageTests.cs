@@ -9,7 +9,7 @@ using Xunit;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Logs that were never written so: they are refused, each with what is wrong.</summary>
-public sealed class GroupLogDamageTests
+public sealed class RaftLogDamageTests
 {
     private readonly SimDisk _disk = new();
 
@@ -32,8 +32,8 @@ public sealed class GroupLogDamageTests
         ["goes back from term 5 to 4"] = [Term(0, 5), Term(0, 4)],
         ["is of a single member, behind records of groups"] = [Term(0, 5), (1, new byte[] { 1, 0, 0, 0 }, [])],
         ["is of a group that did not take over"] = [(1, new byte[] { 1, 0, 0, 0 }, []), Term(0, 5)],
-        ["takes over what groups have written already"] = [Term(0, 5), Adoption(1, 2, 3)],
-        ["does not take over all shards"] = [Adoption(1, 2)],
+        ["takes over what groups have written already"] = [Term(0, 5), Migration(1, 2, 3)],
+        ["does not take over all shards"] = [Migration(1, 2)],
     };
 
     [Theory]
@@ -48,40 +48,40 @@ public sealed class GroupLogDamageTests
             }
         }
 
-        var refused = await Should.ThrowAsync<CorruptRecordException>(() => GroupLogNode.OpenAsync(_disk));
+        var refused = await Should.ThrowAsync<CorruptRecordException>(() => RaftLogNode.OpenAsync(_disk));
         refused.Message.ShouldContain(wrong);
     }
 
     [Fact]
     public async Task A_cut_log_without_the_vote_of_a_group_is_refused()
     {
-        await using (var node = await GroupLogNode.OpenAsync(_disk))
+        await using (var node = await RaftLogNode.OpenAsync(_disk))
         {
             for (int i = 1; i < 40; i++)
             {
-                await GroupLogTests.AppendAsync(node.For(0), i, 1, count: 1, bytes: 6000);
+                await RaftLogTests.AppendAsync(node.For(0), i, 1, count: 1, bytes: 6000);
             }
 
             await node.AppendLog.TruncateBelowAsync(node.AppendLog.DurableLsn, Token);
         }
 
-        var refused = await Should.ThrowAsync<CorruptRecordException>(() => GroupLogNode.OpenAsync(_disk));
+        var refused = await Should.ThrowAsync<CorruptRecordException>(() => RaftLogNode.OpenAsync(_disk));
         refused.Message.ShouldContain("no base or no vote of shard 0");
     }
 
     [Fact]
     public async Task A_changed_bit_in_the_midst_of_the_log_is_found_and_a_torn_tail_is_not_damage()
     {
-        await using (var node = await GroupLogNode.OpenAsync(_disk))
+        await using (var node = await RaftLogNode.OpenAsync(_disk))
         {
-            await GroupLogTests.AppendAsync(node.For(0), 1, 1, count: 1, bytes: 3000);
-            await GroupLogTests.AppendAsync(node.For(0), 2, 1, count: 1, bytes: 3000);
+            await RaftLogTests.AppendAsync(node.For(0), 1, 1, count: 1, bytes: 3000);
+            await RaftLogTests.AppendAsync(node.For(0), 2, 1, count: 1, bytes: 3000);
         }
 
-        string path = $"{GroupLogNode.Folder}/{_disk.ListFiles(GroupLogNode.Folder)[0]}";
+        string path = $"{RaftLogNode.Folder}/{_disk.ListFiles(RaftLogNode.Folder)[0]}";
         var damaged = _disk.Copy();
         damaged.FlipBit(path, 1000, 3);
-        await Should.ThrowAsync<CorruptRecordException>(() => GroupLogNode.OpenAsync(damaged));
+        await Should.ThrowAsync<CorruptRecordException>(() => RaftLogNode.OpenAsync(damaged));
 
         // Without the mark of a clean end the last record may be one that was never answered.
         var torn = _disk.Copy();
@@ -89,17 +89,17 @@ public sealed class GroupLogDamageTests
         int end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0);
         bytes.AsSpan(end - 1500).Clear();
         torn.Overwrite(path, bytes);
-        await using var after = await GroupLogNode.OpenAsync(torn);
+        await using var after = await RaftLogNode.OpenAsync(torn);
         after.For(0).LastIndex.ShouldBe(1);
     }
 
     [Fact]
     public async Task Damage_met_by_a_read_is_an_error_of_that_read()
     {
-        await using var node = await GroupLogNode.OpenAsync(_disk, options: GroupLogNode.Small(cache: 0));
-        await GroupLogTests.AppendAsync(node.For(0), 1, 1, count: 1, bytes: 3000);
-        await GroupLogTests.AppendAsync(node.For(0), 2, 1, count: 1, bytes: 3000);
-        _disk.FlipBit($"{GroupLogNode.Folder}/{_disk.ListFiles(GroupLogNode.Folder)[0]}", 1000, 3);
+        await using var node = await RaftLogNode.OpenAsync(_disk, options: RaftLogNode.Small(cache: 0));
+        await RaftLogTests.AppendAsync(node.For(0), 1, 1, count: 1, bytes: 3000);
+        await RaftLogTests.AppendAsync(node.For(0), 2, 1, count: 1, bytes: 3000);
+        _disk.FlipBit($"{RaftLogNode.Folder}/{_disk.ListFiles(RaftLogNode.Folder)[0]}", 1000, 3);
 
         await Should.ThrowAsync<CorruptRecordException>(async () => await node.For(0).ReadAsync(1, 1, 1, Token));
         (await node.For(0).ReadAsync(2, 2, 1, Token)).Count.ShouldBe(1);
@@ -108,7 +108,7 @@ public sealed class GroupLogDamageTests
     [Fact]
     public void Records_are_as_the_formats_say()
     {
-        GroupLogEntry[] entries = [new(258, 3, 0, new byte[] { 1 }), new(259, 4, 2, default)];
+        RaftLogEntry[] entries = [new(258, 3, 0, new byte[] { 1 }), new(259, 4, 2, default)];
         Convert.ToHexString(GroupRecordCodec.WriteEntries(5, 258, entries)).ShouldBe(
             "01000500" + "0201000000000000" + "02000000" + "03000000000000000100000000"
             + "04000000000000000000000002");
@@ -118,13 +118,13 @@ public sealed class GroupLogDamageTests
             "01000500" + "0700000000000000" + "0600000000000000");
         Convert.ToHexString(GroupRecordCodec.WriteBase(5, 7, 6, isEmpty: true)).ShouldBe(
             "01010500" + "0700000000000000" + "0600000000000000");
-        Convert.ToHexString(GroupRecordCodec.WriteAdoption(1, [8, 9])).ShouldBe(
+        Convert.ToHexString(GroupRecordCodec.WriteMigration(1, [8, 9])).ShouldBe(
             "01000200" + "0100000000000000" + "0800000000000000" + "0900000000000000");
     }
 
     private static (byte Kind, byte[] Header, byte[] Content) Entries(int shard, long start, long term) =>
         (NodeLogKind.Entries,
-            GroupRecordCodec.WriteEntries(shard, start, [GroupLogModel.Entry(start, term, 1, 2, 3)]),
+            GroupRecordCodec.WriteEntries(shard, start, [RaftLogModel.Entry(start, term, 1, 2, 3)]),
             [1, 2, 3]);
 
     private static (byte Kind, byte[] Header, byte[] Content) Term(int shard, long term) =>
@@ -133,8 +133,8 @@ public sealed class GroupLogDamageTests
     private static (byte Kind, byte[] Header, byte[] Content) Base(int shard, long index, long term, bool isEmpty) =>
         (NodeLogKind.Base, GroupRecordCodec.WriteBase(shard, index, term, isEmpty), []);
 
-    private static (byte Kind, byte[] Header, byte[] Content) Adoption(params long[] indexes) =>
-        (NodeLogKind.Adoption, GroupRecordCodec.WriteAdoption(1, indexes), []);
+    private static (byte Kind, byte[] Header, byte[] Content) Migration(params long[] indexes) =>
+        (NodeLogKind.Migration, GroupRecordCodec.WriteMigration(1, indexes), []);
 
     private static (byte Kind, byte[] Header, byte[] Content) Change(
         (byte Kind, byte[] Header, byte[] Content) record, int offset, byte value)
@@ -144,5 +144,5 @@ public sealed class GroupLogDamageTests
     }
 
     private async Task<AppendLog> OpenLogAsync() => await AppendLog.OpenAsync(
-        _disk, GroupLogNode.Folder, GroupLogNode.LogOptions(), new FakeTimeProvider(), null, Token);
+        _disk, RaftLogNode.Folder, RaftLogNode.LogOptions(), new FakeTimeProvider(), null, Token);
 }

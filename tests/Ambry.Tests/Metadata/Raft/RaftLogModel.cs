@@ -8,7 +8,7 @@ namespace Ambry.Tests.Metadata.Raft;
 /// What one group's log must hold: what was answered, and at most one change whose outcome is not known. Keeps every
 /// entry since the last reset. One user at a time.
 /// </summary>
-internal sealed class GroupLogModel(int shard, Random random)
+internal sealed class RaftLogModel(int shard, Random random)
 {
     private GroupFacts _facts = new(0, [], 0, 0, 0, []);
     private GroupFacts? _maybe;
@@ -17,12 +17,12 @@ internal sealed class GroupLogModel(int shard, Random random)
 
     public GroupFacts Facts => _facts;
 
-    public static GroupLogEntry Entry(long index, long term, params byte[] payload) => new(index, term, 0, payload);
+    public static RaftLogEntry Entry(long index, long term, params byte[] payload) => new(index, term, 0, payload);
 
     public void Begin(GroupFacts facts) => _facts = facts;
 
     /// <summary>One random change; false when the log has failed and its outcome is open.</summary>
-    public async Task<bool> ChangeAsync(IGroupLog log)
+    public async Task<bool> ChangeAsync(IRaftLog log)
     {
         int choice = random.Next(100);
         if (choice < 12)
@@ -54,7 +54,7 @@ internal sealed class GroupLogModel(int shard, Random random)
     }
 
     /// <summary>After a new opening: it is as was answered, or as the open change would have it.</summary>
-    public async Task ShouldBeAsync(IGroupLog log)
+    public async Task ShouldBeAsync(IRaftLog log)
     {
         if (_maybe is { } maybe)
         {
@@ -73,13 +73,13 @@ internal sealed class GroupLogModel(int shard, Random random)
         _facts = _facts with { Releasable = log.BaseIndex };
     }
 
-    public async Task ReadsBackAsync(IGroupLog log)
+    public async Task ReadsBackAsync(IRaftLog log)
     {
         for (long from = log.BaseIndex + 1; from <= _facts.Last;)
         {
             int bytesMax = random.Next(8000);
             long to = Math.Min(_facts.Last, from + random.Next(40));
-            IReadOnlyList<GroupLogEntry> read;
+            IReadOnlyList<RaftLogEntry> read;
             try
             {
                 read = await log.ReadAsync(from, to, bytesMax, default);
@@ -101,11 +101,11 @@ internal sealed class GroupLogModel(int shard, Random random)
         }
     }
 
-    private static bool Same(GroupLogEntry one, GroupLogEntry other) =>
+    private static bool Same(RaftLogEntry one, RaftLogEntry other) =>
         (one.Index, one.Term, one.Kind) == (other.Index, other.Term, other.Kind)
         && one.Payload.Span.SequenceEqual(other.Payload.Span);
 
-    private static string? FirstDifference(IGroupLog log, GroupFacts facts)
+    private static string? FirstDifference(IRaftLog log, GroupFacts facts)
     {
         if (log.Term != facts.Term || !log.Vote.Span.SequenceEqual(facts.Vote))
         {
@@ -132,17 +132,17 @@ internal sealed class GroupLogModel(int shard, Random random)
             : "more entries than there are";
     }
 
-    private List<GroupLogEntry> NextEntries()
+    private List<RaftLogEntry> NextEntries()
     {
         long start = random.Next(4) == 0 ? random.NextInt64(_facts.Releasable, _facts.Last + 1) + 1 : _facts.Last + 1;
         long term = Math.Max(_facts.TermAt(start - 1), _facts.LastTerm + (start <= _facts.Last ? 1 : 0));
         term += random.Next(5) == 0 ? 1 : 0;
-        var entries = new List<GroupLogEntry>();
+        var entries = new List<RaftLogEntry>();
         for (int left = random.Next(12); left >= 0; left--)
         {
             byte[] payload = new byte[random.Next(12) == 0 ? random.Next(4000) : random.Next(300)];
             random.NextBytes(payload);
-            entries.Add(new GroupLogEntry(start + entries.Count, term, (byte)random.Next(3), payload));
+            entries.Add(new RaftLogEntry(start + entries.Count, term, (byte)random.Next(3), payload));
         }
 
         return entries;
@@ -172,13 +172,13 @@ internal sealed class GroupLogModel(int shard, Random random)
 /// <param name="Floor">The base of the last reset; entries follow it one by one.</param>
 /// <param name="Releasable">The base may be up to here.</param>
 internal sealed record GroupFacts(
-    long Term, byte[] Vote, long Floor, long FloorTerm, long Releasable, IReadOnlyList<GroupLogEntry> Entries)
+    long Term, byte[] Vote, long Floor, long FloorTerm, long Releasable, IReadOnlyList<RaftLogEntry> Entries)
 {
     public long Last => Floor + Entries.Count;
 
     public long LastTerm => TermAt(Last);
 
-    public GroupLogEntry At(long index) => Entries[(int)(index - Floor - 1)];
+    public RaftLogEntry At(long index) => Entries[(int)(index - Floor - 1)];
 
     public long TermAt(long index) => index == Floor ? FloorTerm : At(index).Term;
 }

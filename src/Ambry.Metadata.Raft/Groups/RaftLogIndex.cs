@@ -7,14 +7,14 @@ namespace Ambry.Metadata.Raft.Groups;
 /// What the records of one group come to: term, vote, base, and the entries behind it. The same steps serve the replay
 /// of the log, which may begin in the midst of a group's history, and what is appended later. Not thread safe.
 /// </summary>
-internal sealed class GroupLogState
+internal sealed class RaftLogIndex
 {
-    private readonly List<GroupLogSlot> _slots = [];
+    private readonly List<RaftLogSlot> _slots = [];
     private bool _isBaseKnown;
     private long _first = 1;
 
     /// <param name="isWhole">The log has all records from the first on: nothing known means nothing there.</param>
-    public GroupLogState(bool isWhole)
+    public RaftLogIndex(bool isWhole)
     {
         _isBaseKnown = isWhole;
     }
@@ -35,7 +35,7 @@ internal sealed class GroupLogState
 
     public long LastIndex => _slots.Count == 0 ? BaseIndex : _first + _slots.Count - 1;
 
-    public GroupLogSlot this[long index] => _slots[(int)(index - _first)];
+    public RaftLogSlot this[long index] => _slots[(int)(index - _first)];
 
     public long? TermAt(long index) =>
         index == BaseIndex ? BaseTerm : index > BaseIndex && index <= LastIndex ? this[index].Term : null;
@@ -43,7 +43,7 @@ internal sealed class GroupLogState
     public void SetTerm(long term, ReadOnlyMemory<byte> vote, long lsn) => (Term, Vote, TermLsn) = (term, vote, lsn);
 
     /// <summary>Puts entries at an index; what was there and behind it is gone.</summary>
-    public void Put(long start, IReadOnlyList<GroupLogSlot> slots)
+    public void Put(long start, IReadOnlyList<RaftLogSlot> slots)
     {
         if (start < _first || start > _first + _slots.Count)
         {
