@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host;
 
 /// <summary>
-/// Drives one worker's RunOnce over and over, at the <see cref="LoopPace"/> it was given, and after a growing pause
+/// Drives one worker's RunOnce over and over, at the <see cref="LoopInterval"/> it was given, and after a growing pause
 /// when it fails. A worker's failure is logged and never ends the loop. Dispose, or the token of its owner, stops it;
 /// Dispose waits for the present run.
 /// </summary>
@@ -15,7 +15,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
     private readonly CancellationTokenSource _stop;
     private readonly Func<CancellationToken, ValueTask<int>> _runOnce;
     private readonly string _name;
-    private readonly LoopPace _pace;
+    private readonly LoopInterval _pace;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Task _loop;
@@ -27,7 +27,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
     public BackgroundLoop(
         string name,
         Func<CancellationToken, ValueTask<int>> runOnce,
-        LoopPace pace,
+        LoopInterval pace,
         TimeProvider time,
         ILogger logger,
         CancellationToken stopping = default)

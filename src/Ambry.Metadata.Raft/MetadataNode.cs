@@ -26,7 +26,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     private readonly PeriodicTimer _timer;
     private readonly List<RaftShard> _shards = [];
     private readonly List<IDisposable> _gauges = [];
-    private readonly BalancePace _balancing = new();
+    private readonly BalanceTiming _balancing = new();
     private IMappingCalls? _calls;
     private MemberSnapshots? _snapshots;
     private ShardRepair? _repair;

@@ -7,7 +7,7 @@ namespace Ambry.Replication;
 /// Writes the tokens of all replicas down every so often, and at once where only a sync is missing for a replica to be
 /// level. One caller at a time.
 /// </summary>
-internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerable<ReplicaLedger>> ledgers)
+internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> ledgers)
 {
     private readonly Dictionary<PartitionId, TimeSpan> _nextAt = [];
 
@@ -15,7 +15,7 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int written = 0;
-        foreach (ReplicaLedger ledger in ledgers())
+        foreach (ReplicaSyncState ledger in ledgers())
         {
             if (ledger.Bound is { } binding && IsDue(ledger.Partition, binding))
             {
@@ -32,7 +32,7 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
     /// <summary>All, whatever is due.</summary>
     public async ValueTask RunAllAsync(CancellationToken token)
     {
-        foreach (ReplicaLedger ledger in ledgers())
+        foreach (ReplicaSyncState ledger in ledgers())
         {
             if (ledger.Bound is { } binding)
             {

@@ -8,7 +8,7 @@ namespace Ambry.Replication;
 /// <param name="onDamaged">Told of a blob whose bytes here fail their checksum.</param>
 /// <param name="onUnread">Told of a blob that the device did not read.</param>
 internal sealed class FetchAnswers(
-    Func<PartitionId, ReplicaLedger?> find, Action<BlobId> onDamaged, Action<BlobId> onUnread)
+    Func<PartitionId, ReplicaSyncState?> find, Action<BlobId> onDamaged, Action<BlobId> onUnread)
 {
     /// <summary>As many of the blobs as fit; the caller disposes the response, which owns their memory.</summary>
     public async ValueTask<FetchBlobsResponse> AnswerAsync(FetchBlobsRequest request, CancellationToken token)

@@ -8,7 +8,7 @@ namespace Ambry.Replication;
 /// Asks every replica of every data centre for the blobs that are missing here, again and again, ever less often, until
 /// one has them whole. One caller at a time.
 /// </summary>
-internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<ReplicaLedger>> ledgers)
+internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> ledgers)
 {
     /// <summary>A source that restarts, or mends its copy from another one, is soon done.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(5);
@@ -22,7 +22,7 @@ internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<R
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int filled = 0;
-        foreach (ReplicaLedger ledger in ledgers())
+        foreach (ReplicaSyncState ledger in ledgers())
         {
             // Also where nothing is pulled now: until the gaps are read nobody knows what is missing here.
             if (await ledger.BindAsync(token) is { } binding && binding.Gaps.Next(services.Now) is { } gap)
@@ -47,7 +47,7 @@ internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<R
     private bool IsExpired(ReplicaGap gap) => gap.ExpiresAt <= services.WallClock;
 
     private async ValueTask<bool> TryFillAsync(
-        ReplicaLedger ledger, ReplicaBinding binding, ReplicaGap gap, CancellationToken token)
+        ReplicaSyncState ledger, ReplicaBinding binding, ReplicaGap gap, CancellationToken token)
     {
         DataCenterId here = ledger.Local.Place.DataCenter;
         foreach (Replica peer in ledger.Peers.OrderBy(peer => peer.DataCenter != here))

@@ -9,10 +9,10 @@ namespace Ambry.Replication;
 /// replica keeps its ledger from one to the next.
 /// </summary>
 internal sealed record Links(
-    FrozenDictionary<PartitionId, ReplicaLedger> Ledgers, FrozenDictionary<DataNodeId, PeerLink> Peers)
+    FrozenDictionary<PartitionId, ReplicaSyncState> Ledgers, FrozenDictionary<DataNodeId, PeerLink> Peers)
 {
     public static readonly Links None = new(
-        FrozenDictionary<PartitionId, ReplicaLedger>.Empty, FrozenDictionary<DataNodeId, PeerLink>.Empty);
+        FrozenDictionary<PartitionId, ReplicaSyncState>.Empty, FrozenDictionary<DataNodeId, PeerLink>.Empty);
 
     public static Links Of(
         ClusterView view,
@@ -22,13 +22,13 @@ internal sealed record Links(
         TimeSpan now)
     {
         DataNodeId self = services.Setup.Self;
-        var ledgers = new Dictionary<PartitionId, ReplicaLedger>();
-        var shared = new Dictionary<DataNodeId, (DataCenterId DataCenter, List<ReplicaLedger> Ledgers)>();
+        var ledgers = new Dictionary<PartitionId, ReplicaSyncState>();
+        var shared = new Dictionary<DataNodeId, (DataCenterId DataCenter, List<ReplicaSyncState> Ledgers)>();
         foreach (ILocalReplica local in replicas)
         {
             PartitionId partition = local.Place.Partition;
-            ReplicaLedger ledger = before.Ledgers.GetValueOrDefault(partition)
-                ?? new ReplicaLedger(partition, services);
+            ReplicaSyncState ledger = before.Ledgers.GetValueOrDefault(partition)
+                ?? new ReplicaSyncState(partition, services);
             Replica[] peers = [.. (view.FindPartition(partition)?.Replicas ?? []).Where(peer => peer.Node != self)];
             ledger.Set(local, peers, now);
             ledgers.Add(partition, ledger);

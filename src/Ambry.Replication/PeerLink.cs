@@ -7,7 +7,7 @@ namespace Ambry.Replication;
 /// </summary>
 /// <param name="IsLocal">Of this node's data centre.</param>
 internal sealed record PeerLink(
-    DataNodeId Node, DataCenterId DataCenter, bool IsLocal, IReadOnlyList<ReplicaLedger> Ledgers)
+    DataNodeId Node, DataCenterId DataCenter, bool IsLocal, IReadOnlyList<ReplicaSyncState> Ledgers)
 {
     public const string Within = "within";
     public const string Between = "between";
@@ -20,7 +20,7 @@ internal sealed record PeerLink(
     /// <summary>
     /// All partitions, beginning with another one each time: where not all fit into a round, each has its turn.
     /// </summary>
-    public IEnumerable<ReplicaLedger> InTurn()
+    public IEnumerable<ReplicaSyncState> InTurn()
     {
         int first = (int)((uint)Interlocked.Increment(ref _next) % (uint)Math.Max(1, Ledgers.Count));
         for (int i = 0; i < Ledgers.Count; i++)

@@ -7,7 +7,7 @@ namespace Ambry.Replication;
 /// that no partition waits for another. Used once, by one worker.
 /// </summary>
 internal sealed class PullRound(
-    ReplicationServices services, PeerLink link, ByteThrottle throttle, Func<ReplicaLedger, bool> isLeader)
+    ReplicationServices services, PeerLink link, ByteThrottle throttle, Func<ReplicaSyncState, bool> isLeader)
 {
     // Long enough for the other worker's fetch of a few small blobs.
     private static readonly TimeSpan ClaimedPause = TimeSpan.FromMilliseconds(50);
@@ -44,12 +44,12 @@ internal sealed class PullRound(
     private async ValueTask ChooseAsync(CancellationToken token)
     {
         TimeSpan now = services.Now;
-        foreach (ReplicaLedger ledger in link.InTurn())
+        foreach (ReplicaSyncState ledger in link.InTurn())
         {
-            if (!ReplicaLedger.IsPulledFrom(ledger.Local.State)
+            if (!ReplicaSyncState.IsPulledFrom(ledger.Local.State)
                 || await ledger.BindAsync(token) is not { } binding
                 || binding.PullFrom(link.Node) is not { } pull
-                || !ReplicaLedger.IsPulledFrom(pull.Peer.State) || !pull.IsDue(now))
+                || !ReplicaSyncState.IsPulledFrom(pull.Peer.State) || !pull.IsDue(now))
             {
                 continue;
             }
@@ -191,5 +191,5 @@ internal sealed class PullRound(
     }
 
     private readonly record struct AskedPartition(
-        ReplicaLedger Ledger, ReplicaBinding Binding, PeerPull Pull, ReplicaPosition Position);
+        ReplicaSyncState Ledger, ReplicaBinding Binding, PeerPull Pull, ReplicaPosition Position);
 }

@@ -8,7 +8,7 @@ namespace Ambry.Replication;
 /// Brings blobs anew whose copy here is damaged, from whichever peer has them whole. One caller at a time.
 /// </summary>
 internal sealed class Repairer(
-    ReplicationServices services, RepairQueue queue, Func<PartitionId, ReplicaLedger?> find)
+    ReplicationServices services, RepairQueue queue, Func<PartitionId, ReplicaSyncState?> find)
 {
     /// <summary>One blob that is due. Answers 1 when it is whole again.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -53,7 +53,7 @@ internal sealed class Repairer(
         DataCenterId here = ledger.Local.Place.DataCenter;
         foreach (Replica peer in ledger.Peers.OrderBy(peer => peer.DataCenter != here))
         {
-            if (ReplicaLedger.IsPulledFrom(peer.State)
+            if (ReplicaSyncState.IsPulledFrom(peer.State)
                 && await TryRepairAsync(id, store, peer.Node, token) is var outcome and not RepairOutcome.Retry)
             {
                 return outcome;

@@ -4,7 +4,7 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>The answering side: what the replicas of this node have after a peer's positions. Thread safe.</summary>
-internal sealed class ReplicaAnswers(ReplicationServices services, Func<PartitionId, ReplicaLedger?> find)
+internal sealed class ReplicaAnswers(ReplicationServices services, Func<PartitionId, ReplicaSyncState?> find)
 {
     /// <summary>So few records come from memory; they go out whatever else there is to send.</summary>
     private const long FewRecords = 64;

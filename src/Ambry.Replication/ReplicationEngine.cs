@@ -175,9 +175,9 @@ public sealed class ReplicationEngine
     private static string NameOf(DataCenterId? from) =>
         from is { } one ? $"data centre {one.Value}" : "all data centres";
 
-    private static IReadOnlyList<ReplicaGap> GapsOf(ReplicaLedger ledger) => ledger.Bound?.Gaps.Items ?? [];
+    private static IReadOnlyList<ReplicaGap> GapsOf(ReplicaSyncState ledger) => ledger.Bound?.Gaps.Items ?? [];
 
-    private ReplicaLedger? Find(PartitionId partition) => _links.Ledgers.GetValueOrDefault(partition);
+    private ReplicaSyncState? Find(PartitionId partition) => _links.Ledgers.GetValueOrDefault(partition);
 
     private ReplicationWorker Puller(string name, PullScope scope) =>
         new(name, token => PullAsync(scope, token));
@@ -233,7 +233,7 @@ public sealed class ReplicationEngine
         }
     }
 
-    private bool IsLeader(ReplicaLedger ledger)
+    private bool IsLeader(ReplicaSyncState ledger)
     {
         Replica place = ledger.Local.Place;
         return LeaderRule.LeaderOf(

@@ -18,7 +18,7 @@ public sealed class CompactionWorker
 
     private readonly HostedDisk _disk;
     private readonly MaintenanceOptions _options;
-    private readonly CompactionPacer _pacer;
+    private readonly CompactionThrottle _throttle;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Dictionary<HostedReplica, Look> _looks = [];
@@ -33,7 +33,7 @@ public sealed class CompactionWorker
         MountPath = disk.MountPath;
         _disk = disk;
         _options = options;
-        _pacer = new CompactionPacer(options.CompactionRate, disk.Latency, time);
+        _throttle = new CompactionThrottle(options.CompactionRate, disk.Latency, time);
         _time = time;
         _logger = logger;
     }
@@ -137,7 +137,7 @@ public sealed class CompactionWorker
 
     private async ValueTask LeaveTailAsync(BlobStore store, CancellationToken token)
     {
-        if (await store.CollectStatisticsAsync(_pacer, token) is { } statistics)
+        if (await store.CollectStatisticsAsync(_throttle, token) is { } statistics)
         {
             await store.TrySealTailAsync(statistics, token);
         }
@@ -156,7 +156,7 @@ public sealed class CompactionWorker
         {
             DateTimeOffset lookedAt = _time.GetUtcNow();
             (long deletes, long overdue) = (store.DeleteCount, store.OverdueDeletes);
-            if (await store.CollectStatisticsAsync(_pacer, token) is not { } statistics)
+            if (await store.CollectStatisticsAsync(_throttle, token) is not { } statistics)
             {
                 return done with { Error = StoreError.Unavailable };
             }
@@ -213,7 +213,7 @@ public sealed class CompactionWorker
     {
         while (true)
         {
-            CompactionResult result = await store.CompactAsync(range, _pacer, token);
+            CompactionResult result = await store.CompactAsync(range, _throttle, token);
             if (result.Error != StoreError.None)
             {
                 return done with { Error = result.Error };

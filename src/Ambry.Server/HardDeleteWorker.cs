@@ -14,7 +14,7 @@ public sealed class HardDeleteWorker
     private const long StepBytes = 1 << 20;
 
     private readonly StoreRotation _stores;
-    private readonly CompactionPacer _pacer;
+    private readonly CompactionThrottle _throttle;
     private readonly ILogger _logger;
     private long _nextLsn;
 
@@ -26,7 +26,8 @@ public sealed class HardDeleteWorker
     {
         MountPath = disk.MountPath;
         _stores = new StoreRotation(disk, options.HardDeleteInterval, time);
-        _pacer = new CompactionPacer(PacerOptions.Fixed(options.HardDeleteBytesPerSecond), latency: null, time);
+        _throttle = new CompactionThrottle(
+            ThrottleOptions.Fixed(options.HardDeleteBytesPerSecond), latency: null, time);
         _logger = logger;
     }
 
@@ -61,7 +62,7 @@ public sealed class HardDeleteWorker
             _stores.EndPass();
         }
 
-        await _pacer.SpendAsync(step.Bytes, token);
+        await _throttle.SpendAsync(step.Bytes, token);
         return 1;
     }
 }

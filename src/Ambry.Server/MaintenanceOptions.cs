@@ -11,7 +11,7 @@ public sealed class MaintenanceOptions
 
     public ICompactionPolicy CompactionPolicy { get; set; } = new StatsBasedPolicy();
 
-    public PacerOptions CompactionRate { get; set; } = PacerOptions.Compaction;
+    public ThrottleOptions CompactionRate { get; set; } = ThrottleOptions.Compaction;
 
     /// <summary>
     /// 1 MiB/s: a hundredth of one hard disk's stream, 84 GiB a day. 0 switches the scrubber off.

@@ -15,7 +15,7 @@ public sealed class ScrubWorker
     private const long StepBytes = 1 << 20;
 
     private readonly StoreRotation _stores;
-    private readonly CompactionPacer _pacer;
+    private readonly CompactionThrottle _throttle;
     private readonly ILogger _logger;
     private readonly Action<BlobId>? _repair;
 
@@ -28,7 +28,7 @@ public sealed class ScrubWorker
     {
         MountPath = disk.MountPath;
         _stores = new StoreRotation(disk, options.ScrubInterval, time);
-        _pacer = new CompactionPacer(PacerOptions.Fixed(options.ScrubBytesPerSecond), latency: null, time);
+        _throttle = new CompactionThrottle(ThrottleOptions.Fixed(options.ScrubBytesPerSecond), latency: null, time);
         (_logger, _repair) = (logger, repair);
     }
 
@@ -52,7 +52,7 @@ public sealed class ScrubWorker
             Repair(replica, store, step);
             if (step.IsPassDone)
             {
-                await store.ScrubIndexAsync(_pacer, token);
+                await store.ScrubIndexAsync(_throttle, token);
             }
         }
         catch (Exception e) when (e is not OperationCanceledException)
@@ -67,7 +67,7 @@ public sealed class ScrubWorker
             _stores.EndPass();
         }
 
-        await _pacer.SpendAsync(step.Bytes, token);
+        await _throttle.SpendAsync(step.Bytes, token);
         return Math.Max(1, step.Records);
     }
 

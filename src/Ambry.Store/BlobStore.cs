@@ -250,16 +250,16 @@ public sealed class BlobStore : IAsyncDisposable
     /// Measures the used and live bytes, or returns null if the store is not running. Valid bytes are never
     /// underestimated, so a policy cannot choose a compaction that frees nothing.
     /// </summary>
-    public ValueTask<StoreStatistics?> CollectStatisticsAsync(CompactionPacer? pacer, CancellationToken token) =>
-        _statistics.CollectStatisticsAsync(pacer, token);
+    public ValueTask<StoreStatistics?> CollectStatisticsAsync(CompactionThrottle? throttle, CancellationToken token) =>
+        _statistics.CollectStatisticsAsync(throttle, token);
 
     /// <summary>
     /// Compacts the sealed segments of a range until one new segment is full. Full means that the disk has no room for
     /// that segment; the store keeps running. Corrupt means that a damaged header has excluded its segment.
     /// </summary>
     public ValueTask<CompactionResult> CompactAsync(
-        CompactionRange range, CompactionPacer? pacer, CancellationToken token) =>
-        _compactor.CompactAsync(range, pacer, token);
+        CompactionRange range, CompactionThrottle? throttle, CancellationToken token) =>
+        _compactor.CompactAsync(range, throttle, token);
 
     /// <summary>
     /// Seals the tail segment if an eighth of it is garbage, and returns whether it did. On a full disk the tail would
@@ -282,8 +282,8 @@ public sealed class BlobStore : IAsyncDisposable
         _scrubber.ScrubAsync(maxBytes, token);
 
     /// <summary>Verifies the index files and rebuilds damaged ones from the log. Other maintenance may run.</summary>
-    public ValueTask<StoreError> ScrubIndexAsync(CompactionPacer? pacer, CancellationToken token) =>
-        _scrubber.ScrubIndexAsync(pacer, token);
+    public ValueTask<StoreError> ScrubIndexAsync(CompactionThrottle? throttle, CancellationToken token) =>
+        _scrubber.ScrubIndexAsync(throttle, token);
 
     /// <summary>
     /// Refuses new operations, waits for running ones, closes the log and writes the index. Disk faults are only

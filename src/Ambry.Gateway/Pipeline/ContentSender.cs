@@ -53,7 +53,7 @@ public sealed class ContentSender(PipeWriter output, TimeProvider time)
                 throw new ConnectionAbortedException("The client went away.");
             }
 
-            FollowPace(time.GetElapsedTime(asked));
+            FollowRate(time.GetElapsedTime(asked));
             SentBytes += slice.Length;
             block = isLent || slice.Length == block.Length ? default : block[slice.Length..];
             if (block.IsEmpty && SentBytes < length)
@@ -63,7 +63,7 @@ public sealed class ContentSender(PipeWriter output, TimeProvider time)
         }
     }
 
-    private void FollowPace(TimeSpan taken) => _sliceBytes = taken < SlowFrom
+    private void FollowRate(TimeSpan taken) => _sliceBytes = taken < SlowFrom
         ? Math.Min(_sliceBytes * 2, SliceBytesMax)
         : Math.Max(_sliceBytes / 4, SliceBytesMin);
 }

@@ -10,7 +10,7 @@ namespace Ambry.Host.Credentials;
 internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogger logger)
 {
     /// <summary>As often as certificates are looked for.</summary>
-    public static readonly LoopPace Pace = LoopPace.AfterEveryRun(TimeSpan.FromSeconds(10));
+    public static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
     private byte[]? _known;
 

@@ -11,7 +11,7 @@ namespace Ambry.Host.Credentials;
 internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, ILogger logger)
 {
     /// <summary>As often as certificates are looked for.</summary>
-    public static readonly LoopPace Pace = LoopPace.AfterEveryRun(TimeSpan.FromSeconds(10));
+    public static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
     private string? _toldOf;
 

@@ -172,7 +172,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
         _parts.Drive(
             "settings",
             follower.RunOnceAsync,
-            LoopPace.WhenIdle(TimeSpan.FromMilliseconds(250)),
+            LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(250)),
             time,
             logs.CreateLogger("Ambry.Host.Workers"));
     }

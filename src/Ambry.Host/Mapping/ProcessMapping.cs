@@ -25,7 +25,7 @@ internal sealed class ProcessMapping
     internal const int SegmentBytes = 32 * 1024 * 1024;
 
     /// <summary>How soon the mapping is asked again when it did not answer.</summary>
-    private static readonly LoopPace RetryPace = LoopPace.WhenIdle(TimeSpan.FromMilliseconds(250));
+    private static readonly LoopInterval RetryInterval = LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(250));
 
     /// <summary>One attempt to open; the log says after each why not.</summary>
     private static readonly TimeSpan OpenLimit = TimeSpan.FromSeconds(20);
@@ -115,7 +115,8 @@ internal sealed class ProcessMapping
         }
 
         parts.Own(new ClusterCloser(this));
-        parts.Drive("mapping", RunOnceAsync, RetryPace, _setup.Time, _setup.Logs.CreateLogger("Ambry.Host.Workers"));
+        parts.Drive(
+            "mapping", RunOnceAsync, RetryInterval, _setup.Time, _setup.Logs.CreateLogger("Ambry.Host.Workers"));
     }
 
     /// <summary>Whether this process leads a shard; of a mapping that it has alone, each.</summary>

@@ -24,7 +24,11 @@ internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
 
     /// <summary>Drives a worker until the parts close.</summary>
     public void Drive(
-        string name, Func<CancellationToken, ValueTask<int>> runOnce, LoopPace pace, TimeProvider time, ILogger log) =>
+        string name,
+        Func<CancellationToken, ValueTask<int>> runOnce,
+        LoopInterval pace,
+        TimeProvider time,
+        ILogger log) =>
         Own(new BackgroundLoop(name, runOnce, pace, time, log, _stopping.Token));
 
     public async ValueTask DisposeAsync()

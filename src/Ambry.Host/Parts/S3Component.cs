@@ -21,10 +21,10 @@ internal static class S3Component
     public static readonly ConnectionLimits Places = ConnectionLimits.Of("s3", 10_000);
 
     /// <summary>How soon a displaced blob is looked for when there was none: nobody waits for it.</summary>
-    private static readonly LoopPace QueuePace = LoopPace.WhenIdle(TimeSpan.FromSeconds(1));
+    private static readonly LoopInterval QueueInterval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(1));
 
     /// <summary>Uploads are abandoned after days.</summary>
-    private static readonly LoopPace SweepPace = LoopPace.AfterEveryRun(TimeSpan.FromHours(1));
+    private static readonly LoopInterval SweepInterval = LoopInterval.AfterEveryRun(TimeSpan.FromHours(1));
 
     /// <summary>The limits that the gateway relies on.</summary>
     public static void ConfigureKestrel(KestrelServerOptions kestrel) =>
@@ -58,7 +58,7 @@ internal static class S3Component
         {
             var sweep = new UploadSweep(
                 mapping, time, setup.AbandonedUploadsAfter, logs.CreateLogger<UploadSweep>());
-            parts.Drive("uploads", sweep.RunOnceAsync, SweepPace, time, logs.CreateLogger("Ambry.Host.Workers"));
+            parts.Drive("uploads", sweep.RunOnceAsync, SweepInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
         }
 
         var consistency = new ConsistencyJobs(mapping, setup.Router, setup.Catalogue, metrics, time, logs);
@@ -71,13 +71,13 @@ internal static class S3Component
         Func<CancellationToken, ValueTask<int>> runOnce,
         TimeProvider time,
         ILoggerFactory logs) =>
-        parts.Drive("reclaim", runOnce, QueuePace, time, logs.CreateLogger("Ambry.Host.Workers"));
+        parts.Drive("reclaim", runOnce, QueueInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
 
     /// <summary>Drives what takes back the blobs of puts that failed, and what finds out whether puts do.</summary>
     public static void DriveDiscards(ComponentLifetime parts, BlobRouter router, TimeProvider time, ILogger logger)
     {
-        parts.Drive("discard", router.BackgroundDeleter.RunOnceAsync, QueuePace, time, logger);
-        parts.Drive("writes", router.WatchWritesAsync, QueuePace, time, logger);
+        parts.Drive("discard", router.BackgroundDeleter.RunOnceAsync, QueueInterval, time, logger);
+        parts.Drive("writes", router.WatchWritesAsync, QueueInterval, time, logger);
     }
 }
 

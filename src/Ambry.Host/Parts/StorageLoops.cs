@@ -20,7 +20,7 @@ internal sealed class StorageLoops(
         {
             if (!_loops.ContainsKey(worker))
             {
-                LoopPace pace = PaceOf(worker.Kind);
+                LoopInterval pace = PaceOf(worker.Kind);
                 _loops.Add(worker, new BackgroundLoop(worker.Name, worker.RunOnceAsync, pace, time, logger, stopping));
             }
         }
@@ -30,27 +30,27 @@ internal sealed class StorageLoops(
 
     public ValueTask DisposeAsync() => StopAsync([.. _loops.Keys]);
 
-    private static LoopPace PaceOf(NodeWorkerKind kind) => kind switch
+    private static LoopInterval PaceOf(NodeWorkerKind kind) => kind switch
     {
         // How soon a fault of a disk is looked into; a look that finds none costs nothing.
-        NodeWorkerKind.Disk => LoopPace.AfterEveryRun(TimeSpan.FromSeconds(1)),
+        NodeWorkerKind.Disk => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)),
 
         // Somebody waits for a replica that has caught up; a look costs nothing.
-        NodeWorkerKind.LifeCycle => LoopPace.AfterEveryRun(TimeSpan.FromMilliseconds(250)),
+        NodeWorkerKind.LifeCycle => LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)),
 
         // The original's interval: what a start after a crash has to scan. Under load every flush finds something to
         // write, so it must not go on at once.
-        NodeWorkerKind.IndexFlush => LoopPace.AfterEveryRun(TimeSpan.FromSeconds(60)),
+        NodeWorkerKind.IndexFlush => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(60)),
 
         // How soon garbage that is due is looked for. A look that finds no store due costs nothing; one that does reads
         // an index.
-        NodeWorkerKind.Compaction => LoopPace.AfterEveryRun(TimeSpan.FromMinutes(10)),
+        NodeWorkerKind.Compaction => LoopInterval.AfterEveryRun(TimeSpan.FromMinutes(10)),
 
         // A worker knows itself when a peer is due; this bounds how late it notices.
-        NodeWorkerKind.Replication => LoopPace.WhenIdle(TimeSpan.FromMilliseconds(50)),
+        NodeWorkerKind.Replication => LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(50)),
 
         // While a pass goes on its rate is what slows it; between passes nobody waits for the next one.
-        NodeWorkerKind.Scrub or NodeWorkerKind.HardDelete => LoopPace.WhenIdle(TimeSpan.FromMinutes(1)),
+        NodeWorkerKind.Scrub or NodeWorkerKind.HardDelete => LoopInterval.WhenIdle(TimeSpan.FromMinutes(1)),
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Not a kind of worker."),
     };
 

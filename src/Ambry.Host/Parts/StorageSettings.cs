@@ -11,7 +11,7 @@ internal readonly record struct StorageSettings(
 {
     public MaintenanceOptions ToMaintenance()
     {
-        PacerOptions defaults = PacerOptions.Compaction;
+        ThrottleOptions defaults = ThrottleOptions.Compaction;
         return new MaintenanceOptions
         {
             DeletedRetention = DeletedRetention,

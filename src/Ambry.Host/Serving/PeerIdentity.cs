@@ -15,7 +15,7 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
     private const long RefusedBytesMax = 1024 * 1024;
 
     /// <summary>So soon a changed file counts; reading a small one this often costs nothing.</summary>
-    private static readonly LoopPace Pace = LoopPace.AfterEveryRun(TimeSpan.FromSeconds(5));
+    private static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(5));
 
     /// <exception cref="StartupException">A file cannot be used.</exception>
     public static async Task<PeerIdentity> OpenAsync(

@@ -33,7 +33,7 @@ internal sealed class ServerNode : IAsyncDisposable
     private const long PeerContentBytes = 64L * 1024 * 1024;
 
     /// <summary>So soon a node that was down, or a gateway, learns of a change.</summary>
-    private static readonly LoopPace MapPace = LoopPace.AfterEveryRun(TimeSpan.FromSeconds(1));
+    private static readonly LoopInterval MapInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
 
     /// <summary>Longer than an election takes.</summary>
     private static readonly TimeSpan LeaveLimit = TimeSpan.FromSeconds(5);
@@ -175,7 +175,7 @@ internal sealed class ServerNode : IAsyncDisposable
 
         Jobs = _parts.Own(new AdminJobs(_time, _ids, _logs.CreateLogger("Ambry.Host.Jobs")));
         var poller = new ClusterMapPoller(Maps, _peers, _options.Node, _ids);
-        _parts.Drive("cluster map", poller.RunOnceAsync, MapPace, _time, _logs.CreateLogger("Ambry.Host.Workers"));
+        _parts.Drive("cluster map", poller.RunOnceAsync, MapInterval, _time, _logs.CreateLogger("Ambry.Host.Workers"));
     }
 
     private async Task OpenStorageAsync(DataNodeId self, MountRegister mounts, CancellationToken token)

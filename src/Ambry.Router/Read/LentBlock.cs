@@ -13,7 +13,7 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
     public const int StepBytesMax = 256 * 1024;
 
     /// <summary>Fewer tell nothing of a client's pace.</summary>
-    private const int PaceBytesMin = 16 * 1024;
+    private const int RateBytesMin = 16 * 1024;
 
     private readonly long _begunAt = time.GetTimestamp();
     private bool _isLent;
@@ -22,7 +22,7 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
     public int ConsumedBytes { get; private set; }
 
     /// <summary>For the rest of a block that was taken by others.</summary>
-    public int NextStepBytes => ConsumedBytes < PaceBytesMin
+    public int NextStepBytes => ConsumedBytes < RateBytesMin
         ? StepBytesMax
         : (int)Math.Clamp(
             ConsumedBytes / Math.Max(0.001, time.GetElapsedTime(_begunAt).TotalSeconds), StepBytesMin, StepBytesMax);

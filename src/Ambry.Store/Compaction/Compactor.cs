@@ -21,9 +21,9 @@ internal sealed class Compactor(
     private int _noRoomToCompact;
 
     public ValueTask<CompactionResult> CompactAsync(
-        CompactionRange range, CompactionPacer? pacer, CancellationToken token) =>
+        CompactionRange range, CompactionThrottle? throttle, CancellationToken token) =>
         maintenance.RunAsync(
-            stop => CompactOneCycleAsync(range, pacer, stop), static error => new CompactionResult(error), token);
+            stop => CompactOneCycleAsync(range, throttle, stop), static error => new CompactionResult(error), token);
 
     public ValueTask<bool> TrySealTailAsync(StoreStatistics statistics, CancellationToken token)
     {
@@ -48,7 +48,7 @@ internal sealed class Compactor(
     }
 
     private async ValueTask<CompactionResult> CompactOneCycleAsync(
-        CompactionRange range, CompactionPacer? pacer, CancellationToken token)
+        CompactionRange range, CompactionThrottle? throttle, CancellationToken token)
     {
         if (FindSources(range) is not { } sources)
         {
@@ -59,7 +59,7 @@ internal sealed class Compactor(
         {
             long started = services.Time.GetTimestamp();
             long usedBefore = UsedBytesUpTo(sources.LastLsn);
-            CompactionResult result = await RunCycleAsync(sources.First, sources.LastLsn, pacer, token);
+            CompactionResult result = await RunCycleAsync(sources.First, sources.LastLsn, throttle, token);
             return result.Error == StoreError.None
                 ? OnCompacted(
                     result, usedBefore - UsedBytesUpTo(sources.LastLsn), services.Time.GetElapsedTime(started))
@@ -77,12 +77,12 @@ internal sealed class Compactor(
     }
 
     private async ValueTask<CompactionResult> RunCycleAsync(
-        uint firstSegment, long lastLsn, CompactionPacer? pacer, CancellationToken token)
+        uint firstSegment, long lastLsn, CompactionThrottle? throttle, CancellationToken token)
     {
         await using ILogRewrite rewrite = await data.Log.BeginRewriteAsync(firstSegment, token);
         await using IndexReplacement replacement = data.Index.BeginReplacement(rewrite.FirstLsn);
         var cycle = new CompactionCycle(rewrite, replacement, maintenance.FreezeRules(rewrite.FirstLsn), lastLsn);
-        if (!await CopyAsync(cycle, pacer, token))
+        if (!await CopyAsync(cycle, throttle, token))
         {
             return new CompactionResult(StoreError.Corrupt);
         }
@@ -164,7 +164,8 @@ internal sealed class Compactor(
     /// Copies records until the range ends or the target is full. At a damaged header it excludes the segment and
     /// returns false.
     /// </summary>
-    private async ValueTask<bool> CopyAsync(CompactionCycle cycle, CompactionPacer? pacer, CancellationToken token)
+    private async ValueTask<bool> CopyAsync(
+        CompactionCycle cycle, CompactionThrottle? throttle, CancellationToken token)
     {
         while (cycle.CompactedThrough < cycle.LastLsn)
         {
@@ -180,7 +181,7 @@ internal sealed class Compactor(
                     break;
                 }
 
-                CopyOutcome outcome = await CopyOneAsync(cycle, entry, pacer, token);
+                CopyOutcome outcome = await CopyOneAsync(cycle, entry, throttle, token);
                 if (outcome != CopyOutcome.Done)
                 {
                     return outcome == CopyOutcome.TargetFull;
@@ -196,12 +197,12 @@ internal sealed class Compactor(
     }
 
     private async ValueTask<CopyOutcome> CopyOneAsync(
-        CompactionCycle cycle, IndexEntry entry, CompactionPacer? pacer, CancellationToken token)
+        CompactionCycle cycle, IndexEntry entry, CompactionThrottle? throttle, CancellationToken token)
     {
         if (await DecideAsync(cycle, entry, token) != CompactionDecision.Keep)
         {
             cycle.Dropped++;
-            await MaintenanceRunner.SpendAsync(pacer, IndexEntry.EncodedLength, token);
+            await MaintenanceRunner.SpendAsync(throttle, IndexEntry.EncodedLength, token);
             return CopyOutcome.Done;
         }
 
@@ -232,7 +233,7 @@ internal sealed class Compactor(
         cycle.Kept++;
         cycle.BytesCopied += bytes;
         services.Metrics.Copied(services.Disk, bytes);
-        await MaintenanceRunner.SpendAsync(pacer, bytes, token);
+        await MaintenanceRunner.SpendAsync(throttle, bytes, token);
         return CopyOutcome.Done;
     }
 

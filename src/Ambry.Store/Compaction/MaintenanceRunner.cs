@@ -23,12 +23,12 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
     private readonly SemaphoreSlim _permit = new(1, 1);
     private readonly CancellationTokenSource _closing = new();
 
-    public MaintenanceLedger Ledger { get; } = new();
+    public MaintenanceState Ledger { get; } = new();
 
     public CancellationToken Closing => _closing.Token;
 
-    public static ValueTask SpendAsync(CompactionPacer? pacer, long bytes, CancellationToken token) =>
-        pacer?.SpendAsync(bytes, token) ?? ValueTask.CompletedTask;
+    public static ValueTask SpendAsync(CompactionThrottle? throttle, long bytes, CancellationToken token) =>
+        throttle?.SpendAsync(bytes, token) ?? ValueTask.CompletedTask;
 
     /// <summary>Runs a task exclusively. The result is Unavailable if the store is not running or closes.</summary>
     public async ValueTask<T> RunAsync<T>(

@@ -36,7 +36,7 @@ internal sealed class Scrubber(
             stop => ScrubStepAsync(maxBytes, stop), static error => new ScrubStep(error), token);
     }
 
-    public async ValueTask<StoreError> ScrubIndexAsync(CompactionPacer? pacer, CancellationToken token)
+    public async ValueTask<StoreError> ScrubIndexAsync(CompactionThrottle? throttle, CancellationToken token)
     {
         if (!lifecycle.TryEnter())
         {
@@ -47,7 +47,7 @@ internal sealed class Scrubber(
         try
         {
             IndexScrub scrub = await data.Index.VerifyAsync(
-                (bytes, waiting) => MaintenanceRunner.SpendAsync(pacer, bytes, waiting), stop.Token);
+                (bytes, waiting) => MaintenanceRunner.SpendAsync(throttle, bytes, waiting), stop.Token);
             services.Metrics.Scrubbed(services.Disk, scrub.Bytes);
             for (int i = 0; i < scrub.Rebuilt; i++)
             {

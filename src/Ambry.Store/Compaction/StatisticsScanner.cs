@@ -23,15 +23,15 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
         set => Volatile.Write(ref _validBytes, value);
     }
 
-    public ValueTask<StoreStatistics?> CollectStatisticsAsync(CompactionPacer? pacer, CancellationToken token) =>
-        maintenance.RunAsync(stop => CollectAsync(pacer, stop), static _ => (StoreStatistics?)null, token);
+    public ValueTask<StoreStatistics?> CollectStatisticsAsync(CompactionThrottle? throttle, CancellationToken token) =>
+        maintenance.RunAsync(stop => CollectAsync(throttle, stop), static _ => (StoreStatistics?)null, token);
 
-    private async ValueTask<StoreStatistics?> CollectAsync(CompactionPacer? pacer, CancellationToken token)
+    private async ValueTask<StoreStatistics?> CollectAsync(CompactionThrottle? throttle, CancellationToken token)
     {
         CompactionRules rules = maintenance.FreezeRules(MaintenanceRunner.NoCycle);
         IReadOnlyList<LogSegmentState> segments = data.Log.Segments;
         var collector = new StatisticsCollector(segments, maintenance.Ledger.Excluded);
-        BloomFilter updated = await FindUpdatedAsync(pacer, token);
+        BloomFilter updated = await FindUpdatedAsync(throttle, token);
         var records = new List<IndexEntry>();
         IndexEntry? last = null;
         await ForEachEntryAsync(
@@ -44,7 +44,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
 
                 last = entry;
             },
-            pacer,
+            throttle,
             token);
         if (last is { } newest)
         {
@@ -58,7 +58,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
         return statistics;
     }
 
-    private async ValueTask<BloomFilter> FindUpdatedAsync(CompactionPacer? pacer, CancellationToken token)
+    private async ValueTask<BloomFilter> FindUpdatedAsync(CompactionThrottle? throttle, CancellationToken token)
     {
         int blocks = BloomFilter.BlocksFor((int)Math.Clamp(data.LastLsn - data.PutCount, 1, UpdatedBlobsMax));
         var updated = new BloomFilter(new byte[blocks * BloomFilter.BlockBytes], 0, blocks);
@@ -72,7 +72,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
 
                 return ValueTask.CompletedTask;
             },
-            pacer,
+            throttle,
             token);
         return updated;
     }
@@ -80,7 +80,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
     private static BloomKey KeyOf(in IndexEntry entry) => BloomKey.Of(IndexKey.Of(entry.Id));
 
     private async ValueTask ForEachEntryAsync(
-        Func<IndexEntry, ValueTask> visit, CompactionPacer? pacer, CancellationToken token)
+        Func<IndexEntry, ValueTask> visit, CompactionThrottle? throttle, CancellationToken token)
     {
         var batch = new List<IndexEntry>();
         long end = data.LastLsn;
@@ -94,7 +94,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
                 await visit(entry);
             }
 
-            await MaintenanceRunner.SpendAsync(pacer, (long)batch.Count * IndexEntry.EncodedLength, token);
+            await MaintenanceRunner.SpendAsync(throttle, (long)batch.Count * IndexEntry.EncodedLength, token);
             if (covered <= next)
             {
                 // The index does not have the newest records yet.

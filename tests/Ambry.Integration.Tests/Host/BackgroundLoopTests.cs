@@ -8,7 +8,7 @@ public sealed class BackgroundLoopTests
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private static readonly LoopPace Pace = LoopPace.WhenIdle(Pause);
+    private static readonly LoopInterval Pace = LoopInterval.WhenIdle(Pause);
 
     private readonly ManualTimers _time = new();
     private readonly ConcurrentQueue<string> _errors = new();
@@ -70,7 +70,7 @@ public sealed class BackgroundLoopTests
     {
         var runs = 0;
         await using var loop = new BackgroundLoop(
-            "worker", _ => ValueTask.FromResult(++runs), LoopPace.AfterEveryRun(Pause), _time, _logger);
+            "worker", _ => ValueTask.FromResult(++runs), LoopInterval.AfterEveryRun(Pause), _time, _logger);
         for (var round = 1; round <= 4; round++)
         {
             var timer = await _time.NextAsync();

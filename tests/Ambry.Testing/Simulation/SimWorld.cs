@@ -80,7 +80,7 @@ internal sealed class SimWorld
             Maintenance = new MaintenanceOptions
             {
                 DeletedRetention = Retention,
-                CompactionRate = PacerOptions.Fixed(0),
+                CompactionRate = ThrottleOptions.Fixed(0),
                 ScrubBytesPerSecond = long.MaxValue,
                 ScrubInterval = TimeSpan.Zero,
                 HardDelete = true,

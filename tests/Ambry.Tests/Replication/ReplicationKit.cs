@@ -53,7 +53,8 @@ internal static class ReplicationKit
     /// <summary>Drops from all sealed segments what nobody needs any more.</summary>
     public static async Task CompactAsync(BlobStore store)
     {
-        CompactionResult result = await store.CompactAsync(new CompactionRange(1, store.LastLsn), pacer: null, NoToken);
+        CompactionResult result = await store.CompactAsync(
+            new CompactionRange(1, store.LastLsn), throttle: null, NoToken);
         result.Error.ShouldBe(StoreError.None);
     }
 

@@ -101,7 +101,7 @@ internal static class CompactedSample
     }
 
     private static ValueTask<CompactionResult> CompactAsync(BlobStore store) =>
-        store.CompactAsync(new CompactionRange(1, 7), pacer: null, NoToken);
+        store.CompactAsync(new CompactionRange(1, 7), throttle: null, NoToken);
 
     private static async Task KeepTokensAsync(SimDisk disk, BlobStore store)
     {

@@ -221,15 +221,15 @@ public class MaintenanceWorkerTests
     public async Task A_slow_foreground_slows_compaction_of_its_disk()
     {
         var latency = new ForegroundLatency();
-        var pacer = new CompactionPacer(PacerOptions.Compaction, latency, _time);
+        var throttle = new CompactionThrottle(ThrottleOptions.Compaction, latency, _time);
         for (int i = 0; i < 10; i++)
         {
             latency.Record(TimeSpan.FromMilliseconds(50), 0);
         }
 
         _time.Advance(TimeSpan.FromSeconds(1));
-        pacer.Charge(1);
-        pacer.BytesPerSecond.ShouldBe(PacerOptions.Compaction.BytesPerSecondMax / 2);
+        throttle.Charge(1);
+        throttle.BytesPerSecond.ShouldBe(ThrottleOptions.Compaction.BytesPerSecondMax / 2);
         await using StorageNode node = await OpenAsync(OneDisk());
         await FillAsync(node);
     }
@@ -366,7 +366,7 @@ public class MaintenanceWorkerTests
             {
                 DeletedRetention = retention ?? TimeSpan.FromDays(1),
                 CompactionPolicy = policy ?? new StatsBasedPolicy(),
-                CompactionRate = PacerOptions.Fixed(compactionRate),
+                CompactionRate = ThrottleOptions.Fixed(compactionRate),
                 ScrubBytesPerSecond = 64 * 1024,
                 HardDelete = hardDelete,
                 HardDeleteBytesPerSecond = 1 << 20,

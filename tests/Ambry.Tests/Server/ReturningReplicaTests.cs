@@ -155,7 +155,7 @@ public class ReturningReplicaTests
             {
                 SegmentBytesMin = 128 << 10,
                 SegmentBytesMax = 128 << 10,
-                Maintenance = new MaintenanceOptions { CompactionRate = PacerOptions.Fixed(0) },
+                Maintenance = new MaintenanceOptions { CompactionRate = ThrottleOptions.Fixed(0) },
             },
         };
         await world.StartAllAsync(nodes: 2);

@@ -183,7 +183,7 @@ public class BlobStoreLifetimeTests
         reading.IsCompleted.ShouldBeFalse("it waits for a page of the index");
         _disk.ReadBarrier = null;
         CompactionResult cycle = await store.CompactAsync(
-            new CompactionRange(1, store.LastLsn), pacer: null, CancellationToken.None);
+            new CompactionRange(1, store.LastLsn), throttle: null, CancellationToken.None);
         cycle.Error.ShouldBe(StoreError.None);
         cycle.CompactedThrough.ShouldBeGreaterThan(2, "the record that is being read was moved");
         barrier.SetResult();

@@ -284,7 +284,7 @@ public class BlobStoreReplicationTests
             }
 
             var range = new CompactionRange(1, store.LastLsn);
-            CompactionResult cycle = await store.CompactAsync(range, pacer: null, CancellationToken.None);
+            CompactionResult cycle = await store.CompactAsync(range, throttle: null, CancellationToken.None);
             cycle.Error.ShouldBe(StoreError.None);
         }
 

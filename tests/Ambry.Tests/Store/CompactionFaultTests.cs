@@ -151,9 +151,9 @@ public class CompactionFaultTests(ITestOutputHelper output)
         await using BlobStore store = await OpenWithGarbageAsync(disk);
         string[] before = Files(disk);
         long used = store.UsedBytes;
-        var pacer = new CompactionPacer(PacerOptions.Fixed(1024), null, _time);
+        var throttle = new CompactionThrottle(ThrottleOptions.Fixed(1024), null, _time);
         using var stop = new CancellationTokenSource();
-        Task compacting = store.CompactAsync(All, pacer, stop.Token).AsTask();
+        Task compacting = store.CompactAsync(All, throttle, stop.Token).AsTask();
         compacting.IsCompleted.ShouldBeFalse();
         await ShouldBeAsync(store);
         stop.Cancel();
@@ -168,8 +168,8 @@ public class CompactionFaultTests(ITestOutputHelper output)
     {
         var disk = new SimDisk();
         BlobStore store = await OpenWithGarbageAsync(disk);
-        var pacer = new CompactionPacer(PacerOptions.Fixed(1024), null, _time);
-        Task<CompactionResult> compacting = store.CompactAsync(All, pacer, CancellationToken.None).AsTask();
+        var throttle = new CompactionThrottle(ThrottleOptions.Fixed(1024), null, _time);
+        Task<CompactionResult> compacting = store.CompactAsync(All, throttle, CancellationToken.None).AsTask();
         Task<StoreStatistics?> waiting = store.CollectStatisticsAsync(null, CancellationToken.None).AsTask();
         compacting.IsCompleted.ShouldBeFalse();
         await store.DisposeAsync();
@@ -184,9 +184,9 @@ public class CompactionFaultTests(ITestOutputHelper output)
     {
         var disk = new SimDisk();
         await using BlobStore store = await OpenWithGarbageAsync(disk);
-        var pacer = new CompactionPacer(PacerOptions.Fixed(1024), null, _time);
+        var throttle = new CompactionThrottle(ThrottleOptions.Fixed(1024), null, _time);
         using var stop = new CancellationTokenSource();
-        Task compacting = store.CompactAsync(All, pacer, stop.Token).AsTask();
+        Task compacting = store.CompactAsync(All, throttle, stop.Token).AsTask();
         Task<ScrubStep> scrubbing = store.ScrubAsync(1 << 20, CancellationToken.None).AsTask();
         await PutManyAsync(store, 300, 30);
         await DeleteAtAsync(store, 300, Start);

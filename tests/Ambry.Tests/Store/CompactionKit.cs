@@ -37,7 +37,7 @@ internal static class CompactionKit
             options ?? Small(), disk, Folder, time, logger ?? NullLogger.Instance, CancellationToken.None);
 
     /// <summary>As many cycles as it takes to rewrite every sealed segment once.</summary>
-    public static async Task<CompactionResult> CompactAsync(BlobStore store, CompactionPacer? pacer = null)
+    public static async Task<CompactionResult> CompactAsync(BlobStore store, CompactionThrottle? throttle = null)
     {
         StoreStatistics statistics = await StatisticsAsync(store);
         CompactionResult sum = default;
@@ -50,7 +50,7 @@ internal static class CompactionKit
         range = range with { LastLsn = last.LastLsn };
         while (true)
         {
-            CompactionResult result = await store.CompactAsync(range, pacer, CancellationToken.None);
+            CompactionResult result = await store.CompactAsync(range, throttle, CancellationToken.None);
             sum = result with
             {
                 RecordsKept = sum.RecordsKept + result.RecordsKept,

@@ -96,9 +96,9 @@ public class CompactionRaceTests
         await PutManyAsync(store, 10, 20);
 
         // The cycle waits behind the first records; blob 2's content has been dropped from what it will commit.
-        var pacer = new CompactionPacer(PacerOptions.Fixed(20_000), null, _time);
+        var throttle = new CompactionThrottle(ThrottleOptions.Fixed(20_000), null, _time);
         Task<CompactionResult> compacting =
-            store.CompactAsync(new CompactionRange(1, long.MaxValue), pacer, CancellationToken.None).AsTask();
+            store.CompactAsync(new CompactionRange(1, long.MaxValue), throttle, CancellationToken.None).AsTask();
         for (int i = 0; i < 3; i++)
         {
             _time.Advance(TimeSpan.FromSeconds(1));

@@ -52,7 +52,7 @@ internal sealed class CompactionCase : IEngineCase
     private async Task MeasureAsync(EngineContext context, BlobStore store, int blobs, CancellationToken token)
     {
         var latency = new ForegroundLatency();
-        var pacer = new CompactionPacer(PacerOptions.Compaction, latency, context.Time);
+        var throttle = new CompactionThrottle(ThrottleOptions.Compaction, latency, context.Time);
         long used = store.UsedBytes;
         var range = new CompactionRange(1, store.LastLsn);
         List<double> without = [], with = [], ratio = [];
@@ -61,7 +61,7 @@ internal sealed class CompactionCase : IEngineCase
         {
             without.Add(await ReadAsync(context, store, blobs, latency, token));
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-            var compacting = Task.Run(() => CompactAsync(store, range, pacer, stop.Token), token);
+            var compacting = Task.Run(() => CompactAsync(store, range, throttle, stop.Token), token);
             with.Add(await ReadAsync(context, store, blobs, latency, token));
             ratio.Add(with[^1] / without[^1]);
             await stop.CancelAsync();
@@ -76,13 +76,13 @@ internal sealed class CompactionCase : IEngineCase
 
     /// <summary>Compacts until it is told to stop; what is left of the range.</summary>
     private static async Task<CompactionRange> CompactAsync(
-        BlobStore store, CompactionRange range, CompactionPacer pacer, CancellationToken token)
+        BlobStore store, CompactionRange range, CompactionThrottle throttle, CancellationToken token)
     {
         try
         {
             while (range.FirstLsn <= range.LastLsn)
             {
-                var cycle = await store.CompactAsync(range, pacer, token);
+                var cycle = await store.CompactAsync(range, throttle, token);
                 if (cycle.Error != StoreError.None)
                 {
                     throw new InvalidOperationException($"A cycle answered {cycle.Error}.");

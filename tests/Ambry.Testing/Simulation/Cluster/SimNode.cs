@@ -229,7 +229,7 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
         Maintenance = new MaintenanceOptions
         {
             DeletedRetention = ClusterWorld.Retention,
-            CompactionRate = PacerOptions.Fixed(0),
+            CompactionRate = ThrottleOptions.Fixed(0),
             ScrubBytesPerSecond = long.MaxValue,
             ScrubInterval = TimeSpan.FromSeconds(30),
             HardDelete = true,

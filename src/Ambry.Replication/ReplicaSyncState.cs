@@ -9,7 +9,7 @@ namespace Ambry.Replication;
 /// One local replica for as long as this node has it: follows its store from opening to opening, and what it needs to
 /// join or leave. Thread safe: <c>_gate</c> guards its fields, and tokens are loaded once for a store.
 /// </summary>
-internal sealed class ReplicaLedger(PartitionId partition, ReplicationServices services)
+internal sealed class ReplicaSyncState(PartitionId partition, ReplicationServices services)
 {
     /// <summary>
     /// Client writes that were let in before a replica began to leave are in its store by then: longer than any runs.

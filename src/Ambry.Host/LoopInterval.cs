@@ -1,9 +1,9 @@
 namespace Ambry.Host;
 
 /// <summary>When a <see cref="BackgroundLoop"/> pauses after a run that did not fail, and for how long.</summary>
-internal readonly record struct LoopPace
+internal readonly record struct LoopInterval
 {
-    private LoopPace(TimeSpan pause, bool pausesAfterWork)
+    private LoopInterval(TimeSpan pause, bool pausesAfterWork)
     {
         Pause = pause;
         PausesAfterWork = pausesAfterWork;
@@ -14,8 +14,8 @@ internal readonly record struct LoopPace
     public bool PausesAfterWork { get; }
 
     /// <summary>Goes on at once while there is work: for queues, which a run makes shorter.</summary>
-    public static LoopPace WhenIdle(TimeSpan pause) => new(pause, pausesAfterWork: false);
+    public static LoopInterval WhenIdle(TimeSpan pause) => new(pause, pausesAfterWork: false);
 
     /// <summary>Pauses whatever was done: for periodic work, which traffic makes anew while it runs.</summary>
-    public static LoopPace AfterEveryRun(TimeSpan pause) => new(pause, pausesAfterWork: true);
+    public static LoopInterval AfterEveryRun(TimeSpan pause) => new(pause, pausesAfterWork: true);
 }

@@ -6,11 +6,11 @@ using static Ambry.Tests.Store.StoreKit;
 
 namespace Ambry.Tests.Store;
 
-public class CompactionPacerTests
+public class CompactionThrottleTests
 {
     private const long MiB = 1 << 20;
 
-    private static readonly PacerOptions Options = new(MiB, 8 * MiB, TimeSpan.FromMilliseconds(20));
+    private static readonly ThrottleOptions Options = new(MiB, 8 * MiB, TimeSpan.FromMilliseconds(20));
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly FakeTimeProvider _time = new(Start);
@@ -19,22 +19,22 @@ public class CompactionPacerTests
     [Fact]
     public void Bytes_are_spread_at_the_rate()
     {
-        var pacer = new CompactionPacer(Options, _latency, _time);
-        pacer.Charge(4 * MiB).ShouldBe(TimeSpan.FromMilliseconds(500));
+        var throttle = new CompactionThrottle(Options, _latency, _time);
+        throttle.Charge(4 * MiB).ShouldBe(TimeSpan.FromMilliseconds(500));
         _time.Advance(TimeSpan.FromMilliseconds(500));
-        pacer.Charge(2 * MiB).ShouldBe(TimeSpan.FromMilliseconds(250));
-        pacer.Charge(2 * MiB).ShouldBe(TimeSpan.FromMilliseconds(500));
+        throttle.Charge(2 * MiB).ShouldBe(TimeSpan.FromMilliseconds(250));
+        throttle.Charge(2 * MiB).ShouldBe(TimeSpan.FromMilliseconds(500));
     }
 
     [Fact]
     public void Small_records_share_a_wait()
     {
-        var pacer = new CompactionPacer(Options, _latency, _time);
+        var throttle = new CompactionThrottle(Options, _latency, _time);
         TimeSpan waited = TimeSpan.Zero;
         int waits = 0;
         for (int i = 0; i < 1024; i++)
         {
-            TimeSpan wait = pacer.Charge(8192);
+            TimeSpan wait = throttle.Charge(8192);
             _time.Advance(wait);
             waited += wait;
             waits += wait > TimeSpan.Zero ? 1 : 0;
@@ -47,9 +47,9 @@ public class CompactionPacerTests
     [Fact]
     public async Task A_wait_may_be_longer_than_a_timer_takes()
     {
-        var pacer = new CompactionPacer(PacerOptions.Fixed(1), latency: null, _time);
+        var throttle = new CompactionThrottle(ThrottleOptions.Fixed(1), latency: null, _time);
         TimeSpan expected = TimeSpan.FromSeconds(8 * MiB);
-        Task spending = pacer.SpendAsync(8 * MiB, default).AsTask();
+        Task spending = throttle.SpendAsync(8 * MiB, default).AsTask();
         TimeSpan waited = TimeSpan.Zero;
         for (; !spending.IsCompleted && waited < 2 * expected; waited += TimeSpan.FromHours(1))
         {
@@ -63,54 +63,54 @@ public class CompactionPacerTests
     [Fact]
     public void The_largest_rate_stays_one()
     {
-        var pacer = new CompactionPacer(new PacerOptions(MiB, long.MaxValue, Second), _latency, _time);
+        var throttle = new CompactionThrottle(new ThrottleOptions(MiB, long.MaxValue, Second), _latency, _time);
         for (int i = 0; i < 3; i++)
         {
             _time.Advance(Second);
-            pacer.Charge(MiB).ShouldBe(TimeSpan.Zero);
-            pacer.BytesPerSecond.ShouldBe(long.MaxValue);
+            throttle.Charge(MiB).ShouldBe(TimeSpan.Zero);
+            throttle.BytesPerSecond.ShouldBe(long.MaxValue);
         }
     }
 
     [Fact]
     public void Time_without_work_is_not_caught_up_with()
     {
-        var pacer = new CompactionPacer(Options, _latency, _time);
+        var throttle = new CompactionThrottle(Options, _latency, _time);
         _time.Advance(TimeSpan.FromMinutes(5));
-        pacer.Charge(8 * MiB).ShouldBe(Second);
+        throttle.Charge(8 * MiB).ShouldBe(Second);
     }
 
     [Fact]
     public void The_rate_halves_while_the_foreground_is_slow_and_never_falls_below_the_minimum()
     {
-        var pacer = new CompactionPacer(Options, _latency, _time);
+        var throttle = new CompactionThrottle(Options, _latency, _time);
         foreach (long expected in (long[])[4, 2, 1, 1, 1])
         {
             Observe(milliseconds: 30);
-            NextSecond(pacer);
-            pacer.BytesPerSecond.ShouldBe(expected * MiB);
+            NextSecond(throttle);
+            throttle.BytesPerSecond.ShouldBe(expected * MiB);
         }
 
         foreach (long expected in (long[])[2, 3, 4, 5, 6, 7, 8, 8])
         {
             Observe(milliseconds: 10);
-            NextSecond(pacer);
-            pacer.BytesPerSecond.ShouldBe(expected * MiB);
+            NextSecond(throttle);
+            throttle.BytesPerSecond.ShouldBe(expected * MiB);
         }
     }
 
     [Fact]
     public void A_quiet_foreground_does_not_slow_it()
     {
-        var pacer = new CompactionPacer(Options, _latency, _time);
-        NextSecond(pacer);
-        pacer.BytesPerSecond.ShouldBe(8 * MiB);
+        var throttle = new CompactionThrottle(Options, _latency, _time);
+        NextSecond(throttle);
+        throttle.BytesPerSecond.ShouldBe(8 * MiB);
     }
 
     [Fact]
     public void A_few_slow_operations_do_not_slow_it()
     {
-        var pacer = new CompactionPacer(Options, _latency, _time);
+        var throttle = new CompactionThrottle(Options, _latency, _time);
         for (int i = 0; i < 96; i++)
         {
             _latency.Record(TimeSpan.FromMilliseconds(2), 0);
@@ -121,22 +121,23 @@ public class CompactionPacerTests
             _latency.Record(TimeSpan.FromMilliseconds(500), 0);
         }
 
-        NextSecond(pacer);
-        pacer.BytesPerSecond.ShouldBe(8 * MiB);
+        NextSecond(throttle);
+        throttle.BytesPerSecond.ShouldBe(8 * MiB);
     }
 
     [Fact]
     public void A_fixed_rate_does_not_look_at_the_foreground()
     {
-        var pacer = new CompactionPacer(PacerOptions.Fixed(100 * 1024), _latency, _time);
+        var throttle = new CompactionThrottle(ThrottleOptions.Fixed(100 * 1024), _latency, _time);
         Observe(milliseconds: 5000);
-        NextSecond(pacer);
-        pacer.BytesPerSecond.ShouldBe(100 * 1024);
+        NextSecond(throttle);
+        throttle.BytesPerSecond.ShouldBe(100 * 1024);
     }
 
     [Fact]
     public void No_limit_never_waits() =>
-        new CompactionPacer(PacerOptions.Fixed(0), _latency, _time).Charge(long.MaxValue / 4).ShouldBe(TimeSpan.Zero);
+        new CompactionThrottle(ThrottleOptions.Fixed(0), _latency, _time).Charge(long.MaxValue / 4)
+            .ShouldBe(TimeSpan.Zero);
 
     [Theory]
     [InlineData(0)]
@@ -163,14 +164,14 @@ public class CompactionPacerTests
     [Fact]
     public async Task Spending_waits_by_the_clock_and_can_be_cancelled()
     {
-        var pacer = new CompactionPacer(Options, _latency, _time);
-        Task spending = pacer.SpendAsync(8 * MiB, CancellationToken.None).AsTask();
+        var throttle = new CompactionThrottle(Options, _latency, _time);
+        Task spending = throttle.SpendAsync(8 * MiB, CancellationToken.None).AsTask();
         spending.IsCompleted.ShouldBeFalse();
         _time.Advance(Second);
         await spending;
 
         using var stop = new CancellationTokenSource();
-        Task cancelled = pacer.SpendAsync(8 * MiB, stop.Token).AsTask();
+        Task cancelled = throttle.SpendAsync(8 * MiB, stop.Token).AsTask();
         stop.Cancel();
         await Should.ThrowAsync<OperationCanceledException>(() => cancelled);
     }
@@ -183,9 +184,9 @@ public class CompactionPacerTests
         }
     }
 
-    private void NextSecond(CompactionPacer pacer)
+    private void NextSecond(CompactionThrottle throttle)
     {
         _time.Advance(Second);
-        pacer.Charge(0);
+        throttle.Charge(0);
     }
 }

@@ -1,7 +1,7 @@
 namespace Ambry.Store.Compaction;
 
 /// <summary>What a store remembers of its background work. Bounded; guarded by <c>_gate</c>.</summary>
-internal sealed class MaintenanceLedger
+internal sealed class MaintenanceState
 {
     private readonly Lock _gate = new();
     private readonly Queue<DamagedRecord> _damaged = new();

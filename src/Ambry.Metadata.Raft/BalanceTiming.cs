@@ -5,7 +5,7 @@ namespace Ambry.Metadata.Raft;
 /// for a moment, and who is elected then is the group's affair: under load it may well be the same member. So a try
 /// that changed nothing doubles the rounds until the next one. Single caller: the loop of care.
 /// </summary>
-internal sealed class BalancePace
+internal sealed class BalanceTiming
 {
     /// <summary>With rounds of five seconds, one try in five minutes.</summary>
     internal const int PauseMax = 64;

@@ -5,7 +5,7 @@ namespace Ambry.Store.Compaction;
 /// is too high and grows back by an eighth of the maximum in each other. A plain state machine over the clock; one for
 /// each disk. Guarded by <c>_gate</c>.
 /// </summary>
-public sealed class CompactionPacer
+public sealed class CompactionThrottle
 {
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
@@ -18,7 +18,7 @@ public sealed class CompactionPacer
     private const int StepsToMax = 8;
 
     private readonly Lock _gate = new();
-    private readonly PacerOptions _options;
+    private readonly ThrottleOptions _options;
     private readonly ForegroundLatency? _latency;
     private readonly TimeProvider _time;
     private readonly long _start;
@@ -26,7 +26,7 @@ public sealed class CompactionPacer
     private TimeSpan _due;
     private long _rate;
 
-    public CompactionPacer(PacerOptions options, ForegroundLatency? latency, TimeProvider time)
+    public CompactionThrottle(ThrottleOptions options, ForegroundLatency? latency, TimeProvider time)
     {
         options.Validate();
         _options = options;

@@ -4,12 +4,12 @@ using Xunit;
 
 namespace Ambry.Tests.Metadata;
 
-public class BalancePaceTests
+public class BalanceTimingTests
 {
     [Fact]
     public void Tries_that_change_nothing_become_rare_but_do_not_end()
     {
-        var pace = new BalancePace();
+        var pace = new BalanceTiming();
         var tries = new List<int>();
         for (int round = 0; round < 400; round++)
         {
@@ -26,7 +26,7 @@ public class BalancePaceTests
     [Fact]
     public void A_shard_that_somebody_else_took_makes_the_next_try_due_at_once()
     {
-        var pace = new BalancePace();
+        var pace = new BalanceTiming();
         for (int round = 0; round < 9; round++)
         {
             if (pace.IsDue(led: 4))
