@@ -60,7 +60,7 @@ public interface IMetadataStore
     /// installed; NoSuchKey for IfMatch on an absent key; PreconditionFailed.
     /// </summary>
     ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectEntry entry, WriteCondition condition, CancellationToken token);
+        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token);
 
     /// <summary>
     /// Deletes a name. Without versioning it removes the null version, queues its blob for reclaiming, and answers the
@@ -100,7 +100,7 @@ public interface IMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectEntry? entry,
+        ObjectVersion? entry,
         bool absorbs,
         bool keepsTags,
         CancellationToken token);
@@ -160,7 +160,7 @@ public interface IMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectEntry entry,
+        ObjectVersion entry,
         WriteCondition condition,
         CancellationToken token);
 
@@ -170,7 +170,11 @@ public interface IMetadataStore
     /// </summary>
     /// <param name="sourceBucket">Where the source was found.</param>
     ValueTask<MetadataError> AddReferenceAsync(
-        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newReference, CancellationToken token);
+        BucketRecord sourceBucket,
+        ObjectKey sourceKey,
+        ObjectVersion source,
+        Guid newReference,
+        CancellationToken token);
 
     /// <summary>
     /// Takes a holder out of a set; the last one out queues the blob for deletion. Idempotent; unknown holders are
@@ -236,4 +240,4 @@ public interface IMetadataStore
 
 public readonly record struct BucketResult(MetadataError Error, BucketRecord? Bucket);
 
-public readonly record struct ObjectResult(MetadataError Error, ObjectEntry? Entry);
+public readonly record struct ObjectResult(MetadataError Error, ObjectVersion? Entry);

@@ -10,7 +10,7 @@ public sealed record ListQuery(
     ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> Delimiter, ReadOnlyMemory<byte> After, int MaxItems);
 
 /// <summary>A key with its entry, or a common prefix without.</summary>
-public readonly record struct ListItem(ReadOnlyMemory<byte> Key, ObjectEntry? Entry);
+public readonly record struct ListItem(ReadOnlyMemory<byte> Key, ObjectVersion? Entry);
 
 /// <param name="IsTruncated">More items follow the last one.</param>
 public sealed record ListPage(MetadataError Error, IReadOnlyList<ListItem> Items, bool IsTruncated);
@@ -28,7 +28,7 @@ public sealed record VersionListQuery(
 
 /// <summary>A version or delete marker, or a common prefix without.</summary>
 /// <param name="IsLatest">It is the current one of its key.</param>
-public readonly record struct VersionListItem(ReadOnlyMemory<byte> Key, ObjectEntry? Entry, bool IsLatest);
+public readonly record struct VersionListItem(ReadOnlyMemory<byte> Key, ObjectVersion? Entry, bool IsLatest);
 
 public sealed record VersionListPage(MetadataError Error, IReadOnlyList<VersionListItem> Items, bool IsTruncated);
 

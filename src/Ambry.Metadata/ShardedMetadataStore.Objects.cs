@@ -25,12 +25,12 @@ public abstract partial class ShardedMetadataStore
             _ => Current(StoredValues.Entry(page.Rows[0].Value!.Value)),
         };
 
-        static ObjectResult Current(ObjectEntry entry) => new(
+        static ObjectResult Current(ObjectVersion entry) => new(
             entry.Kind == EntryKind.DeleteMarker ? MetadataError.NoSuchKey : MetadataError.None, entry);
     }
 
     public ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectEntry entry, WriteCondition condition, CancellationToken token) =>
+        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token) =>
         ChangeObjectAsync(
             bucket, key, new CommitObjectCommand(bucket.Id, key, entry, condition, ModeOf(bucket)), token);
 
@@ -45,7 +45,7 @@ public abstract partial class ShardedMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectEntry? entry,
+        ObjectVersion? entry,
         bool absorbs,
         bool keepsTags,
         CancellationToken token)

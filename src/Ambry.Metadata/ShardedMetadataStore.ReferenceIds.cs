@@ -10,7 +10,11 @@ namespace Ambry.Metadata;
 public abstract partial class ShardedMetadataStore
 {
     public ValueTask<MetadataError> AddReferenceAsync(
-        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newReference, CancellationToken token)
+        BucketRecord sourceBucket,
+        ObjectKey sourceKey,
+        ObjectVersion source,
+        Guid newReference,
+        CancellationToken token)
     {
         var (bucket, key) = source.Handle.OwningKey is { } owningKey
             ? (owningKey.Bucket, owningKey.Key)

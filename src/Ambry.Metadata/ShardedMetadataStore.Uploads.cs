@@ -83,7 +83,7 @@ public abstract partial class ShardedMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectEntry entry,
+        ObjectVersion entry,
         WriteCondition condition,
         CancellationToken token)
     {

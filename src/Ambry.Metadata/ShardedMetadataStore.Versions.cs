@@ -71,12 +71,12 @@ public abstract partial class ShardedMetadataStore
             : new VersionListPage(listed.Error, [], IsTruncated: false);
     }
 
-    private static VersionListItem ToVersion(ListedName name) => name.Row.Value is { } bytes
+    private static VersionListItem ToVersion(ListedKey name) => name.Row.Value is { } bytes
         ? new VersionListItem(
             name.Name, StoredValues.Entry(bytes), IsCurrent(name))
         : new VersionListItem(name.Name, null, IsLatest: false);
 
-    private static bool IsCurrent(ListedName name) =>
+    private static bool IsCurrent(ListedKey name) =>
         StateKeys.TryReadName(name.Row.Key.Span, out _, out int suffix)
         && name.Row.Key.Span[suffix] == StateKeys.CurrentVersion;
 

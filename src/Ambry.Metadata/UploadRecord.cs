@@ -20,7 +20,7 @@ public sealed record UploadRecord
     /// <summary>Of the version it will become.</summary>
     public IReadOnlyList<NameValue> Tags { get; init; } = [];
 
-    /// <summary>As <see cref="ObjectEntry.Fields"/>, of the version it will become.</summary>
+    /// <summary>As <see cref="ObjectVersion.Fields"/>, of the version it will become.</summary>
     public IReadOnlyList<EntryField> Fields { get; init; } = [];
 
     /// <summary>The algorithm named at Create; null when none was.</summary>

@@ -7,9 +7,9 @@ public readonly record struct VersionRef(ulong? Number)
     public static VersionRef Null => default;
 
     /// <summary>What an entry is asked for by.</summary>
-    public static VersionRef Of(ObjectEntry entry) => new(entry.IsNull ? null : entry.Version);
+    public static VersionRef Of(ObjectVersion entry) => new(entry.IsNull ? null : entry.Version);
 
-    public bool Matches(ObjectEntry entry) => Number is { } number
+    public bool Matches(ObjectVersion entry) => Number is { } number
         ? !entry.IsNull && entry.Version == number
         : entry.IsNull;
 }

@@ -20,7 +20,7 @@ public readonly record struct WriteCondition(
     /// <summary>
     /// None when the condition holds. The shard calls this as it applies a command; other callers get a forecast.
     /// </summary>
-    public MetadataError Check(ObjectEntry? version, MetadataError whenAbsent = MetadataError.NoSuchKey)
+    public MetadataError Check(ObjectVersion? version, MetadataError whenAbsent = MetadataError.NoSuchKey)
     {
         if (version is not { Kind: EntryKind.Object })
         {

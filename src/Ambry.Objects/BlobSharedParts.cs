@@ -61,7 +61,7 @@ internal sealed class BlobSharedParts(
 
     /// <summary>The parts of an object that was put together; of any other its blob.</summary>
     public async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Parts)> PartsOfAsync(
-        ObjectEntry entry, CancellationToken token)
+        ObjectVersion entry, CancellationToken token)
     {
         var whole = new BlobPart(entry.Handle.Id, entry.SizeBytes);
         if (!whole.Id.IsList)
@@ -87,7 +87,7 @@ internal sealed class BlobSharedParts(
     /// what their loans list in place of these.
     /// </summary>
     private async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Pieces)> PiecesOfAsync(
-        ObjectEntry entry, CancellationToken token)
+        ObjectVersion entry, CancellationToken token)
     {
         var (error, parts) = await PartsOfAsync(entry, token);
         if (error != ObjectError.None || !parts.Any(IsSharedPart))
@@ -125,7 +125,7 @@ internal sealed class BlobSharedParts(
     /// <summary>Nothing holds the source's blob for this request while it is read: it may have been deleted with its
     /// name.</summary>
     private async ValueTask<bool> IsStillThereAsync(
-        BucketRecord bucket, ObjectKey key, ObjectEntry entry, CancellationToken token)
+        BucketRecord bucket, ObjectKey key, ObjectVersion entry, CancellationToken token)
     {
         var now = await metadata.FindVersionAsync(bucket, key, VersionRef.Of(entry), token);
         return now.Error == MetadataError.None && now.Entry?.ReferenceId == entry.ReferenceId;

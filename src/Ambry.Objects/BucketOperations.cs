@@ -11,13 +11,14 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
         var result = await metadata.CreateBucketAsync(
             seed with { Settings = seed.Settings.AddRange(request.Settings) }, token);
         return new Outcome<Bucket>(
-            ObjectErrorMap.From(result.Error), result.Bucket is null ? null : EntryTranslation.ToBucket(result.Bucket));
+            ObjectErrorMap.From(result.Error),
+            result.Bucket is null ? null : VersionTranslation.ToBucket(result.Bucket));
     }
 
     public async ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token)
     {
         var record = await metadata.FindRecordAsync(bucket, token);
-        return record is null ? ObjectError.NoSuchBucket : EntryTranslation.ToBucket(record);
+        return record is null ? ObjectError.NoSuchBucket : VersionTranslation.ToBucket(record);
     }
 
     public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
@@ -27,7 +28,7 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
     public async ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token)
     {
         var buckets = await metadata.ListBucketsAsync(token);
-        return [.. buckets.Select(EntryTranslation.ToBucket)];
+        return [.. buckets.Select(VersionTranslation.ToBucket)];
     }
 
     public async ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token)
@@ -59,7 +60,7 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
 
         var result = await metadata.SetBucketSettingAsync(record, name, value, token);
         return result.Error == MetadataError.None && result.Bucket is not null
-            ? EntryTranslation.ToBucket(result.Bucket)
+            ? VersionTranslation.ToBucket(result.Bucket)
             : ObjectErrorMap.From(result.Error);
     }
 

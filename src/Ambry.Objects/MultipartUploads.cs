@@ -30,15 +30,15 @@ internal sealed class MultipartUploads(
             Key = new ObjectKey(path.Key),
             InitiatedAt = now,
             Owner = request.Owner,
-            Headers = EntryTranslation.ToRecords(request.Headers),
-            UserMetadata = EntryTranslation.ToRecords(request.UserMetadata),
-            Tags = EntryTranslation.ToRecords(request.Tags),
+            Headers = VersionTranslation.ToRecords(request.Headers),
+            UserMetadata = VersionTranslation.ToRecords(request.UserMetadata),
+            Tags = VersionTranslation.ToRecords(request.Tags),
             ChecksumAlgorithm = request.ChecksumAlgorithm,
             ChecksumIsComposite = request.ChecksumIsComposite,
         };
         var error = await metadata.CreateUploadAsync(bucket, upload, token);
         return error == MetadataError.None
-            ? EntryTranslation.ToUpload(path.Bucket, upload)
+            ? VersionTranslation.ToUpload(path.Bucket, upload)
             : ObjectErrorMap.From(error);
     }
 
@@ -46,7 +46,7 @@ internal sealed class MultipartUploads(
         ObjectPath path, string uploadId, CancellationToken token)
     {
         var located = await LocateUploadAsync(path, uploadId, token);
-        return located.Upload is null ? located.Error : EntryTranslation.ToUpload(path.Bucket, located.Upload);
+        return located.Upload is null ? located.Error : VersionTranslation.ToUpload(path.Bucket, located.Upload);
     }
 
     public async ValueTask<Outcome<StoredPart>> PutPartAsync(
@@ -83,7 +83,7 @@ internal sealed class MultipartUploads(
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
         }
 
-        return error == MetadataError.None ? EntryTranslation.ToStored(part) : ObjectErrorMap.From(error);
+        return error == MetadataError.None ? VersionTranslation.ToStored(part) : ObjectErrorMap.From(error);
     }
 
     public async ValueTask<Outcome<StoredPart>> SharePartAsync(
@@ -106,7 +106,7 @@ internal sealed class MultipartUploads(
             PartNumber = partNumber,
             ETag = digest.ETag,
             LastModified = clock.Now(),
-            Checksums = [.. digest.Checksums.Select(sum => EntryTranslation.ToRecord(sum)!)],
+            Checksums = [.. digest.Checksums.Select(sum => VersionTranslation.ToRecord(sum)!)],
         };
         var lent = await sharedParts.LendAsync(source, blobMetadata, token);
         if (lent.Release is not { } release)
@@ -133,7 +133,7 @@ internal sealed class MultipartUploads(
             await sharedParts.TakeBackAsync(lent.List.Id, release);
         }
 
-        return error == MetadataError.None ? EntryTranslation.ToStored(part) : ObjectErrorMap.From(error);
+        return error == MetadataError.None ? VersionTranslation.ToStored(part) : ObjectErrorMap.From(error);
     }
 
     public async ValueTask<Outcome<PartListing>> ListPartsAsync(
@@ -153,8 +153,8 @@ internal sealed class MultipartUploads(
         var page = await metadata.ListPartsAsync(bucket, new ObjectKey(path.Key), id, afterPart, maxParts, token);
         return page.Error == MetadataError.None && page.Upload is not null
             ? new PartListing(
-                EntryTranslation.ToUpload(path.Bucket, page.Upload),
-                [.. page.Parts.Select(EntryTranslation.ToStored)],
+                VersionTranslation.ToUpload(path.Bucket, page.Upload),
+                [.. page.Parts.Select(VersionTranslation.ToStored)],
                 page.IsTruncated)
             : ObjectErrorMap.From(page.Error);
     }
@@ -181,7 +181,7 @@ internal sealed class MultipartUploads(
         }
 
         var items = page.Items.Select(item => new ObjectUploadListItem(
-            item.Key, item.Upload is null ? null : EntryTranslation.ToUpload(bucket, item.Upload)));
+            item.Key, item.Upload is null ? null : VersionTranslation.ToUpload(bucket, item.Upload)));
         return new UploadListing([.. items], page.IsTruncated);
     }
 
@@ -227,7 +227,7 @@ internal sealed class MultipartUploads(
             located.Upload.Id,
             [.. request.Parts.Select(part => part.Record)],
             entry,
-            EntryTranslation.ToRecord(request.Condition),
+            VersionTranslation.ToRecord(request.Condition),
             CancellationToken.None);
         await pending.RescueAsync(blobMetadata, stitched.Id, result.Error);
 
@@ -239,7 +239,7 @@ internal sealed class MultipartUploads(
             await pending.DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
         }
 
-        return EntryTranslation.ToOutcome(path, located.Bucket, result);
+        return VersionTranslation.ToOutcome(path, located.Bucket, result);
     }
 
     public async ValueTask<Outcome<StoredObject>> FindCompletedUploadAsync(
@@ -251,7 +251,7 @@ internal sealed class MultipartUploads(
         return isTheOne || found.Error == ObjectError.NoSuchBucket ? found : ObjectError.NoSuchUpload;
     }
 
-    private ObjectEntry DescribeCompleted(UploadRecord upload, CompleteUploadRequest request) => new()
+    private ObjectVersion DescribeCompleted(UploadRecord upload, CompleteUploadRequest request) => new()
     {
         ReferenceId = ids.NextId(),
         Handle = new BlobReference(default),
@@ -263,7 +263,7 @@ internal sealed class MultipartUploads(
         Tags = upload.Tags,
         Fields = upload.Fields,
         UserMetadata = upload.UserMetadata,
-        Checksum = EntryTranslation.ToRecord(request.Checksum),
+        Checksum = VersionTranslation.ToRecord(request.Checksum),
         Parts =
         [
             .. request.Parts.Select(part => new PartSummary(part.Number, part.SizeBytes, ChecksumOf(part, request))),
@@ -274,7 +274,7 @@ internal sealed class MultipartUploads(
     private static string? ChecksumOf(StoredPart part, CompleteUploadRequest request) =>
         part.Checksums.FirstOrDefault(sum => sum.Algorithm == request.Checksum?.Algorithm)?.Value;
 
-    private static ObjectBlobMetadata Complete(ObjectBlobMetadata begun, UploadRecord upload, ObjectEntry entry) =>
+    private static ObjectBlobMetadata Complete(ObjectBlobMetadata begun, UploadRecord upload, ObjectVersion entry) =>
         begun with
         {
             UploadId = upload.Id,

@@ -60,7 +60,7 @@ internal sealed class ObjectAppends(
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
         }
 
-        return result.Entry is { } entry ? EntryTranslation.ToStored(current.Path, bucket, entry) : result.Error;
+        return result.Entry is { } entry ? VersionTranslation.ToStored(current.Path, bucket, entry) : result.Error;
     }
 
     /// <summary>Makes the old blob, or its parts, parts of the new one.</summary>
@@ -158,11 +158,11 @@ internal sealed class ObjectAppends(
             result.Error == MetadataError.Unavailable);
     }
 
-    private ObjectEntry Describe(Appending appending, IReadOnlyList<PartSummary> summaries)
+    private ObjectVersion Describe(Appending appending, IReadOnlyList<PartSummary> summaries)
     {
         var added = appending.Added;
-        var digest = appending.Combine(EntryTranslation.ToStored(added), summaries.Count + 1);
-        var checksum = EntryTranslation.ToRecord(digest.Checksums.Count > 0 ? digest.Checksums[0] : null);
+        var digest = appending.Combine(VersionTranslation.ToStored(added), summaries.Count + 1);
+        var checksum = VersionTranslation.ToRecord(digest.Checksums.Count > 0 ? digest.Checksums[0] : null);
         var last = new PartSummary(
             0, added.SizeBytes, added.Checksums.FirstOrDefault(sum => sum.Algorithm == checksum?.Algorithm)?.Value);
         return appending.Current.Entry with
@@ -190,7 +190,7 @@ internal sealed class ObjectAppends(
     /// <param name="IsShared">Nothing has happened, because others hold the old content.</param>
     /// <param name="IsOpen">Whether it has happened is not known.</param>
     private readonly record struct Appended(
-        ObjectError Error, ObjectEntry? Entry = null, bool IsShared = false, bool IsOpen = false)
+        ObjectError Error, ObjectVersion? Entry = null, bool IsShared = false, bool IsOpen = false)
     {
         public bool HadNoEffect => Error != ObjectError.None && !IsOpen;
     }

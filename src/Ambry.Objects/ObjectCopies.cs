@@ -50,7 +50,7 @@ internal sealed class ObjectCopies(
     /// <summary>Names the held blob a second time; lets go of it again when the name is refused.</summary>
     private async ValueTask<Outcome<StoredObject>> InstallCopyAsync(
         BucketRecord sourceBucket,
-        ObjectEntry source,
+        ObjectVersion source,
         BucketRecord targetBucket,
         ObjectPath target,
         CopyObjectRequest request,
@@ -58,7 +58,7 @@ internal sealed class ObjectCopies(
         ObjectKey sourceKey)
     {
         var owningKey = source.Handle.OwningKey ?? new OwningKey(sourceBucket, sourceKey, source.ReferenceId);
-        var entry = new ObjectEntry
+        var entry = new ObjectVersion
         {
             ReferenceId = referenceId,
             Handle = new BlobReference(source.Handle.Id, owningKey),
@@ -66,10 +66,10 @@ internal sealed class ObjectCopies(
             ETag = source.ETag,
             LastModified = clock.Now(),
             Owner = request.Owner,
-            Headers = EntryTranslation.ToRecords(request.Headers),
-            UserMetadata = EntryTranslation.ToRecords(request.UserMetadata),
-            Tags = EntryTranslation.ToRecords(request.Tags),
-            Checksum = EntryTranslation.ToRecord(request.Checksum),
+            Headers = VersionTranslation.ToRecords(request.Headers),
+            UserMetadata = VersionTranslation.ToRecords(request.UserMetadata),
+            Tags = VersionTranslation.ToRecords(request.Tags),
+            Checksum = VersionTranslation.ToRecord(request.Checksum),
             Parts = source.Parts,
         };
         var sharing = new SharedBlobs.Sharing(
@@ -78,8 +78,8 @@ internal sealed class ObjectCopies(
             targetBucket,
             new ObjectKey(target.Key),
             entry,
-            EntryTranslation.ToRecord(request.Condition),
+            VersionTranslation.ToRecord(request.Condition),
             CancellationToken.None));
-        return EntryTranslation.ToOutcome(target, targetBucket, result);
+        return VersionTranslation.ToOutcome(target, targetBucket, result);
     }
 }

@@ -19,11 +19,11 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         var key = new ObjectKey(path.Key);
         if (versionId is null)
         {
-            return EntryTranslation.ToOutcome(path, bucket, await metadata.FindObjectAsync(bucket, key, token));
+            return VersionTranslation.ToOutcome(path, bucket, await metadata.FindObjectAsync(bucket, key, token));
         }
 
         return VersionIds.TryParse(versionId, out var name)
-            ? EntryTranslation.ToOutcome(path, bucket, await FindVersionAsync(bucket, key, name, token))
+            ? VersionTranslation.ToOutcome(path, bucket, await FindVersionAsync(bucket, key, name, token))
             : ObjectError.InvalidVersionId;
     }
 
@@ -81,7 +81,7 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         var items = page.Items.Select(item => new ObjectListItem(
             item.Key,
             item.Entry is { } entry
-                ? EntryTranslation.ToStored(new ObjectPath(bucket, item.Key), record, entry, isListed: true)
+                ? VersionTranslation.ToStored(new ObjectPath(bucket, item.Key), record, entry, isListed: true)
                 : null));
         return new ObjectListing([.. items], page.IsTruncated);
     }
@@ -116,7 +116,7 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         var items = page.Items.Select(item => new ObjectVersionListItem(
             item.Key,
             item.Entry is { } entry
-                ? EntryTranslation.ToStored(new ObjectPath(bucket, item.Key), record, entry)
+                ? VersionTranslation.ToStored(new ObjectPath(bucket, item.Key), record, entry)
                 : null,
             item.IsLatest));
         return new VersionListing([.. items], page.IsTruncated);

@@ -45,8 +45,8 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             }
 
             request.Check(
-                EntryTranslation.ToStored(source, bucket, found.Entry),
-                present.Entry is null ? null : EntryTranslation.ToStored(target, bucket, present.Entry));
+                VersionTranslation.ToStored(source, bucket, found.Entry),
+                present.Entry is null ? null : VersionTranslation.ToStored(target, bucket, present.Entry));
             var installed = await InstallRenamedAsync(renaming, found.Entry, request, token);
             if (installed.Error == MetadataError.None)
             {
@@ -79,7 +79,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
 
     /// <summary>PreconditionFailed or NoSuchKey when one of the names has changed since it was looked at.</summary>
     private async ValueTask<ObjectResult> InstallRenamedAsync(
-        Renaming renaming, ObjectEntry source, RenameObjectRequest request, CancellationToken token)
+        Renaming renaming, ObjectVersion source, RenameObjectRequest request, CancellationToken token)
     {
         var key = new ObjectKey(renaming.SourcePath.Key);
         var referenceId = SharingId.Create(ids, clock.Now());
@@ -132,12 +132,12 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
         }
 
         return gone.Error is MetadataError.None or MetadataError.NoSuchKey or MetadataError.PreconditionFailed
-            ? EntryTranslation.ToStored(renaming.TargetPath, renaming.Bucket, target)
+            ? VersionTranslation.ToStored(renaming.TargetPath, renaming.Bucket, target)
             : ObjectErrorMap.From(gone.Error);
     }
 
     /// <summary>Tags make no new version, so the old name may have got others until it went.</summary>
-    private async ValueTask<ObjectEntry> KeepTagsAsync(Renaming renaming, ObjectEntry target, ObjectEntry last)
+    private async ValueTask<ObjectVersion> KeepTagsAsync(Renaming renaming, ObjectVersion target, ObjectVersion last)
     {
         if (last.Tags.SequenceEqual(target.Tags))
         {
@@ -154,5 +154,9 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
     }
 
     private sealed record Renaming(
-        BucketRecord Bucket, ObjectPath SourcePath, ObjectPath TargetPath, ObjectEntry? Source, ObjectEntry? Target);
+        BucketRecord Bucket,
+        ObjectPath SourcePath,
+        ObjectPath TargetPath,
+        ObjectVersion? Source,
+        ObjectVersion? Target);
 }

@@ -12,15 +12,15 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
     /// <summary>Complete once <see cref="Describe"/> was called.</summary>
     public ObjectBlobMetadata BlobMetadata { get; private set; } = begun with
     {
-        Headers = EntryTranslation.ToRecords(request.Headers),
-        UserMetadata = EntryTranslation.ToRecords(request.UserMetadata),
+        Headers = VersionTranslation.ToRecords(request.Headers),
+        UserMetadata = VersionTranslation.ToRecords(request.UserMetadata),
     };
 
     /// <summary>The content was read to its end: adds what is known of it then.</summary>
     public ObjectBlobMetadata Describe()
     {
         var digest = request.Content.Digest();
-        var checksum = EntryTranslation.ToRecord(digest.Checksums.Count > 0 ? digest.Checksums[0] : null);
+        var checksum = VersionTranslation.ToRecord(digest.Checksums.Count > 0 ? digest.Checksums[0] : null);
         BlobMetadata = BlobMetadata with
         {
             ETag = digest.ETag,
@@ -30,7 +30,7 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
         return BlobMetadata;
     }
 
-    public ObjectEntry ToEntry(PutBlobResult put) => new()
+    public ObjectVersion ToEntry(PutBlobResult put) => new()
     {
         ReferenceId = BlobMetadata.ReferenceId,
         Handle = new BlobReference(put.Id),
@@ -40,7 +40,7 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
         Owner = BlobMetadata.Owner,
         Headers = BlobMetadata.Headers,
         UserMetadata = BlobMetadata.UserMetadata,
-        Tags = EntryTranslation.ToRecords(request.Tags),
+        Tags = VersionTranslation.ToRecords(request.Tags),
         Checksum = BlobMetadata.Checksums.Count > 0 ? BlobMetadata.Checksums[0] : null,
     };
 }

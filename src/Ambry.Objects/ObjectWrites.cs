@@ -46,14 +46,14 @@ internal sealed class ObjectWrites(
 
         // Not cancellable: a client that hangs up now must not leave the outcome open.
         var result = await metadata.CommitObjectAsync(
-            bucket, key, write.ToEntry(put), EntryTranslation.ToRecord(request.Condition), CancellationToken.None);
+            bucket, key, write.ToEntry(put), VersionTranslation.ToRecord(request.Condition), CancellationToken.None);
         await pending.RescueAsync(write.BlobMetadata, put.Id, result.Error);
         if (result.Error.HadNoEffect())
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
         }
 
-        return EntryTranslation.ToOutcome(path, bucket, result);
+        return VersionTranslation.ToOutcome(path, bucket, result);
     }
 
     public async ValueTask<Outcome<StoredObject>> SetTagsAsync(
@@ -77,8 +77,8 @@ internal sealed class ObjectWrites(
 
         VersionRef? version = found.Value is { } named ? VersionRef.Of(named.Entry) : null;
         var result = await metadata.SetTagsAsync(
-            bucket, new ObjectKey(path.Key), version, EntryTranslation.ToRecords(tags), token);
-        return EntryTranslation.ToOutcome(path, bucket, result);
+            bucket, new ObjectKey(path.Key), version, VersionTranslation.ToRecords(tags), token);
+        return VersionTranslation.ToOutcome(path, bucket, result);
     }
 
     public async ValueTask<Outcome<StoredObject>> DeleteObjectAsync(
@@ -91,7 +91,7 @@ internal sealed class ObjectWrites(
         }
 
         var key = new ObjectKey(path.Key);
-        var condition = EntryTranslation.ToRecord(request.Condition);
+        var condition = VersionTranslation.ToRecord(request.Condition);
         if (request.VersionId is null)
         {
             var marker = new MarkerSeed(ids.NextId(), clock.Now(), request.Owner);
@@ -122,7 +122,7 @@ internal sealed class ObjectWrites(
         result switch
         {
             { Error: not MetadataError.None } => ObjectErrorMap.From(result.Error),
-            { Entry: { } entry } => EntryTranslation.ToStored(path, bucket, entry),
+            { Entry: { } entry } => VersionTranslation.ToStored(path, bucket, entry),
             _ => ObjectError.NoSuchVersion,
         };
 
@@ -144,6 +144,6 @@ internal sealed class ObjectWrites(
             return ObjectErrorMap.From(found.Error);
         }
 
-        return ObjectErrorMap.From(EntryTranslation.ToRecord(condition).Check(found.Entry));
+        return ObjectErrorMap.From(VersionTranslation.ToRecord(condition).Check(found.Entry));
     }
 }

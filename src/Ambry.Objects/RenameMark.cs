@@ -27,7 +27,7 @@ internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
     }
 
     /// <summary>Null when the version was not renamed with a token.</summary>
-    public static RenameMark? Find(ObjectEntry? entry)
+    public static RenameMark? Find(ObjectVersion? entry)
     {
         foreach (var field in entry?.Fields ?? [])
         {

@@ -25,11 +25,11 @@ public readonly record struct ObjectCondition(
     long? IfSizeBytes = null)
 {
     /// <summary>Whether only an object that is there can meet it.</summary>
-    public bool RequiresOne => EntryTranslation.ToRecord(this).RequiresOne;
+    public bool RequiresOne => VersionTranslation.ToRecord(this).RequiresOne;
 
     /// <summary>The outcome of a commit against this version, or against none, by the shard's own rule.</summary>
     public ObjectError Check(StoredObject? current) =>
-        ObjectErrorMap.From(EntryTranslation.ToRecord(this).Check(current?.Entry));
+        ObjectErrorMap.From(VersionTranslation.ToRecord(this).Check(current?.Entry));
 }
 
 public sealed record PutObjectRequest(

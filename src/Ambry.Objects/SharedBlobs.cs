@@ -62,5 +62,5 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
     }
 
     /// <param name="Source">The version whose blob gets another name, at this bucket and key.</param>
-    public sealed record Sharing(BucketRecord Bucket, ObjectKey Key, ObjectEntry Source, ReferenceRelease Release);
+    public sealed record Sharing(BucketRecord Bucket, ObjectKey Key, ObjectVersion Source, ReferenceRelease Release);
 }

@@ -68,5 +68,5 @@ public sealed record StoredObject
     /// <summary>The parts of a multipart upload; empty for an object written in one go.</summary>
     public IReadOnlyList<StoredPartSummary> Parts { get; init; } = [];
 
-    internal ObjectEntry Entry { get; init; } = null!;
+    internal ObjectVersion Entry { get; init; } = null!;
 }

@@ -18,7 +18,7 @@ internal static class VersionIds
     private const int BytesLength = sizeof(ulong) + 16;
 
     /// <summary>Null for a version of a bucket that never had any.</summary>
-    public static string? Format(ObjectEntry entry, VersioningMode mode)
+    public static string? Format(ObjectVersion entry, VersioningMode mode)
     {
         if (entry.IsNull)
         {
@@ -59,5 +59,5 @@ internal static class VersionIds
 /// <param name="ReferenceId">Means nothing for the null version.</param>
 internal readonly record struct VersionName(VersionRef Version, Guid ReferenceId)
 {
-    public bool Names(ObjectEntry entry) => Version.Number is null || entry.ReferenceId == ReferenceId;
+    public bool Names(ObjectVersion entry) => Version.Number is null || entry.ReferenceId == ReferenceId;
 }

@@ -21,7 +21,7 @@ internal static class ReplyCodec
         writer.Bool(outcome.Entry is not null);
         if (outcome.Entry is { } entry)
         {
-            EntryCodec.Write(writer, entry);
+            VersionCodec.Write(writer, entry);
         }
 
         writer.Bool(outcome.Bucket is not null);
@@ -38,7 +38,7 @@ internal static class ReplyCodec
     {
         var reader = new RecordReader(source.Span);
         var error = ReadError(ref reader);
-        var entry = reader.Bool() ? EntryCodec.Read(ref reader) : null;
+        var entry = reader.Bool() ? VersionCodec.Read(ref reader) : null;
         var bucket = reader.Bool() ? BucketCodec.ReadFull(ref reader) : null;
         ulong version = reader.Number();
         return reader.AtEnd ? new CommandOutcome(error, entry, bucket, version) : null;

@@ -34,7 +34,7 @@ internal static class ShardQueryCodec
                 writer.Bytes(scan.To.Span, MaxKeyBytes);
                 writer.Count(scan.Limit, MaxLimit);
                 break;
-            case NamesQuery names:
+            case KeysQuery names:
                 writer.Byte(Names);
                 writer.Number((long)names.Owner.Value);
                 writer.Byte(names.Table);
@@ -90,11 +90,11 @@ internal static class ShardQueryCodec
         }
     }
 
-    private static NamesQuery ReadNames(ref RecordReader reader)
+    private static KeysQuery ReadNames(ref RecordReader reader)
     {
         var owner = BucketCodec.ReadId(ref reader);
         byte table = reader.Byte();
-        return new NamesQuery(
+        return new KeysQuery(
             table,
             owner,
             ReadKey(ref reader),

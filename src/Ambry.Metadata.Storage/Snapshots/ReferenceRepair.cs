@@ -238,7 +238,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     private int ShardOf(OwningKey owningKey) => SlotMap.ShardOf(owningKey.Bucket, owningKey.Key, shards.Count);
 
     private static (Guid ReferenceId, BlobReference? Handle) Read(ShardItem version) =>
-        EntryCodec.TryReadBlobReference(version.Value.Span, out var referenceId, out var handle)
+        VersionCodec.TryReadBlobReference(version.Value.Span, out var referenceId, out var handle)
             ? (referenceId, handle)
             : throw new CorruptRecordException("A version of an object does not decode.");
 }

@@ -84,7 +84,7 @@ internal sealed record SetBucketSettingCommand(
 internal sealed record CommitObjectCommand(
     BucketId Bucket,
     ObjectKey Key,
-    ObjectEntry Entry,
+    ObjectVersion Entry,
     WriteCondition Condition,
     VersioningMode Mode = VersioningMode.Off) : Command(CommandKind.CommitVersion);
 
@@ -113,7 +113,7 @@ internal sealed record ExchangeCommand(
     BucketId Bucket,
     ObjectKey Key,
     Guid Present,
-    ObjectEntry? Entry,
+    ObjectVersion? Entry,
     bool Absorbs,
     CommandKind Kind = CommandKind.ExchangeVersion) : Command(Kind);
 
@@ -131,7 +131,7 @@ internal sealed record CompleteUploadCommand(
     ObjectKey Key,
     Guid Upload,
     IReadOnlyList<UsedPart> UsedParts,
-    ObjectEntry Entry,
+    ObjectVersion Entry,
     WriteCondition Condition,
     VersioningMode Mode = VersioningMode.Off) : Command(CommandKind.CompleteVersion);
 
@@ -163,7 +163,7 @@ internal sealed record DeleteSettingCommand(string Name, ulong? Expected) : Comm
 /// <summary>What applying a command answers. Errors change nothing.</summary>
 /// <param name="Version">Of a setting, after the command; 0 when there is none.</param>
 internal readonly record struct CommandOutcome(
-    MetadataError Error, ObjectEntry? Entry = null, BucketRecord? Bucket = null, ulong Version = 0)
+    MetadataError Error, ObjectVersion? Entry = null, BucketRecord? Bucket = null, ulong Version = 0)
 {
     public static CommandOutcome Done => default;
 }

@@ -13,7 +13,7 @@ internal static class ExchangeCommandCodec
         writer.Bool(exchange.Entry is not null);
         if (exchange.Entry is { } entry)
         {
-            EntryCodec.Write(writer, entry);
+            VersionCodec.Write(writer, entry);
         }
     }
 
@@ -23,7 +23,7 @@ internal static class ExchangeCommandCodec
         var key = reader.Key();
         var present = reader.Id();
         bool absorbs = reader.Bool();
-        var entry = reader.Bool() ? EntryCodec.Read(ref reader) : null;
+        var entry = reader.Bool() ? VersionCodec.Read(ref reader) : null;
         return new ExchangeCommand(bucket, key, present, entry, absorbs, kind);
     }
 }

@@ -70,7 +70,7 @@ internal static class ObjectCommandCodec
         WriteName(writer, commit.Bucket, commit.Key);
         FieldCodec.WriteCondition(writer, commit.Condition);
         FieldCodec.WriteMode(writer, commit.Mode);
-        EntryCodec.Write(writer, commit.Entry);
+        VersionCodec.Write(writer, commit.Entry);
     }
 
     private static void WriteDelete(RecordWriter writer, DeleteObjectCommand delete)
@@ -91,6 +91,6 @@ internal static class ObjectCommandCodec
     {
         var condition = FieldCodec.ReadCondition(ref reader);
         var mode = FieldCodec.ReadMode(ref reader);
-        return new CommitObjectCommand(bucket, key, EntryCodec.Read(ref reader), condition, mode);
+        return new CommitObjectCommand(bucket, key, VersionCodec.Read(ref reader), condition, mode);
     }
 }

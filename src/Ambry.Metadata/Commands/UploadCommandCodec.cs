@@ -50,7 +50,7 @@ internal static class UploadCommandCodec
                 key,
                 upload,
                 ReadUsedParts(ref reader),
-                EntryCodec.Read(ref reader),
+                VersionCodec.Read(ref reader),
                 FieldCodec.ReadCondition(ref reader),
                 FieldCodec.ReadMode(ref reader)),
         };
@@ -67,7 +67,7 @@ internal static class UploadCommandCodec
             writer.Blob(part.Blob);
         }
 
-        EntryCodec.Write(writer, complete.Entry);
+        VersionCodec.Write(writer, complete.Entry);
         FieldCodec.WriteCondition(writer, complete.Condition);
         FieldCodec.WriteMode(writer, complete.Mode);
     }

@@ -18,26 +18,26 @@ internal sealed record ListRange(
     bool WithVersions = false);
 
 /// <summary>A name with its row, or a common prefix whose row has no value.</summary>
-internal readonly record struct ListedName(byte[] Name, ShardRow Row);
+internal readonly record struct ListedKey(byte[] Name, ShardRow Row);
 
-internal sealed record ListedNames(MetadataError Error, List<ListedName> Names, bool IsTruncated);
+internal sealed record ListedKeys(MetadataError Error, List<ListedKey> Names, bool IsTruncated);
 
 /// <summary>Lists the names of a bucket in byte order over all its shards. Stateless.</summary>
 internal static class BucketLister
 {
-    public static async ValueTask<ListedNames> ListAsync(
+    public static async ValueTask<ListedKeys> ListAsync(
         IReadOnlyList<IShard> shards, ListRange range, int maxItems, CancellationToken token)
     {
-        var names = new List<ListedName>();
+        var names = new List<ListedKey>();
         if (maxItems <= 0)
         {
-            return new ListedNames(MetadataError.None, names, IsTruncated: false);
+            return new ListedKeys(MetadataError.None, names, IsTruncated: false);
         }
 
         using var merge = Open(shards, range, maxItems);
         if (merge is null)
         {
-            return new ListedNames(MetadataError.None, names, IsTruncated: false);
+            return new ListedKeys(MetadataError.None, names, IsTruncated: false);
         }
 
         while (await merge.NextAsync(token) is { } row)
@@ -55,13 +55,13 @@ internal static class BucketLister
 
             if (names.Count == maxItems)
             {
-                return new ListedNames(MetadataError.None, names, IsTruncated: true);
+                return new ListedKeys(MetadataError.None, names, IsTruncated: true);
             }
 
-            names.Add(new ListedName(name, row));
+            names.Add(new ListedKey(name, row));
         }
 
-        return new ListedNames(merge.Error, names, IsTruncated: false);
+        return new ListedKeys(merge.Error, names, IsTruncated: false);
     }
 
     private static RowMerge? Open(IReadOnlyList<IShard> shards, ListRange range, int maxItems)
@@ -86,7 +86,7 @@ internal static class BucketLister
             return null;
         }
 
-        var query = new NamesQuery(
+        var query = new KeysQuery(
             range.Table,
             range.Bucket,
             from,

@@ -18,7 +18,7 @@ internal sealed class ListingProjection : IScanProjection
     private ListingProjection(bool withVersions) => _withVersions = withVersions;
 
     /// <summary>Null for the other tables, which are listed as they are stored.</summary>
-    public static ListingProjection? Of(NamesQuery query) =>
+    public static ListingProjection? Of(KeysQuery query) =>
         query.Table != StateKeys.ObjectTable ? null : query.WithVersions ? Versions : Objects;
 
     public ShardItem? Project(ShardItem item)
@@ -32,12 +32,12 @@ internal sealed class ListingProjection : IScanProjection
             return item;
         }
 
-        bool isLive = key[suffix] == StateKeys.CurrentVersion && !EntryCodec.IsDeleteMarker(item.Value.Span);
+        bool isLive = key[suffix] == StateKeys.CurrentVersion && !VersionCodec.IsDeleteMarker(item.Value.Span);
         return isLive || _withVersions ? Cut(item) : null;
     }
 
     /// <summary>Drops the parts of a large object version.</summary>
     public ShardItem Cut(ShardItem item) => item.Value.Length > UncutBytesMax
-        ? item with { Value = EntryCodec.ForListing(item.Value, _withVersions) }
+        ? item with { Value = VersionCodec.ForListing(item.Value, _withVersions) }
         : item;
 }

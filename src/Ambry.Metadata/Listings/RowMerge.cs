@@ -13,7 +13,7 @@ internal sealed class RowMerge : IDisposable
     private readonly bool _isRolledUp;
     private int _wanted;
 
-    public RowMerge(IReadOnlyList<IShard> shards, NamesQuery query)
+    public RowMerge(IReadOnlyList<IShard> shards, KeysQuery query)
     {
         _wanted = query.Limit;
         _isRolledUp = !query.Delimiter.IsEmpty;

@@ -4,7 +4,7 @@ using Ambry.Metadata.State;
 namespace Ambry.Metadata.Listings;
 
 /// <summary>The rows of one shard, a page at a time, the next page possibly on its way. Used by one listing.</summary>
-internal sealed class RowSource(IShard shard, NamesQuery query) : IDisposable
+internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
 {
     private ShardPage _page = new(MetadataError.None, [], IsTruncated: true, query.From);
     private Task<ShardPage>? _ahead;

@@ -4,7 +4,7 @@ namespace Ambry.Metadata.Listings;
 
 /// <summary>Walks the range of a query in one shard's state in order, a small page at a time. Used by one listing.
 /// </summary>
-internal sealed class ShardCursor(IShardState state, NamesQuery query, int firstPage)
+internal sealed class ShardCursor(IShardState state, KeysQuery query, int firstPage)
 {
     private const int MaxPage = 512;
 

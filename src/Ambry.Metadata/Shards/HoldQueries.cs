@@ -81,7 +81,7 @@ internal static class HoldQueries
     }
 
     private static BlobId? ReadVersion(ShardItem item) =>
-        EntryCodec.TryReadBlob(item.Value.Span, out var blob)
+        VersionCodec.TryReadBlob(item.Value.Span, out var blob)
             ? blob
             : throw new CorruptRecordException("A stored version of an object does not decode.");
 

@@ -30,8 +30,8 @@ internal static class ShardQueries
                 return await VersionQueries.FindAsync(state, version, token);
             case HoldsQuery holds:
                 return await HoldQueries.ListAsync(state, holds, token);
-            case NamesQuery names:
-                return await NameLister.ListAsync(state, names, AnswerBytesMax, token);
+            case KeysQuery names:
+                return await KeyLister.ListAsync(state, names, AnswerBytesMax, token);
             default:
                 throw new UnreachableException();
         }

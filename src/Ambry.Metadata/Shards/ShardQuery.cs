@@ -22,7 +22,7 @@ internal sealed record ScanQuery(
 /// <param name="To">State key before which it ends.</param>
 /// <param name="PrefixBytes">Length of the listing's prefix: delimiters count behind it.</param>
 /// <param name="WithVersions">Older versions of objects too.</param>
-internal sealed record NamesQuery(
+internal sealed record KeysQuery(
     byte Table,
     BucketId Owner,
     ReadOnlyMemory<byte> From,

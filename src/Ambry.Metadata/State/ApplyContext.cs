@@ -25,10 +25,10 @@ internal sealed class ApplyContext(WriteSet writes)
     public async ValueTask<bool> IsClosedAsync(BucketId bucket, CancellationToken token) =>
         await writes.GetAsync(StateKeys.Closed(bucket), token) is not null;
 
-    public async ValueTask<ObjectEntry?> FindEntryAsync(BucketId bucket, ObjectKey key, CancellationToken token) =>
+    public async ValueTask<ObjectVersion?> FindEntryAsync(BucketId bucket, ObjectKey key, CancellationToken token) =>
         await writes.GetAsync(StateKeys.Object(bucket, key), token) is { } bytes ? StoredValues.Entry(bytes) : null;
 
-    public async ValueTask<ObjectEntry?> FindOlderAsync(
+    public async ValueTask<ObjectVersion?> FindOlderAsync(
         BucketId bucket, ObjectKey key, ulong version, CancellationToken token) =>
         await writes.GetAsync(StateKeys.Older(bucket, key, version), token) is { } bytes
             ? StoredValues.Entry(bytes)
@@ -44,7 +44,7 @@ internal sealed class ApplyContext(WriteSet writes)
     /// A version is gone: whoever keeps the blob's holders learns of it, and a blob without holders is queued for
     /// deletion.
     /// </summary>
-    public async ValueTask ReleaseAsync(ObjectEntry entry, CancellationToken token)
+    public async ValueTask ReleaseAsync(ObjectVersion entry, CancellationToken token)
     {
         if (entry.Kind == EntryKind.DeleteMarker)
         {

@@ -40,7 +40,7 @@ internal static class ExchangeCommands
         }
         else
         {
-            context.Writes.Set(at, EntryCodec.Encode(installed));
+            context.Writes.Set(at, VersionCodec.Encode(installed));
         }
 
         if (!command.Absorbs)
@@ -52,7 +52,7 @@ internal static class ExchangeCommands
     }
 
     private static async ValueTask<MetadataError> CheckAsync(
-        ApplyContext context, ExchangeCommand command, ObjectEntry? current, CancellationToken token)
+        ApplyContext context, ExchangeCommand command, ObjectVersion? current, CancellationToken token)
     {
         if (current is null or { Kind: EntryKind.DeleteMarker })
         {

@@ -82,14 +82,14 @@ internal static class ObjectCommands
         }
 
         var marker = await VersionChain.InstallAsync(
-            context, command.Bucket, command.Key, ObjectEntry.Marker(seed), current, command.Mode, token);
+            context, command.Bucket, command.Key, ObjectVersion.Marker(seed), current, command.Mode, token);
         return new CommandOutcome(MetadataError.None, marker);
     }
 
     /// <summary>Whether a bucket without versioning, as the caller saw it, has had some here: then nothing may be
     /// removed that is not the null version, and nothing older may come to light.</summary>
     private static async ValueTask<bool> HasHistoryAsync(
-        ApplyContext context, DeleteObjectCommand command, ObjectEntry? current, CancellationToken token) =>
+        ApplyContext context, DeleteObjectCommand command, ObjectVersion? current, CancellationToken token) =>
         current is not null
         && (!current.IsNull
             || current.Kind == EntryKind.DeleteMarker
@@ -97,7 +97,7 @@ internal static class ObjectCommands
                 context, command.Bucket, command.Key, current.Version, token) is not null);
 
     private static async ValueTask<CommandOutcome> RemoveAsync(
-        ApplyContext context, DeleteObjectCommand command, ObjectEntry? current, CancellationToken token)
+        ApplyContext context, DeleteObjectCommand command, ObjectVersion? current, CancellationToken token)
     {
         var error = current is null ? MetadataError.NoSuchKey : command.Condition.Check(current);
         if (error != MetadataError.None)

@@ -73,7 +73,7 @@ internal static class ReferenceCommands
                 && IsSource(await context.FindOlderAsync(
                     command.OwningBucket, command.OwningObjectKey, command.Version, token)));
 
-        bool IsSource(ObjectEntry? owningKey) =>
+        bool IsSource(ObjectVersion? owningKey) =>
             owningKey is { Kind: EntryKind.Object, Handle.OwningKey: null }
             && owningKey.ReferenceId == command.Source
             && owningKey.Handle.Id == command.Blob;

@@ -8,12 +8,12 @@ namespace Ambry.Metadata.State;
 /// <summary>Decodes values of the state; what does not decode is corrupt, for its checksums held.</summary>
 internal static class StoredValues
 {
-    public static ObjectEntry Entry(ReadOnlyMemory<byte> bytes) =>
-        EntryCodec.TryDecodeInPlace(bytes, out var entry) ? entry : throw Corrupt("version of an object");
+    public static ObjectVersion Entry(ReadOnlyMemory<byte> bytes) =>
+        VersionCodec.TryDecodeInPlace(bytes, out var entry) ? entry : throw Corrupt("version of an object");
 
     /// <summary>The number of a version, without the rest of it.</summary>
     public static ulong Version(ReadOnlyMemory<byte> bytes) =>
-        EntryCodec.TryReadVersion(bytes.Span, out ulong version) ? version : throw Corrupt("version of an object");
+        VersionCodec.TryReadVersion(bytes.Span, out ulong version) ? version : throw Corrupt("version of an object");
 
     public static StoredBucket Bucket(ReadOnlyMemory<byte> bytes) =>
         BucketCodec.TryDecode(bytes.Span, out var bucket) ? bucket : throw Corrupt("bucket");

@@ -11,7 +11,7 @@ namespace Ambry.Metadata.State;
 internal static class VersionChain
 {
     /// <summary>The version and whether it is the current one; null when there is none.</summary>
-    public static async ValueTask<(ObjectEntry Entry, bool IsCurrent)?> FindAsync(
+    public static async ValueTask<(ObjectVersion Entry, bool IsCurrent)?> FindAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, VersionRef version, CancellationToken token)
     {
         if (await context.FindEntryAsync(bucket, key, token) is not { } current)
@@ -36,12 +36,12 @@ internal static class VersionChain
     /// Makes a version the current one. Enabled keeps every other version; else the new one is the null version, and
     /// the one before it lets go of its blob.
     /// </summary>
-    public static async ValueTask<ObjectEntry> InstallAsync(
+    public static async ValueTask<ObjectVersion> InstallAsync(
         ApplyContext context,
         BucketId bucket,
         ObjectKey key,
-        ObjectEntry entry,
-        ObjectEntry? current,
+        ObjectVersion entry,
+        ObjectVersion? current,
         VersioningMode mode,
         CancellationToken token)
     {
@@ -53,7 +53,7 @@ internal static class VersionChain
             Keep(context, bucket, key, current);
         }
 
-        context.Writes.Set(StateKeys.Object(bucket, key), EntryCodec.Encode(installed));
+        context.Writes.Set(StateKeys.Object(bucket, key), VersionCodec.Encode(installed));
         if (displaced is not null)
         {
             await context.ReleaseAsync(displaced, token);
@@ -67,7 +67,7 @@ internal static class VersionChain
         ApplyContext context,
         BucketId bucket,
         ObjectKey key,
-        ObjectEntry entry,
+        ObjectVersion entry,
         bool isCurrent,
         CancellationToken token)
     {
@@ -77,7 +77,7 @@ internal static class VersionChain
             if (await FindNewestOlderAsync(context, bucket, key, entry.Version, token) is { } next)
             {
                 RemoveOlder(context, bucket, key, next);
-                context.Writes.Set(StateKeys.Object(bucket, key), EntryCodec.Encode(next));
+                context.Writes.Set(StateKeys.Object(bucket, key), VersionCodec.Encode(next));
             }
         }
         else
@@ -89,17 +89,17 @@ internal static class VersionChain
     }
 
     /// <summary>Writes a version again where it is.</summary>
-    public static void Update(ApplyContext context, BucketId bucket, ObjectKey key, ObjectEntry entry, bool isCurrent)
+    public static void Update(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion entry, bool isCurrent)
     {
         byte[] at = isCurrent
             ? StateKeys.Object(bucket, key)
             : StateKeys.Older(bucket, key, entry.Version);
-        context.Writes.Set(at, EntryCodec.Encode(entry));
+        context.Writes.Set(at, VersionCodec.Encode(entry));
     }
 
     /// <param name="current">The number of the current version: all others are below it. Where those were that are
     /// deleted by now, newest first, nobody looks.</param>
-    public static async ValueTask<ObjectEntry?> FindNewestOlderAsync(
+    public static async ValueTask<ObjectVersion?> FindNewestOlderAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, ulong current, CancellationToken token)
     {
         var found = await context.Writes.ScanAsync(
@@ -107,9 +107,9 @@ internal static class VersionChain
         return found.Count == 0 ? null : StoredValues.Entry(found[0].Value);
     }
 
-    private static void Keep(ApplyContext context, BucketId bucket, ObjectKey key, ObjectEntry current)
+    private static void Keep(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion current)
     {
-        context.Writes.Set(StateKeys.Older(bucket, key, current.Version), EntryCodec.Encode(current));
+        context.Writes.Set(StateKeys.Older(bucket, key, current.Version), VersionCodec.Encode(current));
         if (current.IsNull)
         {
             byte[] pointer = new byte[sizeof(ulong)];
@@ -118,7 +118,7 @@ internal static class VersionChain
         }
     }
 
-    private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectEntry entry)
+    private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion entry)
     {
         context.Writes.Remove(StateKeys.Older(bucket, key, entry.Version));
         if (entry.IsNull)
@@ -127,7 +127,7 @@ internal static class VersionChain
         }
     }
 
-    private static async ValueTask<ObjectEntry?> RemoveOlderNullAsync(
+    private static async ValueTask<ObjectVersion?> RemoveOlderNullAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, CancellationToken token)
     {
         if (await FindNullAsync(context, bucket, key, token) is not { } version

@@ -272,7 +272,7 @@ public sealed class MappingRebuilder
 
     /// <summary>Only where nothing is: a name put over another one would cost the other's blob.</summary>
     private async ValueTask<MetadataError> CommitAsync(
-        RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectEntry entry)
+        RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectVersion entry)
     {
         if (run.Options.IsDryRun)
         {

@@ -97,7 +97,7 @@ public sealed class MappingVerifier
         }
     }
 
-    private async ValueTask VerifyAsync(BucketWalk walk, ObjectKey key, ObjectEntry entry, CancellationToken token)
+    private async ValueTask VerifyAsync(BucketWalk walk, ObjectKey key, ObjectVersion entry, CancellationToken token)
     {
         walk.Count(entry);
         var found = await walk.Check.CheckAsync(entry.Handle.Id, entry.SizeBytes, token);
@@ -117,7 +117,7 @@ public sealed class MappingVerifier
     }
 
     private async ValueTask<CheckedBlob> CheckReferenceAsync(
-        ObjectEntry entry, OwningKey owningKey, CancellationToken token)
+        ObjectVersion entry, OwningKey owningKey, CancellationToken token)
     {
         var hold = await _metadata.FindHoldsAsync(owningKey.Bucket.Id, owningKey.Key, entry.Handle.Id, token);
         return hold.Error != MetadataError.None ? new CheckedBlob(MappingFaultKind.Unavailable, entry.Handle.Id)
@@ -127,7 +127,7 @@ public sealed class MappingVerifier
     }
 
     private async ValueTask<bool> IsStillAsync(
-        BucketWalk walk, ObjectKey key, ObjectEntry entry, CancellationToken token)
+        BucketWalk walk, ObjectKey key, ObjectVersion entry, CancellationToken token)
     {
         var now = await _metadata.FindVersionAsync(walk.Bucket, key, VersionRef.Of(entry), token);
         return now.Error is not (MetadataError.None or MetadataError.NoSuchKey or MetadataError.NoSuchVersion
@@ -230,7 +230,7 @@ public sealed class MappingVerifier
 
         public BlobCheck Check => check;
 
-        public void Count(ObjectEntry entry)
+        public void Count(ObjectVersion entry)
         {
             _names++;
             _bytes += entry.SizeBytes;

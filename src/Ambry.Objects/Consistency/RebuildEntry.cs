@@ -15,7 +15,7 @@ internal enum ETagSource
 }
 
 /// <param name="Entry">Null when the blob could not be read.</param>
-internal readonly record struct RebuiltEntry(RouterError Error, ObjectEntry? Entry, ETagSource ETag);
+internal readonly record struct RebuiltEntry(RouterError Error, ObjectVersion? Entry, ETagSource ETag);
 
 /// <summary>Makes the entry of a name out of its blob. Stateless.</summary>
 internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
@@ -39,7 +39,7 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
             (error, etag, source) = await ComputeETagAsync(blob, properties.SizeBytes, token);
         }
 
-        var entry = new ObjectEntry
+        var entry = new ObjectVersion
         {
             ReferenceId = blobMetadata.ReferenceId,
             Handle = new BlobReference(blob),

@@ -99,7 +99,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
     public void AddBucket(string name, string owner) =>
         _buckets[name] = new RebuiltBucket(name, owner, 0, 0, 0, 0, 0);
 
-    public void CountObject(string bucket, ObjectEntry entry, ETagSource etag)
+    public void CountObject(string bucket, ObjectVersion entry, ETagSource etag)
     {
         var before = _buckets[bucket];
         _buckets[bucket] = before with

@@ -44,7 +44,7 @@ public sealed partial class ModelMetadataStore
             return ValueTask.FromResult(new VersionListPage(MetadataError.None, [.. shown], isTruncated));
         }
 
-        IEnumerable<ObjectEntry> Behind(ObjectKey key)
+        IEnumerable<ObjectVersion> Behind(ObjectKey key)
         {
             var versions = VersionsOf(bucket, key);
             int order = key.Span.SequenceCompareTo(query.KeyMarker.Span);

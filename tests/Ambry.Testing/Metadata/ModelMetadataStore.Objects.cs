@@ -16,7 +16,7 @@ public sealed partial class ModelMetadataStore
             : new ObjectResult(MetadataError.NoSuchVersion, null));
 
     public ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectEntry entry, WriteCondition condition, CancellationToken token) =>
+        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token) =>
         Locked(bucket, () => Commit(bucket, key, entry, condition));
 
     public ValueTask<ObjectResult> DeleteObjectAsync(
@@ -45,7 +45,7 @@ public sealed partial class ModelMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectEntry? entry,
+        ObjectVersion? entry,
         bool absorbs,
         bool keepsTags,
         CancellationToken token) =>
@@ -122,7 +122,7 @@ public sealed partial class ModelMetadataStore
         && tags.All(tag => tag.Name.Length is >= 1 and <= 128 && tag.Value.Length <= 256);
 
     private static MetadataError Judge(
-        WriteCondition condition, ObjectEntry? entry, MetadataError absent = MetadataError.NoSuchKey)
+        WriteCondition condition, ObjectVersion? entry, MetadataError absent = MetadataError.NoSuchKey)
     {
         bool wantsOne = condition.IfMatch is not null
             || condition.IfLastModified is not null
@@ -141,7 +141,7 @@ public sealed partial class ModelMetadataStore
         return fails ? MetadataError.PreconditionFailed : MetadataError.None;
     }
 
-    private ObjectResult Commit(BucketRecord bucket, ObjectKey key, ObjectEntry entry, WriteCondition condition)
+    private ObjectResult Commit(BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition)
     {
         var versions = VersionsOf(bucket, key);
         if (versions.FirstOrDefault() is { } current && current.ReferenceId == entry.ReferenceId)
@@ -185,7 +185,7 @@ public sealed partial class ModelMetadataStore
         }
 
         var error = Judge(condition, current);
-        var entry = new ObjectEntry
+        var entry = new ObjectVersion
         {
             Kind = EntryKind.DeleteMarker,
             ReferenceId = seed.ReferenceId,
@@ -200,7 +200,7 @@ public sealed partial class ModelMetadataStore
             : new ObjectResult(error, null);
     }
 
-    private ObjectEntry Install(BucketRecord bucket, ObjectKey key, ObjectEntry entry)
+    private ObjectVersion Install(BucketRecord bucket, ObjectKey key, ObjectVersion entry)
     {
         bool isNull = ModeOf(bucket) != VersioningMode.Enabled;
         var installed = entry with { Version = ++_clock, IsNull = isNull };

@@ -10,7 +10,11 @@ public sealed partial class ModelMetadataStore
     private ulong _lastSequence;
 
     public ValueTask<MetadataError> AddReferenceAsync(
-        BucketRecord sourceBucket, ObjectKey sourceKey, ObjectEntry source, Guid newReference, CancellationToken token)
+        BucketRecord sourceBucket,
+        ObjectKey sourceKey,
+        ObjectVersion source,
+        Guid newReference,
+        CancellationToken token)
     {
         lock (_gate)
         {
@@ -138,7 +142,7 @@ public sealed partial class ModelMetadataStore
             .Where(version => version.Kind == EntryKind.Object)
             .Select(version => version.Handle.Id);
 
-    private void LetGo(ObjectEntry entry)
+    private void LetGo(ObjectVersion entry)
     {
         if (entry.Kind == EntryKind.DeleteMarker)
         {

@@ -90,7 +90,7 @@ public sealed partial class ModelMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectEntry entry,
+        ObjectVersion entry,
         WriteCondition condition,
         CancellationToken token) =>
         Locked(bucket, () =>

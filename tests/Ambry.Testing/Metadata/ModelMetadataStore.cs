@@ -10,7 +10,7 @@ public sealed partial class ModelMetadataStore(int shardCount, int defaultWidth)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, BucketRecord> _buckets = new(StringComparer.Ordinal);
-    private readonly Dictionary<(BucketId Bucket, ObjectKey Key), List<ObjectEntry>> _versions = [];
+    private readonly Dictionary<(BucketId Bucket, ObjectKey Key), List<ObjectVersion>> _versions = [];
     private ulong _clock;
     private uint _lastBucket;
 
@@ -133,10 +133,10 @@ public sealed partial class ModelMetadataStore(int shardCount, int defaultWidth)
         _buckets.TryGetValue(bucket.Name, out var present) && present.Id == bucket.Id;
 
     /// <summary>Newest first; empty when there are none.</summary>
-    private List<ObjectEntry> VersionsOf(BucketRecord bucket, ObjectKey key) =>
+    private List<ObjectVersion> VersionsOf(BucketRecord bucket, ObjectKey key) =>
         _versions.GetValueOrDefault((bucket.Id, key)) ?? [];
 
-    private void Keep(BucketRecord bucket, ObjectKey key, List<ObjectEntry> versions)
+    private void Keep(BucketRecord bucket, ObjectKey key, List<ObjectVersion> versions)
     {
         if (versions.Count == 0)
         {

@@ -45,7 +45,7 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         inner.FindObjectAsync(bucket, key, token);
 
     public ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectEntry entry, WriteCondition condition, CancellationToken token) =>
+        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token) =>
         ChangeAsync(
             nameof(CommitObjectAsync), () => inner.CommitObjectAsync(bucket, key, entry, condition, token));
 
@@ -70,7 +70,7 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectEntry? entry,
+        ObjectVersion? entry,
         bool absorbs,
         bool keepsTags,
         CancellationToken token) =>
@@ -122,7 +122,7 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectEntry entry,
+        ObjectVersion entry,
         WriteCondition condition,
         CancellationToken token) =>
         ChangeAsync(
@@ -132,7 +132,7 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
     public ValueTask<MetadataError> AddReferenceAsync(
         BucketRecord sourceBucket,
         ObjectKey sourceKey,
-        ObjectEntry source,
+        ObjectVersion source,
         Guid newReference,
         CancellationToken token) =>
         ChangeAsync(

@@ -94,7 +94,7 @@ public sealed class CommandCodecTests
         Should.Throw<ArgumentException>(
             () => Encode(MetadataSamples.Key("k"), samples.Entry(new string('x', RecordLimits.TextBytes + 1))));
 
-        static byte[] Encode(ObjectKey key, ObjectEntry entry) =>
+        static byte[] Encode(ObjectKey key, ObjectVersion entry) =>
             CommandCodec.Encode(new CommitObjectCommand(new BucketId(1), key, entry, default));
     }
 
@@ -137,14 +137,14 @@ public sealed class CommandCodecTests
     {
         var samples = new MetadataSamples(7);
         var fields = samples.Entry() with { Fields = [new EntryField(2, default), new EntryField(2, default)] };
-        Should.Throw<ArgumentException>(() => EntryCodec.Encode(fields));
+        Should.Throw<ArgumentException>(() => VersionCodec.Encode(fields));
     }
 
     private static CodecSample Sample(string name) => Samples().Single(sample => sample.Name == name);
 
     private static byte[]? Reencode(CodecSample sample, byte[] bytes) => sample.Reencode(bytes);
 
-    private static Command[] Commands(MetadataSamples samples, ObjectEntry tagged)
+    private static Command[] Commands(MetadataSamples samples, ObjectVersion tagged)
     {
         var bucket = new BucketId(300);
         var key = MetadataSamples.Key("ключ/\u0001");
@@ -209,8 +209,8 @@ public sealed class CommandCodecTests
 
         yield return new CodecSample(
             "entry",
-            EntryCodec.Encode(tagged),
-            b => EntryCodec.TryDecode(b, out var r) ? EntryCodec.Encode(r) : null);
+            VersionCodec.Encode(tagged),
+            b => VersionCodec.TryDecode(b, out var r) ? VersionCodec.Encode(r) : null);
         yield return new CodecSample(
             "upload",
             UploadCodec.Encode(upload),
@@ -225,8 +225,8 @@ public sealed class CommandCodecTests
             b => BucketCodec.TryDecode(b, out var r) ? BucketCodec.Encode(r) : null);
         yield return new CodecSample(
             "delete marker",
-            EntryCodec.Encode(ObjectEntry.Marker(marker) with { Version = 3 }),
-            b => EntryCodec.TryDecode(b, out var r) ? EntryCodec.Encode(r) : null);
+            VersionCodec.Encode(ObjectVersion.Marker(marker) with { Version = 3 }),
+            b => VersionCodec.TryDecode(b, out var r) ? VersionCodec.Encode(r) : null);
         yield return new CodecSample(
             "setting",
             SettingCodec.Encode(new Setting("map", 5, new byte[] { 1 })),

@@ -16,7 +16,7 @@ public sealed class DeletedNamesTests
     {
         await using var store = InMemoryMetadataStore.Create(new MetadataOptions { ShardCount = 1 });
         var bucket = await VersionedAsync(store);
-        int count = NameLister.LooksMax + 100;
+        int count = KeyLister.LooksMax + 100;
         for (int i = 0; i < count; i++)
         {
             await DeleteAsync(store, bucket, $"gone/{i:D6}", i);

@@ -18,12 +18,12 @@ public sealed class LargeEntryTests
     public void A_listing_gets_what_it_shows_and_no_parts()
     {
         var entry = Entry(parts: 2000);
-        byte[] stored = EntryCodec.Encode(entry);
-        var listed = EntryCodec.ForListing(stored);
+        byte[] stored = VersionCodec.Encode(entry);
+        var listed = VersionCodec.ForListing(stored);
         listed.Length.ShouldBeLessThan(400);
         stored.Length.ShouldBeGreaterThan(20_000);
 
-        EntryCodec.TryDecode(listed.Span, out var read).ShouldBeTrue();
+        VersionCodec.TryDecode(listed.Span, out var read).ShouldBeTrue();
         read.ShouldBe(entry with
         {
             Headers = read.Headers,
@@ -42,12 +42,12 @@ public sealed class LargeEntryTests
     [Fact]
     public void What_is_cut_short_is_left_to_others()
     {
-        byte[] stored = EntryCodec.Encode(Entry(parts: 3));
+        byte[] stored = VersionCodec.Encode(Entry(parts: 3));
         for (int length = 0; length < stored.Length; length++)
         {
             var cut = stored.AsMemory(0, length);
-            var listed = EntryCodec.ForListing(cut);
-            (listed.Equals(cut) || EntryCodec.TryDecode(listed.Span, out _)).ShouldBeTrue();
+            var listed = VersionCodec.ForListing(cut);
+            (listed.Equals(cut) || VersionCodec.TryDecode(listed.Span, out _)).ShouldBeTrue();
         }
     }
 
@@ -55,27 +55,27 @@ public sealed class LargeEntryTests
     public void Parts_are_decoded_when_somebody_looks()
     {
         var entry = Entry(parts: 2000);
-        byte[] stored = EntryCodec.Encode(entry);
-        EntryCodec.TryDecode(stored, out _).ShouldBeTrue();
+        byte[] stored = VersionCodec.Encode(entry);
+        VersionCodec.TryDecode(stored, out _).ShouldBeTrue();
         long before = GC.GetAllocatedBytesForCurrentThread();
-        EntryCodec.TryDecode(stored, out var read).ShouldBeTrue();
+        VersionCodec.TryDecode(stored, out var read).ShouldBeTrue();
         read.Parts.Count.ShouldBe(2000);
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(stored.Length + 4096);
         read.Parts.ShouldBe(entry.Parts);
-        EntryCodec.Encode(read).ShouldBe(stored);
+        VersionCodec.Encode(read).ShouldBe(stored);
     }
 
     [Fact]
     public void A_look_up_does_not_copy_the_parts()
     {
         var entry = Entry(parts: 10_000);
-        byte[] stored = EntryCodec.Encode(entry);
+        byte[] stored = VersionCodec.Encode(entry);
         StoredValues.Entry(stored);
         long before = GC.GetAllocatedBytesForCurrentThread();
         var read = StoredValues.Entry(stored);
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(4096);
         read.Parts.ShouldBe(entry.Parts);
-        EntryCodec.Encode(read).ShouldBe(stored);
+        VersionCodec.Encode(read).ShouldBe(stored);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class LargeEntryTests
                     .Select(number => new PartSummary(number, size + random.Next(9), checksum)));
             }
 
-            var read = StoredValues.Entry(EntryCodec.Encode(Entry(parts: 0) with { Parts = parts }));
+            var read = StoredValues.Entry(VersionCodec.Encode(Entry(parts: 0) with { Parts = parts }));
             read.Parts.SequenceEqual(parts).ShouldBeTrue($"seed {seed}");
         }
     }
@@ -102,11 +102,11 @@ public sealed class LargeEntryTests
     public void Decoding_in_place_refuses_every_prefix()
     {
         PartSummary[] parts = [new(1, 0, null), new(200, 1L << 32, new string('c', 200)), new(10_000, 1, "")];
-        byte[] stored = EntryCodec.Encode(Entry(parts: 0) with { Parts = parts });
+        byte[] stored = VersionCodec.Encode(Entry(parts: 0) with { Parts = parts });
         StoredValues.Entry(stored).Parts.ShouldBe(parts);
         for (int length = 0; length < stored.Length; length++)
         {
-            EntryCodec.TryDecodeInPlace(stored.AsMemory(0, length), out _).ShouldBeFalse();
+            VersionCodec.TryDecodeInPlace(stored.AsMemory(0, length), out _).ShouldBeFalse();
         }
     }
 
@@ -150,7 +150,7 @@ public sealed class LargeEntryTests
         return machine.ApplyAsync(index, batch, default);
     }
 
-    private static ObjectEntry Entry(int parts) => new MetadataSamples(1).FullEntry(OwningKey) with
+    private static ObjectVersion Entry(int parts) => new MetadataSamples(1).FullEntry(OwningKey) with
     {
         Parts =
         [

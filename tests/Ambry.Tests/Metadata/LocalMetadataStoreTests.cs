@@ -242,14 +242,14 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         await _store!.Shards[0].SubmitWithRetryAsync(Ambry.Metadata.Commands.CommandCodec.Encode(mark));
     }
 
-    private async Task<Dictionary<string, ObjectEntry>> FillAsync()
+    private async Task<Dictionary<string, ObjectVersion>> FillAsync()
     {
         var keys = Enumerable.Range(0, 60).Select(i => $"k{i}").ToList();
         var entries = await Task.WhenAll(keys.Select(key => CommitAsync(key, $"etag-{key}")));
         return keys.Zip(entries).ToDictionary(pair => pair.First, pair => pair.Second);
     }
 
-    private async Task ExpectAsync(Dictionary<string, ObjectEntry> kept)
+    private async Task ExpectAsync(Dictionary<string, ObjectVersion> kept)
     {
         (await Store.FindBucketAsync("bucket", Token)).ShouldBe(Bucket);
         foreach (var (key, entry) in kept)

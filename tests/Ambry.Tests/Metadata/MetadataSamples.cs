@@ -22,7 +22,7 @@ internal sealed class MetadataSamples(int seed)
 
     public BlobId Blob() => new(new DataCenterId(1), 2, 3, new PartitionId(4), BlobKind.Simple, Id());
 
-    public ObjectEntry Entry(string etag = "e", BlobReference? handle = null) => new()
+    public ObjectVersion Entry(string etag = "e", BlobReference? handle = null) => new()
     {
         ReferenceId = Id(),
         Handle = handle ?? new BlobReference(Blob()),
@@ -32,7 +32,7 @@ internal sealed class MetadataSamples(int seed)
         Owner = "owner",
     };
 
-    public ObjectEntry FullEntry(BucketRecord owningKey) => Entry("etag-2") with
+    public ObjectVersion FullEntry(BucketRecord owningKey) => Entry("etag-2") with
     {
         Handle = new BlobReference(Blob(), new OwningKey(owningKey, Key("first"), Id())),
         Version = 77,

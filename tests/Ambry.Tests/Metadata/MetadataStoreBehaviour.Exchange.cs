@@ -84,6 +84,6 @@ public abstract partial class MetadataStoreBehaviour
     }
 
     private ValueTask<ObjectResult> ExchangeAsync(
-        string key, Guid present, ObjectEntry? entry, bool absorbs = false, bool keepsTags = false) =>
+        string key, Guid present, ObjectVersion? entry, bool absorbs = false, bool keepsTags = false) =>
         Store.ExchangeObjectAsync(Bucket, MetadataSamples.Key(key), present, entry, absorbs, keepsTags, Token);
 }

@@ -149,7 +149,7 @@ public abstract partial class MetadataStoreBehaviour
     }
 
     /// <summary>As a copy is made: a holder first, then the name.</summary>
-    private static async Task<string> CopyAsync(Side side, ObjectKey from, ObjectKey to, int pick, ObjectEntry entry)
+    private static async Task<string> CopyAsync(Side side, ObjectKey from, ObjectKey to, int pick, ObjectVersion entry)
     {
         var found = await side.Store.FindVersionAsync(side.Bucket, from, await side.PickAsync(from, pick), Token);
         if (found.Entry is not { Kind: EntryKind.Object } source)
@@ -164,7 +164,7 @@ public abstract partial class MetadataStoreBehaviour
     }
 
     private static async Task<string> EndUploadAsync(
-        Side side, int pick, ObjectEntry entry, WriteCondition condition)
+        Side side, int pick, ObjectVersion entry, WriteCondition condition)
     {
         if (await side.UploadAsync(pick) is not { } upload)
         {
@@ -213,7 +213,7 @@ public abstract partial class MetadataStoreBehaviour
 
     private static string Show(ObjectResult result) => $"{result.Error} {Show(result.Entry)}";
 
-    private static string Show(ObjectEntry? entry) => entry is null
+    private static string Show(ObjectVersion? entry) => entry is null
         ? "-"
         : $"{entry.Kind} {entry.IsNull} {entry.ReferenceId} {entry.Handle.Id} {entry.ETag} {entry.UploadId} "
             + string.Join(',', entry.Tags.Select(tag => tag.Name));

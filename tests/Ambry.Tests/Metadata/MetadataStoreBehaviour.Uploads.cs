@@ -159,7 +159,7 @@ public abstract partial class MetadataStoreBehaviour
     private ValueTask<ObjectResult> CompleteAsync(
         UploadRecord upload,
         IReadOnlyList<PartRecord> parts,
-        ObjectEntry? entry = null,
+        ObjectVersion? entry = null,
         WriteCondition condition = default) =>
         Store.CompleteUploadAsync(Bucket, upload.Key, upload.Id, parts, entry ?? _samples.Entry(), condition, Token);
 

@@ -204,7 +204,7 @@ public abstract partial class MetadataStoreBehaviour
     {
         await CommitAsync("k", "null");
         await SetModeAsync(VersioningMode.Enabled);
-        var entries = new List<ObjectEntry>();
+        var entries = new List<ObjectVersion>();
         for (int i = 0; i < 4; i++)
         {
             entries.Add(await CommitAsync("k", $"{i}"));
@@ -372,7 +372,7 @@ public abstract partial class MetadataStoreBehaviour
         return [.. page.Items.Select(item => Encoding.UTF8.GetString(item.Key.Span) + Show(item.Entry, item.IsLatest))];
     }
 
-    private static string Show(ObjectEntry? entry, bool isLatest) => entry is null
+    private static string Show(ObjectVersion? entry, bool isLatest) => entry is null
         ? ""
         : (entry.Kind == EntryKind.DeleteMarker ? " -" : $" {entry.ETag}")
             + (entry.IsNull ? " null" : "")

@@ -149,7 +149,7 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         (await QueueAsync()).ShouldBe(items.Skip(5));
     }
 
-    private protected static byte[] Bytes(ObjectEntry entry) => Ambry.Metadata.Codec.EntryCodec.Encode(entry);
+    private protected static byte[] Bytes(ObjectVersion entry) => Ambry.Metadata.Codec.VersionCodec.Encode(entry);
 
     private protected async Task<BucketRecord> CreateBucketAsync(string name, int width = 0)
     {
@@ -158,7 +158,7 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         return result.Bucket!;
     }
 
-    private protected async Task<ObjectEntry> CommitAsync(string key, string etag = "e", BlobReference? handle = null)
+    private protected async Task<ObjectVersion> CommitAsync(string key, string etag = "e", BlobReference? handle = null)
     {
         var result = await Store.CommitObjectAsync(
             Bucket, MetadataSamples.Key(key), _samples.Entry(etag, handle), default, Token);

@@ -146,7 +146,7 @@ public sealed class RestoredMappingTests(ITestOutputHelper output)
         return [.. (await NamesAsync(world)).Keys.Except(broken)];
     }
 
-    private static async Task<Dictionary<Name, ObjectEntry>> NamesAsync(ObjectsWorld world)
+    private static async Task<Dictionary<Name, ObjectVersion>> NamesAsync(ObjectsWorld world)
     {
         var bucket = await world.Metadata.FindBucketAsync(ObjectsWorld.Bucket, default);
         var page = await world.Metadata.ListVersionsAsync(

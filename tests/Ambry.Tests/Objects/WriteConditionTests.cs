@@ -26,11 +26,11 @@ public sealed class WriteConditionTests
     public void A_condition_is_compared_with_the_current_etag(
         string? match, string? noneMatch, string? current, ObjectError expected)
     {
-        var decided = EntryTranslation.ToRecord(new ObjectCondition(match, noneMatch)).Check(Entry(current));
+        var decided = VersionTranslation.ToRecord(new ObjectCondition(match, noneMatch)).Check(Entry(current));
         ObjectErrorMap.From(decided).ShouldBe(expected);
     }
 
-    private static ObjectEntry? Entry(string? etag) => etag is null ? null : new ObjectEntry
+    private static ObjectVersion? Entry(string? etag) => etag is null ? null : new ObjectVersion
     {
         ReferenceId = Guid.Empty,
         Handle = new BlobReference(default(BlobId)),

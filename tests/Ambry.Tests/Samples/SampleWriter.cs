@@ -60,7 +60,7 @@ internal static class SampleWriter
         BucketResult bucket = await mapping.CreateBucketAsync("samples", "o", "r", 0, SampleBlob.CreatedAt, NoToken);
         foreach (int number in Enumerable.Range(0, SamplesV1.MappingKeys).Append(0))
         {
-            ObjectEntry entry = samples.Entry(ETag(number));
+            ObjectVersion entry = samples.Entry(ETag(number));
             (await mapping.CommitObjectAsync(bucket.Bucket!, Key(number), entry, default, NoToken)).Error
                 .ShouldBe(MetadataError.None);
         }

@@ -28,10 +28,10 @@ internal static class MappingKeys
     /// <summary>Goes through all numbers below a count, each once, in no order that a tree would like.</summary>
     public static long Scatter(long step, long count) => (long)((ulong)step * 2_654_435_761UL % (ulong)count);
 
-    public static ObjectEntry Entry(long number)
+    public static ObjectVersion Entry(long number)
     {
         var id = IdOf(number);
-        return new ObjectEntry
+        return new ObjectVersion
         {
             ReferenceId = id,
             Handle = new BlobReference(new BlobId(new(1), 1, 1, new PartitionId(1), BlobKind.Simple, id)),

@@ -62,7 +62,7 @@ internal static class MappingLoad
             var key = MappingKeys.Of(number);
             int shard = SlotMap.ShardOf(bucket, key, store.ShardCount);
             var entry = MappingKeys.Entry(number) with { Version = (ulong)number };
-            waiting[shard].Add(new ShardChange(StateKeys.Object(bucket.Id, key), EntryCodec.Encode(entry)));
+            waiting[shard].Add(new ShardChange(StateKeys.Object(bucket.Id, key), VersionCodec.Encode(entry)));
             if (waiting[shard].Count == BulkNames)
             {
                 await HandOverAsync(store, shard, waiting[shard], token);

@@ -50,7 +50,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
             model.Fill(200);
             var range = model.RandomRange() with { After = default, WithVersions = false };
             var all = new List<(string, bool)>();
-            ListedNames page;
+            ListedKeys page;
             do
             {
                 page = await BucketLister.ListAsync(model.Shards, range, random.Next(1, 30), None);
@@ -145,7 +145,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         }
     }
 
-    private static List<(string Name, bool IsPrefix)> Shown(ListedNames listed) =>
+    private static List<(string Name, bool IsPrefix)> Shown(ListedKeys listed) =>
         listed.Names.ConvertAll(name => (Convert.ToHexString(name.Name), name.Row.Value is null));
 
     /// <summary>Every page whole and at once.</summary>

@@ -48,7 +48,7 @@ internal sealed class ChangingVersions(Random random) : IShard, IShardState
     {
         _isListed = true;
         int bytesMax = random.Next(2) == 0 ? 1 : 2000;
-        return await NameLister.ListAsync(this, (NamesQuery)query, bytesMax, token);
+        return await KeyLister.ListAsync(this, (KeysQuery)query, bytesMax, token);
     }
 
     public async ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token)

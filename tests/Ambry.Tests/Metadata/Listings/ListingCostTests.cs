@@ -16,10 +16,10 @@ namespace Ambry.Tests.Metadata.Listings;
 public sealed class ListingCostTests
 {
     private static readonly BucketId Bucket = new(7);
-    private static readonly ObjectEntry Live = new MetadataSamples(1).Entry();
-    private static readonly ObjectEntry Marker = Live with { Kind = EntryKind.DeleteMarker };
+    private static readonly ObjectVersion Live = new MetadataSamples(1).Entry();
+    private static readonly ObjectVersion Marker = Live with { Kind = EntryKind.DeleteMarker };
 
-    private static readonly ObjectEntry Large = Live with
+    private static readonly ObjectVersion Large = Live with
     {
         Parts = [.. Enumerable.Range(1, 5000).Select(number => new PartSummary(number, 8 << 20, "AAAAAA=="))],
     };
@@ -90,21 +90,21 @@ public sealed class ListingCostTests
         page.Items.SkipLast(1).Sum(item => item.Value.Length).ShouldBeInRange(1, PageScan.BytesMax);
     }
 
-    private static ShardChange Change(int key, ObjectEntry? entry) => new(
+    private static ShardChange Change(int key, ObjectVersion? entry) => new(
         StateKeys.Object(Bucket, MetadataSamples.Key($"{key:D6}")),
-        entry is null ? default(ReadOnlyMemory<byte>?) : EntryCodec.Encode(entry with { Version = (ulong)key }));
+        entry is null ? default(ReadOnlyMemory<byte>?) : VersionCodec.Encode(entry with { Version = (ulong)key }));
 
-    private static async Task<List<ObjectEntry>> ListAsync(ShardEngine engine, bool withVersions = false)
+    private static async Task<List<ObjectVersion>> ListAsync(ShardEngine engine, bool withVersions = false)
     {
         byte[] from = StateKeys.BucketPrefix(StateKeys.ObjectTable, Bucket);
-        var query = new NamesQuery(
+        var query = new KeysQuery(
             StateKeys.ObjectTable, Bucket, from, StateKeys.Successor(from), 0, default, withVersions, 5000);
-        var page = await NameLister.ListAsync(engine, query, ShardQueries.AnswerBytesMax, default);
+        var page = await KeyLister.ListAsync(engine, query, ShardQueries.AnswerBytesMax, default);
         page.IsTruncated.ShouldBeFalse();
         return [.. page.Rows.Select(row => StoredValues.Entry(row.Value!.Value))];
     }
 
-    private async Task<ShardEngine> FillAsync(int keys, Func<int, ObjectEntry> entryOf)
+    private async Task<ShardEngine> FillAsync(int keys, Func<int, ObjectVersion> entryOf)
     {
         var engine = await _model.OpenAsync();
         _model.Apply(engine, [.. Enumerable.Range(0, keys).Select(key => Change(key, entryOf(key)))]);

@@ -35,7 +35,7 @@ internal sealed class PagedShard(int number, Random random) : IShard
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token)
     {
-        var names = (NamesQuery)query;
+        var names = (KeysQuery)query;
         int bytesMax;
         int kind;
         lock (_gate)
@@ -52,7 +52,7 @@ internal sealed class PagedShard(int number, Random random) : IShard
 
         return Error != MetadataError.None ? ShardPage.Refused(Error)
             : kind == 9 ? new ShardPage(MetadataError.None, [], IsTruncated: true)
-            : await NameLister.ListAsync(State, names, bytesMax, token);
+            : await KeyLister.ListAsync(State, names, bytesMax, token);
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

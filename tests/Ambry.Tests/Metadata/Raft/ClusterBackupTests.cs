@@ -20,7 +20,7 @@ public sealed class ClusterBackupTests
     {
         byte[] backup;
         BucketRecord bucket;
-        ObjectEntry last;
+        ObjectVersion last;
         await using (var cluster = new MappingCluster(shards: 2))
         {
             await cluster.OpenAllAsync(3);
@@ -76,7 +76,7 @@ public sealed class ClusterBackupTests
             },
             None);
 
-    private static async Task ShouldHaveAsync(IMetadataStore store, BucketRecord bucket, ObjectEntry last)
+    private static async Task ShouldHaveAsync(IMetadataStore store, BucketRecord bucket, ObjectVersion last)
     {
         (await store.FindBucketAsync("bucket", None))!.Id.ShouldBe(bucket.Id);
         var found = await store.FindObjectAsync(bucket, MetadataSamples.Key("last"), None);

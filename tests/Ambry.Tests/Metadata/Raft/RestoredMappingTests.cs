@@ -49,7 +49,7 @@ public sealed class RestoredMappingTests
     }
 
     /// <summary>A folder of a single process where the first member will be.</summary>
-    private static async Task<(BucketRecord Bucket, ObjectEntry Last)> MakeAsync(
+    private static async Task<(BucketRecord Bucket, ObjectVersion Last)> MakeAsync(
         MappingCluster cluster, bool isRestored)
     {
         var disk = isRestored ? new SimDisk() : cluster.DiskOf(One);

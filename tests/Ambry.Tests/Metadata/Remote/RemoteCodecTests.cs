@@ -125,7 +125,7 @@ public sealed class RemoteCodecTests
             new GetQuery(null, new byte[] { 1, 2 }),
             new GetQuery(bucket, new byte[] { 1 }),
             new ScanQuery(bucket, new byte[] { 1 }, ReadOnlyMemory<byte>.Empty, 1000),
-            new NamesQuery(
+            new KeysQuery(
                 0x10, bucket, new byte[] { 1 }, new byte[] { 2 }, 3, new byte[] { 0x2F }, WithVersions: true, 1001),
             new VersionQuery(bucket, key, 1UL << 60),
             new VersionQuery(bucket, key, null),

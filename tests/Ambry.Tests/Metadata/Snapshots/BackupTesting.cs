@@ -79,8 +79,8 @@ internal static class BackupTesting
         return made.Bucket!;
     }
 
-    public static async Task<ObjectEntry> CommitAsync(
-        IMetadataStore store, BucketRecord bucket, ObjectKey key, ObjectEntry entry)
+    public static async Task<ObjectVersion> CommitAsync(
+        IMetadataStore store, BucketRecord bucket, ObjectKey key, ObjectVersion entry)
     {
         var committed = await store.CommitObjectAsync(bucket, key, entry, default, CancellationToken.None);
         committed.Error.ShouldBe(MetadataError.None);

@@ -82,7 +82,7 @@ public sealed class MappingBackupTests(ITestOutputHelper output)
         var bucket = await BackupTesting.FillAsync(first, first.Settings, 7, 1500);
         var before = await FindAllAsync(first, bucket);
         using var stop = new CancellationTokenSource();
-        var written = new List<ObjectEntry>();
+        var written = new List<ObjectVersion>();
         var writer = Task.Run(async () =>
         {
             var samples = new MetadataSamples(99);
@@ -146,10 +146,10 @@ public sealed class MappingBackupTests(ITestOutputHelper output)
         summary.NewestIndex.ShouldBe(11);
     }
 
-    private static async Task<Dictionary<ObjectKey, ObjectEntry>> FindAllAsync(
+    private static async Task<Dictionary<ObjectKey, ObjectVersion>> FindAllAsync(
         LocalMetadataStore store, BucketRecord bucket)
     {
-        var all = new Dictionary<ObjectKey, ObjectEntry>();
+        var all = new Dictionary<ObjectKey, ObjectVersion>();
         foreach (string prefix in (string[])["k", "beside"])
         {
             int misses = 0;

@@ -129,7 +129,7 @@ public sealed class ReferenceRepairTests
         deleted.Intersect(sources.Select(source => source.Handle.Id)).ShouldBeEmpty();
         deleted.Intersect(uploads.Select(upload => upload.Part.Blob)).ShouldBeEmpty();
 
-        ObjectEntry Composite()
+        ObjectVersion Composite()
         {
             var blob = _samples.Blob();
             return _samples.Entry("composite", new BlobReference(new BlobId(
@@ -141,10 +141,10 @@ public sealed class ReferenceRepairTests
 
     private static ObjectKey Copy(int i) => MetadataSamples.Key($"copy-{i}");
 
-    private async Task<(BucketRecord Bucket, List<ObjectEntry> Sources)> FillAsync(LocalMetadataStore store)
+    private async Task<(BucketRecord Bucket, List<ObjectVersion> Sources)> FillAsync(LocalMetadataStore store)
     {
         var bucket = await BackupTesting.BucketAsync(store, "bucket");
-        var sources = new List<ObjectEntry>();
+        var sources = new List<ObjectVersion>();
         for (int i = 0; i < Count; i++)
         {
             sources.Add(await BackupTesting.CommitAsync(store, bucket, Source(i), _samples.Entry()));
@@ -173,7 +173,7 @@ public sealed class ReferenceRepairTests
         }
     }
 
-    private async Task CopyAsync(LocalMetadataStore store, BucketRecord bucket, int i, ObjectEntry source)
+    private async Task CopyAsync(LocalMetadataStore store, BucketRecord bucket, int i, ObjectVersion source)
     {
         var owningKey = new OwningKey(bucket, Source(i), source.ReferenceId);
         var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, owningKey));

@@ -3,12 +3,12 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Codec;
 
 /// <summary>Versions of names; docs/formats.md, "Mapping: keys and values of a shard".</summary>
-internal static class EntryCodec
+internal static class VersionCodec
 {
     // Version 1 is reserved: data older than format 1 has it.
     private const byte Version = 2;
 
-    public static byte[] Encode(ObjectEntry entry)
+    public static byte[] Encode(ObjectVersion entry)
     {
         var writer = new RecordWriter();
         writer.Byte(Version);
@@ -16,7 +16,7 @@ internal static class EntryCodec
         return writer.ToArray();
     }
 
-    public static bool TryDecode(ReadOnlySpan<byte> source, out ObjectEntry entry)
+    public static bool TryDecode(ReadOnlySpan<byte> source, out ObjectVersion entry)
     {
         var reader = new RecordReader(source);
         reader.Version(Version);
@@ -26,7 +26,7 @@ internal static class EntryCodec
 
     /// <summary>Decodes without copying or decoding the parts. The entry refers to the bytes, which must not change.
     /// </summary>
-    public static bool TryDecodeInPlace(ReadOnlyMemory<byte> stored, out ObjectEntry entry)
+    public static bool TryDecodeInPlace(ReadOnlyMemory<byte> stored, out ObjectVersion entry)
     {
         var reader = new RecordReader(stored.Span);
         reader.Version(Version);
@@ -118,7 +118,7 @@ internal static class EntryCodec
     }
 
     /// <exception cref="ArgumentException">A field is out of its bounds.</exception>
-    public static void Write(RecordWriter writer, ObjectEntry entry)
+    public static void Write(RecordWriter writer, ObjectVersion entry)
     {
         writer.Byte((byte)entry.Kind);
         writer.Number(entry.Version);
@@ -147,17 +147,17 @@ internal static class EntryCodec
         FieldCodec.WriteFields(writer, entry.Fields);
     }
 
-    public static ObjectEntry Read(ref RecordReader reader) =>
+    public static ObjectVersion Read(ref RecordReader reader) =>
         Read(ref reader, ReadKind(ref reader), stored: default);
 
     // In the order of the fields. Made in one go: every look-up and every row of a listing comes by here.
-    private static ObjectEntry Read(
+    private static ObjectVersion Read(
         ref RecordReader reader, EntryKind kind, ReadOnlyMemory<byte> stored) => new()
         {
             Kind = kind,
             Version = reader.Number(),
             ReferenceId = reader.Id(),
-            Handle = kind == EntryKind.Object ? FieldCodec.ReadBlobReference(ref reader) : ObjectEntry.NoBlob,
+            Handle = kind == EntryKind.Object ? FieldCodec.ReadBlobReference(ref reader) : ObjectVersion.NoBlob,
             SizeBytes = reader.NumberUpTo(long.MaxValue),
             ETag = reader.Text(),
             LastModified = reader.Time(),

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Ambry.Tests.Objects;
 
-public sealed class EntryTranslationTests
+public sealed class VersionTranslationTests
 {
     private static readonly BucketRecord Bucket = new(new BucketId(3), "b", MetadataSamples.Time, "o", "r", 1);
 
@@ -17,16 +17,16 @@ public sealed class EntryTranslationTests
     {
         var entry = _samples.FullEntry(Bucket) with { Tags = [new NameValue("t", "ü")] };
 
-        var stored = EntryTranslation.ToStored(ObjectsWorld.Path("k"), Bucket, entry);
+        var stored = VersionTranslation.ToStored(ObjectsWorld.Path("k"), Bucket, entry);
 
         stored.SizeBytes.ShouldBe(entry.SizeBytes);
         stored.ETag.ShouldBe(entry.ETag);
         stored.LastModified.ShouldBe(entry.LastModified);
         stored.Owner.ShouldBe(entry.Owner);
-        EntryTranslation.ToRecords(stored.Headers).ShouldBe(entry.Headers);
-        EntryTranslation.ToRecords(stored.UserMetadata).ShouldBe(entry.UserMetadata);
-        EntryTranslation.ToRecords(stored.Tags).ShouldBe(entry.Tags);
-        EntryTranslation.ToRecord(stored.Checksum).ShouldBe(entry.Checksum);
+        VersionTranslation.ToRecords(stored.Headers).ShouldBe(entry.Headers);
+        VersionTranslation.ToRecords(stored.UserMetadata).ShouldBe(entry.UserMetadata);
+        VersionTranslation.ToRecords(stored.Tags).ShouldBe(entry.Tags);
+        VersionTranslation.ToRecord(stored.Checksum).ShouldBe(entry.Checksum);
         stored.Parts.Select(part => new PartSummary(part.Number, part.SizeBytes, part.Checksum)).ShouldBe(entry.Parts);
         stored.Entry.ShouldBeSameAs(entry);
     }
@@ -34,7 +34,7 @@ public sealed class EntryTranslationTests
     [Fact]
     public void What_is_absent_stays_absent()
     {
-        var stored = EntryTranslation.ToStored(ObjectsWorld.Path("k"), Bucket, _samples.Entry());
+        var stored = VersionTranslation.ToStored(ObjectsWorld.Path("k"), Bucket, _samples.Entry());
 
         stored.Checksum.ShouldBeNull();
         stored.Headers.ShouldBeEmpty();
@@ -43,7 +43,7 @@ public sealed class EntryTranslationTests
         stored.Tags.ShouldBeEmpty();
         stored.VersionId.ShouldBeNull();
         stored.IsDeleteMarker.ShouldBeFalse();
-        EntryTranslation.ToRecord((StoredChecksum?)null).ShouldBeNull();
+        VersionTranslation.ToRecord((StoredChecksum?)null).ShouldBeNull();
     }
 
     [Fact]
@@ -56,22 +56,22 @@ public sealed class EntryTranslationTests
             "tag",
             MetadataSamples.Time,
             [new ObjectChecksum("SHA256", "AA==", IsComposite: false)]);
-        var shown = EntryTranslation.ToStored(part);
+        var shown = VersionTranslation.ToStored(part);
         shown.ShouldBe(new StoredPart(7, 8, "tag", MetadataSamples.Time, shown.Checksums) { Record = part });
         shown.Checksums.ShouldBe([new StoredChecksum("SHA256", "AA==")]);
 
         var record = _samples.Upload("k") with { ChecksumAlgorithm = "CRC32", ChecksumIsComposite = true };
-        var upload = EntryTranslation.ToUpload("b", record);
+        var upload = VersionTranslation.ToUpload("b", record);
         upload.UploadId.ShouldBe(UploadIds.Format(record.Id));
         (upload.Path.Bucket.Name, upload.Owner, upload.InitiatedAt).ShouldBe(("b", record.Owner, record.InitiatedAt));
         (upload.ChecksumAlgorithm, upload.ChecksumIsComposite).ShouldBe(("CRC32", true));
 
-        var bucket = EntryTranslation.ToBucket(Bucket);
+        var bucket = VersionTranslation.ToBucket(Bucket);
         (bucket.Name, bucket.CreatedAt, bucket.Owner, bucket.Region).ShouldBe(("b", MetadataSamples.Time, "o", "r"));
         bucket.KeepsVersions.ShouldBeNull();
     }
 
     [Fact]
     public void A_condition_keeps_both_its_sides() =>
-        EntryTranslation.ToRecord(new ObjectCondition("a", "b")).ShouldBe(new WriteCondition("a", "b"));
+        VersionTranslation.ToRecord(new ObjectCondition("a", "b")).ShouldBe(new WriteCondition("a", "b"));
 }

@@ -9,7 +9,7 @@ namespace Ambry.Metadata.Listings;
 /// Lists the names of one shard. Cost follows the page: a common prefix is one seek, however many names share it.
 /// Stateless.
 /// </summary>
-internal static class NameLister
+internal static class KeyLister
 {
     /// <summary>Behind a common prefix the next item is likely to be another one, so little is read ahead.</summary>
     private const int PageWithDelimiter = 8;
@@ -24,7 +24,7 @@ internal static class NameLister
     public const int LooksMax = 8192;
 
     public static async ValueTask<ShardPage> ListAsync(
-        IShardState state, NamesQuery query, int bytesMax, CancellationToken token)
+        IShardState state, KeysQuery query, int bytesMax, CancellationToken token)
     {
         var rows = new List<ShardRow>(Math.Min(query.Limit, RowsAtFirst));
         long bytes = 0;
@@ -78,7 +78,7 @@ internal static class NameLister
     }
 
     /// <summary>Moves on when the item is not one to be listed.</summary>
-    private static bool TryPassOver(ShardCursor cursor, NamesQuery query, ShardItem item, ref int stepped)
+    private static bool TryPassOver(ShardCursor cursor, KeysQuery query, ShardItem item, ref int stepped)
     {
         if (!StateKeys.TryFindSuffix(item.Key.Span, out int suffix))
         {
@@ -104,7 +104,7 @@ internal static class NameLister
     /// Adds the item, or the common prefix it stands for, and moves behind it; false when nothing can follow.
     /// </summary>
     private static bool TryTake(
-        ShardCursor cursor, NamesQuery query, ShardItem item, byte[]? prefix, List<ShardRow> rows)
+        ShardCursor cursor, KeysQuery query, ShardItem item, byte[]? prefix, List<ShardRow> rows)
     {
         if (prefix is not null)
         {
@@ -124,22 +124,22 @@ internal static class NameLister
         return true;
     }
 
-    private static byte[]? FindCommonPrefix(NamesQuery query, ReadOnlySpan<byte> key) =>
+    private static byte[]? FindCommonPrefix(KeysQuery query, ReadOnlySpan<byte> key) =>
         !query.Delimiter.IsEmpty
             && StateKeys.TryReadName(key, out byte[] name, out _)
             && CommonPrefix.Length(name, query.PrefixBytes, query.Delimiter.Span) is var length and > 0
             ? name[..length]
             : null;
 
-    private static bool IsOlderVersion(NamesQuery query, ReadOnlySpan<byte> key, int suffix) =>
+    private static bool IsOlderVersion(KeysQuery query, ReadOnlySpan<byte> key, int suffix) =>
         query.Table == StateKeys.ObjectTable && !query.WithVersions && key[suffix] != StateKeys.CurrentVersion;
 
     /// <summary>A name whose current version is a delete marker is not there, for who does not ask for versions.
     /// </summary>
-    private static bool IsHidden(NamesQuery query, ShardItem item) =>
-        query.Table == StateKeys.ObjectTable && !query.WithVersions && EntryCodec.IsDeleteMarker(item.Value.Span);
+    private static bool IsHidden(KeysQuery query, ShardItem item) =>
+        query.Table == StateKeys.ObjectTable && !query.WithVersions && VersionCodec.IsDeleteMarker(item.Value.Span);
 
-    private static void Skip(ShardCursor cursor, NamesQuery query, ReadOnlySpan<byte> key, ref int stepped)
+    private static void Skip(ShardCursor cursor, KeysQuery query, ReadOnlySpan<byte> key, ref int stepped)
     {
         if (++stepped < StepsOverVersions || !StateKeys.TryReadName(key, out byte[] name, out _))
         {

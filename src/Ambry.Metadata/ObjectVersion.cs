@@ -10,7 +10,7 @@ public enum EntryKind : byte
 /// <summary>
 /// One version of one name: all that HEAD and LIST need, and the handle of the bytes. Immutable.
 /// </summary>
-public sealed record ObjectEntry
+public sealed record ObjectVersion
 {
     /// <summary>Commit order within the key; set by the shard when the entry is installed, 0 before.</summary>
     public ulong Version { get; init; }
@@ -62,7 +62,7 @@ public sealed record ObjectEntry
     /// <summary>What a delete marker has in place of a handle.</summary>
     internal static BlobReference NoBlob { get; } = new(default);
 
-    internal static ObjectEntry Marker(MarkerSeed seed) => new()
+    internal static ObjectVersion Marker(MarkerSeed seed) => new()
     {
         Kind = EntryKind.DeleteMarker,
         ReferenceId = seed.ReferenceId,

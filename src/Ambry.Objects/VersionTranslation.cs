@@ -3,11 +3,11 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>Between the mapping's records and what the layers above see of them. Pure.</summary>
-internal static class EntryTranslation
+internal static class VersionTranslation
 {
     /// <param name="isListed">Of a listing, which does not show versions.</param>
     public static StoredObject ToStored(
-        ObjectPath path, BucketRecord bucket, ObjectEntry entry, bool isListed = false) => new()
+        ObjectPath path, BucketRecord bucket, ObjectVersion entry, bool isListed = false) => new()
         {
             Path = path with { Bucket = BucketRef.Of(bucket) },
             VersionId = isListed ? null : VersionIds.Format(entry, bucket.Versioning),
