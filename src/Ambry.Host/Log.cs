@@ -58,7 +58,7 @@ internal static partial class Log
     public static partial void MapPublished(ILogger logger, long version);
 
     [LoggerMessage(8021, LogLevel.Warning, "The mapping does not open yet: {Fault}")]
-    public static partial void MappingNotOpen(ILogger logger, string fault);
+    public static partial void MetadataNotOpen(ILogger logger, string fault);
 
     [LoggerMessage(8022, LogLevel.Warning, "Leadership of some shards was not given away in time.")]
     public static partial void LeadershipKept(ILogger logger);

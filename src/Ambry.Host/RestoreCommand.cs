@@ -2,7 +2,7 @@
 using System.CommandLine;
 using Ambry.Disks;
 using Ambry.Host.Credentials;
-using Ambry.Host.Mapping;
+using Ambry.Host.MetadataStore;
 using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
@@ -88,13 +88,13 @@ internal static class RestoreCommand
         var ringFile = new KeyRingFile(
             disk, keys, name => keys is null ? Environment.GetEnvironmentVariable(name) : null);
         KeyRing? ring = await ringFile.ReadAsync(token);
-        RestoreSummary done = await MappingRestore.ToFolderAsync(
+        RestoreSummary done = await MetadataRestore.ToFolderAsync(
             disk,
-            ProcessMapping.Folder,
+            ProcessMetadata.Folder,
             source,
-            new MappingRestoreOptions
+            new MetadataRestoreOptions
             {
-                LogSegmentBytes = ProcessMapping.SegmentBytes,
+                LogSegmentBytes = ProcessMetadata.SegmentBytes,
                 CheckSetting = parsed.GetValue(WithoutKeys) ? null : setting => RequireKey(setting, ring),
             },
             TimeProvider.System,
@@ -117,7 +117,7 @@ internal static class RestoreCommand
             && CredentialRecord.TryParse(setting.Name, setting.Value) is { SealedSecret: { } box } record
             && ring?.TryOpen(box, record.Place) is null)
         {
-            throw new MappingRestoreException(
+            throw new MetadataRestoreException(
                 $"The access keys in the backup are sealed with key {KeyRing.IdOf(box)}, which is not here. Give the "
                 + $"key ring with {Keys.Name}, or restore with {WithoutKeys.Name}. Nothing was restored.");
         }

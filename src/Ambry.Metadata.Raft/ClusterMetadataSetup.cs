@@ -9,7 +9,7 @@ public sealed record ClusterMetadataSetup
     /// <summary>Some members; one that answers is enough to learn of all others.</summary>
     public required IReadOnlyList<DataNodeId> Seeds { get; init; }
 
-    public required IMappingClient Client { get; init; }
+    public required IMetadataClient Client { get; init; }
 
     public required IIdSource Ids { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record ClusterMetadataSetup
     public DataNodeId? Self { get; init; }
 
     /// <summary>When this process is a member itself: it is asked without a socket.</summary>
-    public IMappingService? Local { get; init; }
+    public IMetadataService? Local { get; init; }
 
     /// <summary>
     /// How long opening waits for members that answer and for a leader of the system shard. A cluster that starts as a

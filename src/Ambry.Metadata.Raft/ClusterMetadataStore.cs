@@ -11,12 +11,12 @@ namespace Ambry.Metadata.Raft;
 /// settings are kept as a copy that follows the system shard within a second, and serves nobody when it could not for
 /// some. A bucket that the copy does not know is asked for before its absence is told. Thread safe.
 /// </summary>
-public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappingAdmin, IMappingBackup
+public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetadataAdmin, IMetadataBackup
 {
     private readonly ClusterMetadataParts _parts;
     private readonly ClusterMetadataSetup _setup;
     private readonly ILogger _logger;
-    private readonly MappingAdmin _admin;
+    private readonly MetadataAdmin _admin;
     private readonly CancellationTokenSource _stop = new();
     private readonly PeriodicTimer _timer;
     private readonly List<IDisposable> _gauges;
@@ -37,7 +37,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappin
         _parts = parts;
         _setup = setup;
         _logger = logger;
-        _admin = new MappingAdmin(parts.Caller, parts.Poll, parts.Release);
+        _admin = new MetadataAdmin(parts.Caller, parts.Poll, parts.Release);
         _timer = new PeriodicTimer(setup.Options.MaintenancePeriod, setup.Time);
         var metrics = setup.Options.Metrics;
         _gauges =
@@ -80,24 +80,24 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMappin
         return store;
     }
 
-    public ValueTask<MappingOverview> StatusAsync(CancellationToken token) => _admin.StatusAsync(token);
+    public ValueTask<MetadataOverview> StatusAsync(CancellationToken token) => _admin.StatusAsync(token);
 
-    public ValueTask<MappingChange> AddMemberAsync(
-        DataNodeId member, IProgress<MappingProgress>? progress, CancellationToken token) =>
+    public ValueTask<MetadataChange> AddMemberAsync(
+        DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token) =>
         _admin.AddMemberAsync(member, progress, token);
 
-    public ValueTask<MappingChange> RemoveMemberAsync(
-        DataNodeId member, IProgress<MappingProgress>? progress, CancellationToken token) =>
+    public ValueTask<MetadataChange> RemoveMemberAsync(
+        DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token) =>
         _admin.RemoveMemberAsync(member, progress, token);
 
-    public ValueTask<MappingChange> BalanceLeadersAsync(
-        IProgress<MappingProgress>? progress, CancellationToken token) =>
+    public ValueTask<MetadataChange> BalanceLeadersAsync(
+        IProgress<MetadataProgress>? progress, CancellationToken token) =>
         _admin.BalanceLeadersAsync(progress, token);
 
     public ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token)
     {
-        var header = new BackupHeader(_setup.Time.GetUtcNow(), ShardCount, name, MappingId: null);
-        return MappingBackup.RunAsync(target, header, OpenSnapshotAsync, _logger, token);
+        var header = new BackupHeader(_setup.Time.GetUtcNow(), ShardCount, name, StoreId: null);
+        return MetadataBackup.RunAsync(target, header, OpenSnapshotAsync, _logger, token);
     }
 
     public override async ValueTask DisposeAsync()

@@ -64,7 +64,7 @@ internal static partial class Log
     public static partial void UnknownCommand(ILogger logger, int shard);
 
     [LoggerMessage(5230, LogLevel.Error, "A request to the mapping failed: {Kind}.")]
-    public static partial void MappingRequestFailed(ILogger logger, Exception cause, string kind);
+    public static partial void MetadataRequestFailed(ILogger logger, Exception cause, string kind);
 
     [LoggerMessage(5240, LogLevel.Information, "Mapping shard {Shard}: {Member} was {Change}.")]
     public static partial void MemberChanged(ILogger logger, int shard, DataNodeId member, string change);

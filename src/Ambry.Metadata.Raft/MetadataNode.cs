@@ -12,7 +12,7 @@ namespace Ambry.Metadata.Raft;
 /// One member of a replicated mapping: a node log, and of every shard a state and a place in its Raft group. Thread
 /// safe.
 /// </summary>
-public sealed class MetadataNode : IMappingService, IAsyncDisposable
+public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 {
     private const int ProposalCommandsMax = 1000;
     private const int ProposalBytesMax = 512 * 1024;
@@ -27,7 +27,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     private readonly List<RaftShard> _shards = [];
     private readonly List<IDisposable> _gauges = [];
     private readonly BalanceTiming _balancing = new();
-    private IMappingCalls? _calls;
+    private IMetadataCalls? _calls;
     private MemberSnapshots? _snapshots;
     private ShardRepair? _repair;
     private Task _loop = Task.CompletedTask;
@@ -83,20 +83,20 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     }
 
     /// <summary>All that are members of some shard, as known here.</summary>
-    public IReadOnlyList<MappingMember> Members()
+    public IReadOnlyList<MetadataMember> Members()
     {
         var leaders = _shards.Select(shard => shard.Leader).ToArray();
         return
         [
             .. _shards.SelectMany(shard => shard.Members)
                 .GroupBy(node => node)
-                .Select(group => new MappingMember(group.Key, group.Count(), leaders.Count(l => l == group.Key)))
+                .Select(group => new MetadataMember(group.Key, group.Count(), leaders.Count(l => l == group.Key)))
                 .OrderBy(member => member.Node.Host, StringComparer.Ordinal)
                 .ThenBy(member => member.Node.Port),
         ];
     }
 
-    public MappingStatus Status() => new(Self, [.. _shards.Select(shard => shard.Status())]);
+    public MetadataStatus Status() => new(Self, [.. _shards.Select(shard => shard.Status())]);
 
     /// <summary>Whether this member leads a shard now.</summary>
     public bool Leads(int shard) => shard < _shards.Count && _shards[shard].IsLeader;
@@ -119,12 +119,12 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask<MappingAnswer> CallMappingAsync(ReadOnlyMemory<byte> request, CancellationToken token) =>
-        _calls?.CallMappingAsync(request, token)
-        ?? ValueTask.FromResult(new MappingAnswer(PeerError.ReplicaUnavailable, default));
+    public ValueTask<MetadataAnswer> CallMetadataAsync(ReadOnlyMemory<byte> request, CancellationToken token) =>
+        _calls?.CallMetadataAsync(request, token)
+        ?? ValueTask.FromResult(new MetadataAnswer(PeerError.ReplicaUnavailable, default));
 
     /// <inheritdoc/>
-    public bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) => MappingRights.Allows(caller, request);
+    public bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) => MetadataRights.Allows(caller, request);
 
     /// <inheritdoc/>
     public Task ServeStreamAsync(int channel, Stream stream, CancellationToken token) =>
@@ -251,7 +251,7 @@ public sealed class MetadataNode : IMappingService, IAsyncDisposable
         var metrics = _setup.Options.Metrics;
         _gauges.Add(metrics.Watch(MetadataGauge.Shards, () => _shards.Count));
         _gauges.Add(metrics.Watch(MetadataGauge.Leaderless, () => _shards.Count(shard => shard.Leader is null)));
-        _calls = _setup.Calls?.Invoke(this) ?? MappingService.Of(this, _setup, _snapshots);
+        _calls = _setup.Calls?.Invoke(this) ?? MetadataService.Of(this, _setup, _snapshots);
     }
 
     private async Task RunAsync()

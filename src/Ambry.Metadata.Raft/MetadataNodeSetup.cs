@@ -24,7 +24,7 @@ public sealed record MetadataNodeSetup
     /// </summary>
     public required IReadOnlyList<DataNodeId> FirstMembers { get; init; }
 
-    public required IMappingClient Client { get; init; }
+    public required IMetadataClient Client { get; init; }
 
     public required IIdSource Ids { get; init; }
 
@@ -47,7 +47,7 @@ public sealed record MetadataNodeSetup
     internal RaftLogOptions LogOptions { get; init; } = new();
 
     /// <summary>Answers requests of others; made before any shard starts.</summary>
-    internal Func<MetadataNode, IMappingCalls>? Calls { get; init; }
+    internal Func<MetadataNode, IMetadataCalls>? Calls { get; init; }
 
     /// <summary>Brings states from other members; made before any shard starts.</summary>
     internal Func<MetadataNode, IGroupSnapshots>? Snapshots { get; init; }

@@ -85,7 +85,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
         var newest = Shards.MaxBy(shard => shard.State.FlushedIndex)!;
         if (newest.State.FlushedIndex > log.DurableIndex)
         {
-            throw new MappingLostException(
+            throw new MetadataLostException(
                 $"The node log in {folder}/log ends at index {log.DurableIndex}, but shard {newest.Number} holds index "
                 + $"{newest.State.FlushedIndex}: the log was lost or is an older one. Restore it.");
         }

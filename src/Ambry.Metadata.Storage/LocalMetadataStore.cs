@@ -11,7 +11,7 @@ namespace Ambry.Metadata.Storage;
 /// The mapping of a process that is its only member: all shards in one folder, on one node log. A change is answered
 /// after its log entry is durable and applied; opening replays what the shards had not folded. Thread safe.
 /// </summary>
-public sealed class LocalMetadataStore : ShardedMetadataStore, IMappingBackup
+public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
 {
     /// <summary>A fold replaces a leaf, the next one drops those that a backup held until then.</summary>
     private const int FlushesToForget = 2;
@@ -125,8 +125,8 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMappingBackup
 
     public ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token)
     {
-        var header = new BackupHeader(_time.GetUtcNow(), Shards.Count, name, MappingId: null);
-        return MappingBackup.RunAsync(
+        var header = new BackupHeader(_time.GetUtcNow(), Shards.Count, name, StoreId: null);
+        return MetadataBackup.RunAsync(
             target, header, (shard, stop) => ((IShardSnapshots)Shards[shard].State).TakeAsync(stop), _logger, token);
     }
 

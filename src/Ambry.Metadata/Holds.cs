@@ -35,12 +35,12 @@ public sealed record ReferencesResult(MetadataError Error, IReadOnlyList<BlobId>
 /// <param name="Id">Of this process.</param>
 /// <param name="BornAt">When it first had an id: what was written before may not be its own.</param>
 /// <param name="Known">Every id that it knows.</param>
-public sealed record MappingIdentity(Guid Id, DateTimeOffset BornAt, IReadOnlyList<Guid> Known)
+public sealed record MetadataIdentity(Guid Id, DateTimeOffset BornAt, IReadOnlyList<Guid> Known)
 {
     /// <summary>Whether a blob with this id was written for this mapping, and in a life that it remembers.</summary>
     public bool Covers(Guid id) => Known.Contains(id);
 
-    public bool Equals(MappingIdentity? other) => other is not null && (Id, BornAt) == (other.Id, other.BornAt);
+    public bool Equals(MetadataIdentity? other) => other is not null && (Id, BornAt) == (other.Id, other.BornAt);
 
     public override int GetHashCode() => Id.GetHashCode();
 }

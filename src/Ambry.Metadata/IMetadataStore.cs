@@ -202,7 +202,7 @@ public interface IMetadataStore
 
     /// <summary>
     /// Every blob that is held at a home, each once: those of its versions, of the parts of uploads under way, and of
-    /// holder sets that live there since <see cref="MappingIdentity.BornAt"/>. Busy when the name changes too fast to
+    /// holder sets that live there since <see cref="MetadataIdentity.BornAt"/>. Busy when the name changes too fast to
     /// be read.
     /// </summary>
     ValueTask<ReferencesResult> ListReferencesAsync(BucketId bucket, ObjectKey key, CancellationToken token);
@@ -235,7 +235,7 @@ public interface IMetadataStore
 
     /// <summary>The mapping's identity; written when it is first asked for, at the latest.</summary>
     /// <exception cref="IOException">The system shard cannot answer now.</exception>
-    ValueTask<MappingIdentity> GetIdentityAsync(CancellationToken token);
+    ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token);
 }
 
 public readonly record struct BucketResult(MetadataError Error, BucketRecord? Bucket);

@@ -59,27 +59,27 @@ public abstract partial class ShardedMetadataStore
     public async ValueTask<MetadataError> MarkRebuiltAsync(CancellationToken token)
     {
         var put = await Settings.PutAsync(
-            MappingIdentityRecord.Rebuilt, new byte[] { 1 }, expectedVersion: null, token);
+            MetadataIdentityRecord.Rebuilt, new byte[] { 1 }, expectedVersion: null, token);
         return put.Error;
     }
 
     public async ValueTask<bool> IsRebuiltAsync(CancellationToken token) =>
-        await Settings.FindAsync(MappingIdentityRecord.Rebuilt, token) is not null;
+        await Settings.FindAsync(MetadataIdentityRecord.Rebuilt, token) is not null;
 
     /// <remarks>The id is this process's until the mapping does not know it any more: then it was put back to an
     /// earlier state, and another one is made.</remarks>
-    public async ValueTask<MappingIdentity> GetIdentityAsync(CancellationToken token)
+    public async ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token)
     {
         for (int i = 0; i < MaxIdentityTries; i++)
         {
             var own = Volatile.Read(ref _ownId);
             bool wasKnown = own.IsKnown;
-            var setting = await Settings.FindAsync(MappingIdentityRecord.Setting, token);
-            var known = setting is null ? null : MappingIdentityRecord.Decode(setting.Value.Span);
+            var setting = await Settings.FindAsync(MetadataIdentityRecord.Setting, token);
+            var known = setting is null ? null : MetadataIdentityRecord.Decode(setting.Value.Span);
             if (known is not null && known.Ids.Contains(own.Value))
             {
                 own.IsKnown = true;
-                return new MappingIdentity(own.Value, known.BornAt, known.Ids);
+                return new MetadataIdentity(own.Value, known.BornAt, known.Ids);
             }
 
             if (wasKnown)
@@ -90,7 +90,7 @@ public abstract partial class ShardedMetadataStore
 
             known = known?.With(own.Value) ?? new KnownIds(_time.GetUtcNow(), [own.Value]);
             var put = await Settings.PutAsync(
-                MappingIdentityRecord.Setting, MappingIdentityRecord.Encode(known), setting?.Version ?? 0, token);
+                MetadataIdentityRecord.Setting, MetadataIdentityRecord.Encode(known), setting?.Version ?? 0, token);
 
             // Another process may have been first: then this one comes behind it.
             if (put.Error is not (MetadataError.None or MetadataError.PreconditionFailed))

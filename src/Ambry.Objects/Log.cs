@@ -92,17 +92,17 @@ internal static partial class Log
         6110,
         LogLevel.Warning,
         "The mapping was rebuilt from blobs: {Objects} objects in {Buckets} buckets; complete: {Complete}, {Error}.")]
-    public static partial void MappingRebuilt(
+    public static partial void MetadataRebuilt(
         ILogger logger, long objects, int buckets, bool complete, RebuildError error);
 
     [LoggerMessage(
         6120, LogLevel.Information,
         "{Names} names were compared with their blobs: {Faults} faults; complete: {Complete}.")]
-    public static partial void MappingVerified(ILogger logger, long names, long faults, bool complete);
+    public static partial void MetadataVerified(ILogger logger, long names, long faults, bool complete);
 
     [LoggerMessage(
         6008,
         LogLevel.Debug,
         "The mapping does not say which it is ({Reason}); what is written now is never taken for an orphan.")]
-    public static partial void MappingUnknown(ILogger logger, string reason);
+    public static partial void MetadataUnknown(ILogger logger, string reason);
 }

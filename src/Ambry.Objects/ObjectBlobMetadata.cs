@@ -57,7 +57,7 @@ internal sealed record ObjectBlobMetadata
     public bool IsChunk { get; init; }
 
     /// <summary>The mapping that the bucket's number is of; empty where it is not known.</summary>
-    public Guid MappingId { get; init; }
+    public Guid StoreId { get; init; }
 
     /// <summary>The upload that an object was completed from; empty for others.</summary>
     public Guid UploadId { get; init; }
@@ -96,7 +96,7 @@ internal sealed record ObjectBlobMetadata
         ReferenceId = ReferenceId,
         PartNumber = PartNumber,
         IsChunk = true,
-        MappingId = MappingId,
+        StoreId = StoreId,
         NamedBefore = NamedBefore,
     };
 
@@ -108,7 +108,7 @@ internal sealed record ObjectBlobMetadata
         BinaryPrimitives.WriteUInt32LittleEndian(head[1..], BucketId);
         BinaryPrimitives.WriteInt32LittleEndian(head[5..], PartNumber);
         ReferenceId.TryWriteBytes(head.Slice(9, 16), bigEndian: true, out _);
-        MappingId.TryWriteBytes(head.Slice(25, 16), bigEndian: true, out _);
+        StoreId.TryWriteBytes(head.Slice(25, 16), bigEndian: true, out _);
         UploadId.TryWriteBytes(head.Slice(41, 16), bigEndian: true, out _);
         BinaryPrimitives.WriteInt64LittleEndian(head[57..], NamedBefore.ToUnixTimeMilliseconds());
         BinaryPrimitives.WriteInt64LittleEndian(head[65..], LastModified.ToUnixTimeMilliseconds());
@@ -172,7 +172,7 @@ internal sealed record ObjectBlobMetadata
             BucketId = BinaryPrimitives.ReadUInt32LittleEndian(span[1..]),
             PartNumber = BinaryPrimitives.ReadInt32LittleEndian(span[5..]),
             ReferenceId = new Guid(span.Slice(9, 16), bigEndian: true),
-            MappingId = new Guid(span.Slice(25, 16), bigEndian: true),
+            StoreId = new Guid(span.Slice(25, 16), bigEndian: true),
             UploadId = new Guid(span.Slice(41, 16), bigEndian: true),
             NamedBefore = namedBefore,
             LastModified = modified,

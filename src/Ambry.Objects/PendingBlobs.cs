@@ -14,7 +14,7 @@ internal sealed class PendingBlobs(
     IMetadataStore metadata, IBlobRouter router, ObjectClock clock, ILogger logger, ObjectStoreOptions options)
 {
     // Set once, by whoever is first: all find the same.
-    private StrongBox<Guid>? _mappingId;
+    private StrongBox<Guid>? _storeId;
 
     /// <summary>What every blob of one write carries.</summary>
     public async ValueTask<ObjectBlobMetadata> BeginAsync(
@@ -27,7 +27,7 @@ internal sealed class PendingBlobs(
             Key = key.Bytes,
             Owner = owner,
             ReferenceId = referenceId,
-            MappingId = await FindMappingIdAsync(token),
+            StoreId = await FindStoreIdAsync(token),
             Mode = ToMode(bucket.Versioning),
             NamedBefore = clock.Now() + options.PutDurationMax,
         };
@@ -90,9 +90,9 @@ internal sealed class PendingBlobs(
 
     /// <summary>Which mapping the name goes to; empty while that cannot be told: an orphan scan then keeps what is
     /// written, which is better than not to write.</summary>
-    private async ValueTask<Guid> FindMappingIdAsync(CancellationToken token)
+    private async ValueTask<Guid> FindStoreIdAsync(CancellationToken token)
     {
-        if (_mappingId is { } known)
+        if (_storeId is { } known)
         {
             return known.Value;
         }
@@ -100,12 +100,12 @@ internal sealed class PendingBlobs(
         try
         {
             var identity = await metadata.GetIdentityAsync(token);
-            _mappingId = new StrongBox<Guid>(identity.Id);
+            _storeId = new StrongBox<Guid>(identity.Id);
             return identity.Id;
         }
         catch (IOException fault)
         {
-            Log.MappingUnknown(logger, fault.Message);
+            Log.MetadataUnknown(logger, fault.Message);
             return Guid.Empty;
         }
     }

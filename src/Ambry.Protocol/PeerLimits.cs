@@ -21,5 +21,5 @@ public static class PeerLimits
     public const int MaxFetchBytes = BlobLimits.MaxContentBytes + BlobLimits.MaxUserMetadataBytes;
 
     /// <summary>A request to the mapping, or its answer: the largest command and the largest page fit.</summary>
-    public const int MaxMappingBytes = 8 * 1024 * 1024;
+    public const int MaxMetadataBytes = 8 * 1024 * 1024;
 }

@@ -4,7 +4,7 @@ using Ambry.Control.Buckets;
 using Ambry.Control.Certificates;
 using Ambry.Control.Cluster;
 using Ambry.Control.Credentials;
-using Ambry.Control.Mapping;
+using Ambry.Control.MetadataStore;
 using Ambry.Host;
 
 namespace Ambry.Control;
@@ -30,7 +30,7 @@ internal static class ControlLine
             DumpCommand.Create(io),
             VerifyCommand.Create(io),
             ClusterCommand.Create(io),
-            MappingCommand.Create(io),
+            MetadataCommand.Create(io),
             UserCommand.Create(io),
             CredentialCommand.Create(io, "credential"),
             CorsCommand.Create(io),

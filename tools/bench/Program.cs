@@ -4,14 +4,14 @@ using Ambry.Bench.Cluster;
 using Ambry.Bench.Crowd;
 using Ambry.Bench.Engine;
 using Ambry.Bench.Listings;
-using Ambry.Bench.Mapping;
+using Ambry.Bench.MetadataStore;
 using Ambry.Bench.S3;
 
 var root = new RootCommand(
     "Loads an S3 endpoint, a cluster, or the storage engine or the mapping alone, and says how it bore it.")
 {
-    S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MappingCommand.Create(), LoadCommand.Create(),
+    S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
     CrowdCommand.Create(), ListingsCommand.Create(),
-    ChildCommand.Create(), MappingChildCommand.Create(),
+    ChildCommand.Create(), MetadataChildCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();

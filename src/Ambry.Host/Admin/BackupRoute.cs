@@ -20,7 +20,7 @@ internal static class BackupRoute
 
         async Task AnswerAsync(AdminCall call)
         {
-            if (store() is not IMappingBackup mapping)
+            if (store() is not IMetadataBackup metadataStore)
             {
                 await call.LineAsync(
                     StatusCodes.Status503ServiceUnavailable,
@@ -34,7 +34,7 @@ internal static class BackupRoute
             {
                 try
                 {
-                    await SendAsync(call, mapping);
+                    await SendAsync(call, metadataStore);
                 }
                 finally
                 {
@@ -44,14 +44,14 @@ internal static class BackupRoute
         }
     }
 
-    private static async Task SendAsync(AdminCall call, IMappingBackup mapping)
+    private static async Task SendAsync(AdminCall call, IMetadataBackup metadataStore)
     {
         HttpResponse response = call.Context.Response;
         response.ContentType = "application/octet-stream";
         response.Headers.CacheControl = "no-store";
         if (!HttpMethods.IsHead(call.Context.Request.Method))
         {
-            await mapping.BackupAsync(response.Body, name: null, call.Token);
+            await metadataStore.BackupAsync(response.Body, name: null, call.Token);
         }
     }
 }

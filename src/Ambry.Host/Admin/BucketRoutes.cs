@@ -20,9 +20,9 @@ internal static class BucketRoutes
             BodyBytesMax = BodyBytesMax,
         };
 
-    private static async Task AllowUploadsAsync(AdminCall call, IMetadataStore? mapping)
+    private static async Task AllowUploadsAsync(AdminCall call, IMetadataStore? metadataStore)
     {
-        if (mapping is null)
+        if (metadataStore is null)
         {
             await call.NotFoundAsync("no mapping here: it is starting, or this process neither has nor asks one");
             return;
@@ -42,7 +42,7 @@ internal static class BucketRoutes
         {
             try
             {
-                await AllowUploadsAsync(call, mapping, origins);
+                await AllowUploadsAsync(call, metadataStore, origins);
             }
             catch (IOException fault)
             {
@@ -51,16 +51,16 @@ internal static class BucketRoutes
         }
     }
 
-    private static async Task AllowUploadsAsync(AdminCall call, IMetadataStore mapping, string[] origins)
+    private static async Task AllowUploadsAsync(AdminCall call, IMetadataStore metadataStore, string[] origins)
     {
         string name = call.Names[0];
-        if (await mapping.FindBucketAsync(name, call.Token) is not { } bucket)
+        if (await metadataStore.FindBucketAsync(name, call.Token) is not { } bucket)
         {
             await call.NotFoundAsync($"there is no bucket {name}");
             return;
         }
 
-        ReadOnlyMemory<byte>? present = await mapping.FindBucketSettingAsync(
+        ReadOnlyMemory<byte>? present = await metadataStore.FindBucketSettingAsync(
             bucket, BucketSettingNames.Cors, call.Token);
         if (BrowserUploads.Allow(present, origins) is not { } rules)
         {
@@ -68,7 +68,8 @@ internal static class BucketRoutes
             return;
         }
 
-        BucketResult set = await mapping.SetBucketSettingAsync(bucket, BucketSettingNames.Cors, rules, call.Token);
+        BucketResult set = await metadataStore.SetBucketSettingAsync(
+            bucket, BucketSettingNames.Cors, rules, call.Token);
         await (set.Error switch
         {
             MetadataError.None => call.LineAsync(

@@ -1,5 +1,5 @@
 using Ambry.Host.Jobs;
-using Ambry.Host.Mapping;
+using Ambry.Host.MetadataStore;
 using Ambry.Objects.Consistency;
 
 namespace Ambry.Host.Admin;

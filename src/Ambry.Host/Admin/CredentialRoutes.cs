@@ -18,7 +18,7 @@ internal static class CredentialRoutes
     {
         yield return new AdminRoute("GET", "/credentials", On(ListAsync));
         yield return new AdminRoute("POST", "/credentials", On(CreateAsync)) { BodyBytesMax = TextFields.BodyBytesMax };
-        yield return new AdminRoute("POST", "/credentials/seal", WithMapping(
+        yield return new AdminRoute("POST", "/credentials/seal", WithMetadata(
             settings, (call, open) => SealAsync(call, new SecretSealing(open, seal()))));
         yield return new AdminRoute("DELETE", "/credentials/{}", On(async (call, service) => await AnswerAsync(
             call, await service.DeleteAsync(call.Names[0], call.Token), "deleted")));
@@ -28,14 +28,14 @@ internal static class CredentialRoutes
             call, await service.EnableAsync(call.Names[0], isEnabled: false, call.Token), "disabled")));
 
         Func<AdminCall, Task> On(Func<AdminCall, CredentialService, Task> answer) =>
-            WithMapping(settings, (call, open) => answer(call, new CredentialService(open, seal(), time)));
+            WithMetadata(settings, (call, open) => answer(call, new CredentialService(open, seal(), time)));
     }
 
     /// <summary>Answers out of the mapping, or that it is not there or does not answer.</summary>
-    public static Func<AdminCall, Task> WithMapping<T>(Func<T?> mapping, Func<AdminCall, T, Task> answer)
+    public static Func<AdminCall, Task> WithMetadata<T>(Func<T?> metadataStore, Func<AdminCall, T, Task> answer)
         where T : class => async call =>
     {
-        if (mapping() is not { } open)
+        if (metadataStore() is not { } open)
         {
             await call.NotFoundAsync("no mapping here: it is starting, or this process neither has nor asks one");
             return;

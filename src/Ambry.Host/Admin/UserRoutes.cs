@@ -11,17 +11,17 @@ namespace Ambry.Host.Admin;
 /// </summary>
 internal static class UserRoutes
 {
-    /// <param name="mapping">Null where there is none, or not yet.</param>
+    /// <param name="metadataStore">Null where there is none, or not yet.</param>
     /// <param name="seal">Asked once the mapping is there.</param>
     public static IEnumerable<AdminRoute> Create(
-        Func<ShardedMetadataStore?> mapping, Func<SecretSeal> seal, TimeProvider time)
+        Func<ShardedMetadataStore?> metadataStore, Func<SecretSeal> seal, TimeProvider time)
     {
         yield return new AdminRoute("GET", "/users", On(ListAsync));
         yield return new AdminRoute("POST", "/users", On(AddAsync)) { BodyBytesMax = TextFields.BodyBytesMax };
         yield return new AdminRoute("DELETE", "/users/{}", On(RemoveAsync));
 
-        Func<AdminCall, Task> On(Func<AdminCall, UserService, Task> answer) => CredentialRoutes.WithMapping(
-            mapping, (call, open) => answer(call, new UserService(open.Settings, open, seal(), time)));
+        Func<AdminCall, Task> On(Func<AdminCall, UserService, Task> answer) => CredentialRoutes.WithMetadata(
+            metadataStore, (call, open) => answer(call, new UserService(open.Settings, open, seal(), time)));
     }
 
     private static async Task ListAsync(AdminCall call, UserService service)

@@ -61,7 +61,7 @@ internal sealed class ServerOptions
 
     public required ReplicationOptions Replication { get; init; }
 
-    public required MappingSettings Mapping { get; init; }
+    public required MetadataSettings MetadataStore { get; init; }
 
     public required long RouterMemoryBytes { get; init; }
 

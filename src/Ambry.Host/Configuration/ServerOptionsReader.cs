@@ -44,9 +44,9 @@ internal sealed class ServerOptionsReader
     private ServerOptions ToOptions()
     {
         IReadOnlyList<NodeRole> roles = _file.Require(ServerSettings.Roles, "what this process does")!;
-        MappingSettings mapping = ReadMapping(roles);
+        MetadataSettings metadataStore = ReadMetadata(roles);
         ListenAddress? admin = _file.Require(ServerSettings.Admin, "where health is asked for");
-        DataNodeId? node = roles.Contains(NodeRole.Data) || mapping.Place == MappingPlace.Member
+        DataNodeId? node = roles.Contains(NodeRole.Data) || metadataStore.Place == MetadataPlace.Member
             ? ReadNode()
             : null;
         var options = new ServerOptions
@@ -76,7 +76,7 @@ internal sealed class ServerOptionsReader
                 _file.Get(ServerSettings.ScrubRate),
                 _file.Get(ServerSettings.HardDelete)),
             Replication = ReadReplication(),
-            Mapping = mapping,
+            MetadataStore = metadataStore,
             RouterMemoryBytes = _file.Get(ServerSettings.RouterMemory),
             DrainLimit = _file.Get(ServerSettings.DrainLimit),
             LogLevel = _file.Get(ServerSettings.LogLevel),
@@ -89,17 +89,17 @@ internal sealed class ServerOptionsReader
         return options;
     }
 
-    private MappingSettings ReadMapping(IReadOnlyList<NodeRole> roles)
+    private MetadataSettings ReadMetadata(IReadOnlyList<NodeRole> roles)
     {
         IReadOnlyList<DataNodeId>? members = _file.Get(ServerSettings.MetadataMembers);
-        MappingPlace place = (roles.Contains(NodeRole.Metadata), members) switch
+        MetadataPlace place = (roles.Contains(NodeRole.Metadata), members) switch
         {
-            (true, null) => MappingPlace.Local,
-            (true, _) => MappingPlace.Member,
-            (_, null) => MappingPlace.None,
-            _ => MappingPlace.Client,
+            (true, null) => MetadataPlace.Local,
+            (true, _) => MetadataPlace.Member,
+            (_, null) => MetadataPlace.None,
+            _ => MetadataPlace.Client,
         };
-        return new MappingSettings(
+        return new MetadataSettings(
             place,
             members ?? [],
             _file.Get(ServerSettings.MetadataShards),
@@ -260,7 +260,7 @@ internal sealed class ServerOptionsReader
     private void CheckRoles(ServerOptions options)
     {
         bool isGateway = options.Has(NodeRole.Gateway);
-        bool isMember = options.Mapping.Place == MappingPlace.Member;
+        bool isMember = options.MetadataStore.Place == MetadataPlace.Member;
         if (isGateway && options.S3 is null && options.Handle is null)
         {
             _file.AddFault(ServerSettings.Roles.Name, "gateway needs s3.listen or handle.listen");
@@ -277,7 +277,7 @@ internal sealed class ServerOptionsReader
         }
 
         bool isNamed = !_file.IsRefused(ServerSettings.NodeHost.Name) && !_file.IsRefused(ServerSettings.NodePort.Name);
-        CheckMapping(options.Mapping, isNamed ? options.Node : null, isGateway && options.S3 is not null);
+        CheckMetadata(options.MetadataStore, isNamed ? options.Node : null, isGateway && options.S3 is not null);
         CheckUnused(_file.Has("s3") && !isGateway, "s3", "gateway");
         CheckUnused(_file.Has("s3Tls") && !isGateway, "s3Tls", "gateway");
         CheckUnused(_file.Has("handle") && !isGateway, "handle", "gateway");
@@ -285,25 +285,26 @@ internal sealed class ServerOptionsReader
         CheckUnused(_file.Has("node") && !options.Has(NodeRole.Data) && !isMember, "node", "data");
     }
 
-    private void CheckMapping(MappingSettings mapping, DataNodeId? self, bool hasS3)
+    private void CheckMetadata(MetadataSettings metadataStore, DataNodeId? self, bool hasS3)
     {
         string roles = ServerSettings.Roles.Name;
         string members = ServerSettings.MetadataMembers.Name;
-        switch (mapping.Place)
+        switch (metadataStore.Place)
         {
-            case MappingPlace.None when hasS3:
+            case MetadataPlace.None when hasS3:
                 _file.AddFault(roles, $"the S3 gateway needs the mapping: add \"metadata\", or list {members}");
                 break;
-            case MappingPlace.Local when !hasS3:
+            case MetadataPlace.Local when !hasS3:
                 _file.AddFault(
                     roles,
                     $"metadata without an S3 gateway in the same process answers nobody: list {members}, or [] to wait "
                     + "until this one is added");
                 break;
-            case MappingPlace.Client when mapping.Members.Count == 0:
+            case MetadataPlace.Client when metadataStore.Members.Count == 0:
                 _file.AddFault(members, "must name a member: only a member may wait to be added");
                 break;
-            case MappingPlace.Member when mapping.Members.Count > 0 && self is { } id && !mapping.Members.Contains(id):
+            case MetadataPlace.Member when metadataStore.Members.Count > 0 && self is { } id
+                && !metadataStore.Members.Contains(id):
                 _file.AddFault(
                     members, $"does not contain this node, {id}; leave the list empty for one that is added later");
                 break;

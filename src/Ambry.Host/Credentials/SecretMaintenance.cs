@@ -37,7 +37,7 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
         try
         {
             await FollowRingAsync(token);
-            return Alone() is { } mapping && await SealAsync(mapping, token) ? 1 : 0;
+            return Alone() is { } metadataStore && await SealAsync(metadataStore, token) ? 1 : 0;
         }
         catch (Exception fault) when (fault is StartupException or IOException)
         {
@@ -67,9 +67,9 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
         }
     }
 
-    private async ValueTask<bool> SealAsync(LocalMetadataStore mapping, CancellationToken token)
+    private async ValueTask<bool> SealAsync(LocalMetadataStore metadataStore, CancellationToken token)
     {
-        var sealing = new SecretSealing(mapping.Settings, seal);
+        var sealing = new SecretSealing(metadataStore.Settings, seal);
         if (seal.Ring is null || await sealing.IsDoneAsync(token))
         {
             return false;
@@ -81,9 +81,9 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
             throw new IOException(report.Fault);
         }
 
-        if (!mapping.WasEmpty)
+        if (!metadataStore.WasEmpty)
         {
-            await mapping.ForgetAsync(token);
+            await metadataStore.ForgetAsync(token);
         }
 
         bool isDone = await sealing.TryEndAsync(report.KeyId, token);

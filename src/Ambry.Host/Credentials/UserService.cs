@@ -9,7 +9,7 @@ namespace Ambry.Host.Credentials;
 /// What operators do with the owners beside the root owner. Stateless over the settings and the buckets; thread safe.
 /// </summary>
 internal sealed class UserService(
-    ISystemSettings settings, IMetadataStore mapping, SecretSeal seal, TimeProvider time)
+    ISystemSettings settings, IMetadataStore metadataStore, SecretSeal seal, TimeProvider time)
 {
     /// <summary>How operators name the root owner, who is in no setting.</summary>
     public const string RootName = "root";
@@ -56,7 +56,7 @@ internal sealed class UserService(
     /// <exception cref="IOException">The mapping cannot be read just now.</exception>
     public async ValueTask<IReadOnlyList<UserHoldings>> ListAsync(CancellationToken token)
     {
-        ILookup<string, string> buckets = (await mapping.ListBucketsAsync(token))
+        ILookup<string, string> buckets = (await metadataStore.ListBucketsAsync(token))
             .ToLookup(bucket => bucket.CurrentOwner, bucket => bucket.Name, StringComparer.Ordinal);
         ILookup<string?, string> keys = (await _credentials.ListAsync(token))
             .ToLookup(key => key.UserId, key => key.AccessKey, StringComparer.Ordinal);
@@ -157,7 +157,7 @@ internal sealed class UserService(
     private async ValueTask<ServiceResult> BequeathAsync(string id, string? heir, CancellationToken token)
     {
         List<BucketRecord> buckets =
-            [.. (await mapping.ListBucketsAsync(token)).Where(bucket => bucket.CurrentOwner == id)];
+            [.. (await metadataStore.ListBucketsAsync(token)).Where(bucket => bucket.CurrentOwner == id)];
         if (heir is null)
         {
             return buckets.Count == 0 ? ServiceResult.Done : HasBuckets(id, [.. buckets.Select(bucket => bucket.Name)]);
@@ -166,7 +166,7 @@ internal sealed class UserService(
         byte[] owner = Encoding.UTF8.GetBytes(heir == RootName ? GatewayOptions.DefaultOwnerId : heir);
         foreach (BucketRecord bucket in buckets)
         {
-            BucketResult given = await mapping.SetBucketSettingAsync(bucket, BucketSettings.Owner, owner, token);
+            BucketResult given = await metadataStore.SetBucketSettingAsync(bucket, BucketSettings.Owner, owner, token);
             if (given.Error is not (MetadataError.None or MetadataError.NoSuchBucket))
             {
                 return ServiceResult.Of(given.Error);

@@ -15,13 +15,13 @@ internal static class DevRoutes
             .. HealthRoutes.Create(readiness, () => store()?.Fault, () => store()?.WriteFault),
             MetricsRoute.Create(metrics, () => readiness.Reason ?? ReadinessMetrics.CauseOf(store())),
             CompactRoute.Create(token => TryCompactAsync(store(), readiness, token)),
-            BackupRoute.Create(() => store()?.Mapping),
-            .. MappingRoutes.Create(() => store()?.Mapping, () => store()?.Jobs),
+            BackupRoute.Create(() => store()?.MetadataStore),
+            .. MetadataRoutes.Create(() => store()?.MetadataStore, () => store()?.Jobs),
             .. ConsistencyRoutes.Create(() => store()?.Consistency, () => store()?.Jobs),
             .. JobRoutes.Create(() => store()?.Jobs, TimeProvider.System),
-            .. CredentialRoutes.Create(() => store()?.Mapping.Settings, () => store()!.Seal, TimeProvider.System),
-            BucketRoutes.Create(() => store()?.Mapping),
-            .. UserRoutes.Create(() => store()?.Mapping, () => store()!.Seal, TimeProvider.System),
+            .. CredentialRoutes.Create(() => store()?.MetadataStore.Settings, () => store()!.Seal, TimeProvider.System),
+            BucketRoutes.Create(() => store()?.MetadataStore),
+            .. UserRoutes.Create(() => store()?.MetadataStore, () => store()!.Seal, TimeProvider.System),
         ];
 
     /// <summary>Null before the store is ready, and once it drains, as while a round goes on.</summary>

@@ -4,7 +4,7 @@ using Ambry.Disks;
 using Ambry.Gateway;
 using Ambry.Host.Credentials;
 using Ambry.Host.Jobs;
-using Ambry.Host.Mapping;
+using Ambry.Host.MetadataStore;
 using Ambry.Host.Parts;
 using Ambry.Host.Settings;
 using Ambry.Log;
@@ -26,9 +26,9 @@ namespace Ambry.Host.Embedded;
 internal sealed class EmbeddedStore : IAsyncDisposable
 {
     private const string LockFile = "lock";
-    private const string MappingFolder = "mapping";
+    private const string MetadataFolder = "mapping";
 
-    private const int MappingSegmentBytes = 32 * 1024 * 1024;
+    private const int MetadataSegmentBytes = 32 * 1024 * 1024;
 
     private readonly ComponentLifetime _parts;
     private LocalMetadataStore _metadata = null!;
@@ -50,7 +50,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
     /// <summary>The long jobs of operators.</summary>
     public AdminJobs Jobs { get; private set; } = null!;
 
-    public LocalMetadataStore Mapping => _metadata;
+    public LocalMetadataStore MetadataStore => _metadata;
 
     public ConsistencyJobs Consistency { get; private set; } = null!;
 
@@ -89,14 +89,15 @@ internal sealed class EmbeddedStore : IAsyncDisposable
         var ring = new KeyRingFile(disk, configured: null, Environment.GetEnvironmentVariable);
         Seal = new SecretSeal(await ring.ReadOrMakeAsync(token), isAlone: true);
         var view = await EmbeddedLayoutFile.LoadAsync(disk, token);
-        var mapping = new MetadataOptions
+        var metadataStore = new MetadataOptions
         {
             Durability = options.Durability,
-            LogSegmentBytes = MappingSegmentBytes,
+            LogSegmentBytes = MetadataSegmentBytes,
             CacheBytes = options.NameCacheBytes,
             Metrics = meters is null ? MetadataMetrics.None : new MetadataMetrics(meters, time),
         };
-        _metadata = _parts.Own(await LocalMetadataStore.OpenAsync(disk, MappingFolder, mapping, time, logs, token));
+        _metadata = _parts.Own(
+            await LocalMetadataStore.OpenAsync(disk, MetadataFolder, metadataStore, time, logs, token));
         var routing = new RouterOptions();
 
         // Half as much again as requests may hold: what they have does not fill the slabs to the last page.
@@ -138,7 +139,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
             ?? throw new StartupException($"{options.DataFolder} is held by another ambry process."));
         if (!disk.FileExists(EmbeddedLayoutFile.FileName))
         {
-            NewStoreRoom.Require(disk, options.SegmentBytes, MappingSegmentBytes);
+            NewStoreRoom.Require(disk, options.SegmentBytes, MetadataSegmentBytes);
         }
 
         // Through the data folder: its disk is opened by a path of its own, and would not know whom this one lets in.

@@ -13,15 +13,15 @@ internal static class NewStoreRoom
     private const long RestBytes = 16L << 20;
 
     /// <exception cref="StartupException">There is less.</exception>
-    public static void Require(IDisk disk, long segmentBytes, long mappingSegmentBytes)
+    public static void Require(IDisk disk, long segmentBytes, long metadataSegmentBytes)
     {
-        (long free, long needed) = (disk.FreeBytes, BytesFor(segmentBytes, mappingSegmentBytes));
+        (long free, long needed) = (disk.FreeBytes, BytesFor(segmentBytes, metadataSegmentBytes));
         if (free >= needed)
         {
             return;
         }
 
-        long least = BytesFor(EmbeddedOptions.SegmentBytesMin, mappingSegmentBytes);
+        long least = BytesFor(EmbeddedOptions.SegmentBytesMin, metadataSegmentBytes);
         string advice = free < least
             ? ""
             : $" Or start it with --segment-size 8MiB: then {InMegabytes(least)} MB will do.";
@@ -34,8 +34,8 @@ internal static class NewStoreRoom
     /// A segment for each partition, and one more, without which the garbage of a full one would stay; two for the
     /// mapping's log, which begins one before it gives one back.
     /// </summary>
-    public static long BytesFor(long segmentBytes, long mappingSegmentBytes) =>
-        ((EmbeddedLayoutFile.PartitionCount + 1) * segmentBytes) + (2 * mappingSegmentBytes) + RestBytes;
+    public static long BytesFor(long segmentBytes, long metadataSegmentBytes) =>
+        ((EmbeddedLayoutFile.PartitionCount + 1) * segmentBytes) + (2 * metadataSegmentBytes) + RestBytes;
 
     private static long InMegabytes(long bytes) => (bytes + Megabyte - 1) / Megabyte;
 }

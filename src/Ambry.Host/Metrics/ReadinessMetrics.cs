@@ -24,7 +24,7 @@ internal static class ReadinessMetrics
     public static string? CauseOf(ServerNode? node) => node switch
     {
         null => "starting",
-        { Mapping.Fault: not null } => "metadata",
+        { MetadataStore.Fault: not null } => "metadata",
         { Maps.Fault: not null } => "clusterMap",
         { Gateway.IsOpen: false } => "gateway",
         { Fault: not null } => "storage",
@@ -35,7 +35,7 @@ internal static class ReadinessMetrics
     public static string? CauseOf(EmbeddedStore? store) => store switch
     {
         null => "starting",
-        { Mapping.IsReady: false } => "metadata",
+        { MetadataStore.IsReady: false } => "metadata",
         { Fault: not null } => "storage",
         { WriteFault: not null } => "writes",
         _ => null,

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Host.Credentials;
-using Ambry.Host.Mapping;
+using Ambry.Host.MetadataStore;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
@@ -39,14 +39,14 @@ internal static class S3Component
     }
 
     /// <summary>Opens the gateway on top of the parts that there are.</summary>
-    public static OpenS3 Open(ComponentLifetime parts, S3ComponentSetup setup, IMetadataStore mapping)
+    public static OpenS3 Open(ComponentLifetime parts, S3ComponentSetup setup, IMetadataStore metadataStore)
     {
         (TimeProvider time, ILoggerFactory logs) = (setup.Time, setup.Logs);
         ObjectsMetrics? metrics = setup.Meters is null ? null : new ObjectsMetrics(setup.Meters);
-        var objects = new ObjectStore(mapping, setup.Router, setup.Ids, time, logs.CreateLogger<ObjectStore>());
+        var objects = new ObjectStore(metadataStore, setup.Router, setup.Ids, time, logs.CreateLogger<ObjectStore>());
         var gateway = parts.Own(new S3Gateway(objects, setup.Accounts, time, setup.Ids, logs, setup.Options));
         var garbageCollector = new GarbageCollector(
-            mapping,
+            metadataStore,
             setup.Router,
             logs.CreateLogger<GarbageCollector>(),
             time,
@@ -57,11 +57,11 @@ internal static class S3Component
         if (setup.AbandonedUploadsAfter > TimeSpan.Zero)
         {
             var sweep = new UploadSweep(
-                mapping, time, setup.AbandonedUploadsAfter, logs.CreateLogger<UploadSweep>());
+                metadataStore, time, setup.AbandonedUploadsAfter, logs.CreateLogger<UploadSweep>());
             parts.Drive("uploads", sweep.RunOnceAsync, SweepInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
         }
 
-        var consistency = new ConsistencyJobs(mapping, setup.Router, setup.Catalogue, metrics, time, logs);
+        var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Catalogue, metrics, time, logs);
         return new OpenS3(gateway, consistency);
     }
 

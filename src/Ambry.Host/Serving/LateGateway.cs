@@ -1,5 +1,5 @@
 using System.Text;
-using Ambry.Host.Mapping;
+using Ambry.Host.MetadataStore;
 using Ambry.Host.Parts;
 using Ambry.Metadata;
 using Microsoft.AspNetCore.Http;
@@ -28,10 +28,10 @@ internal sealed class LateGateway : IAsyncDisposable
 
     /// <param name="open">Opens the gateway on top of the mapping; owned parts go to the stack.</param>
     public LateGateway(
-        ProcessMapping mapping, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
+        ProcessMetadata metadataStore, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
     {
         _parts = new ComponentLifetime(logger);
-        _opening = OpenAsync(mapping, open, logger);
+        _opening = OpenAsync(metadataStore, open, logger);
     }
 
     /// <summary>Whether requests are served.</summary>
@@ -71,11 +71,11 @@ internal sealed class LateGateway : IAsyncDisposable
     }
 
     private async Task OpenAsync(
-        ProcessMapping mapping, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
+        ProcessMetadata metadataStore, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
     {
         try
         {
-            _front = open(_parts, await mapping.StoreAsync(_stop.Token));
+            _front = open(_parts, await metadataStore.StoreAsync(_stop.Token));
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

@@ -6,7 +6,7 @@ using Ambry.Host.Cluster;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
 using Ambry.Host.Jobs;
-using Ambry.Host.Mapping;
+using Ambry.Host.MetadataStore;
 using Ambry.Host.Parts;
 using Ambry.Log;
 using Ambry.Metadata;
@@ -68,7 +68,7 @@ internal sealed class ServerNode : IAsyncDisposable
     /// <summary>Null where edits of the map are not agreed upon through a replicated mapping.</summary>
     public SharedClusterMap? SharedMap { get; private set; }
 
-    public ProcessMapping Mapping { get; private set; } = null!;
+    public ProcessMetadata MetadataStore { get; private set; } = null!;
 
     /// <summary>How secrets are kept in the mapping.</summary>
     public SecretSeal Seal { get; private set; } = SecretSeal.None;
@@ -92,7 +92,7 @@ internal sealed class ServerNode : IAsyncDisposable
     public IIdSource Ids => _ids;
 
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
-    public string? Fault => Mapping.Fault ?? Maps.Fault ?? FaultOfStorage() ?? FaultOfGateway();
+    public string? Fault => MetadataStore.Fault ?? Maps.Fault ?? FaultOfStorage() ?? FaultOfGateway();
 
     /// <summary>Why uploads are refused here, in one line; null when they are not, and without the role gateway.
     /// </summary>
@@ -132,7 +132,7 @@ internal sealed class ServerNode : IAsyncDisposable
     /// </summary>
     public async Task DrainPeersAsync()
     {
-        await DrainMappingAsync();
+        await DrainMetadataAsync();
         await (_listener?.DrainAsync(CancellationToken.None) ?? Task.CompletedTask);
     }
 
@@ -160,7 +160,7 @@ internal sealed class ServerNode : IAsyncDisposable
             await OpenStorageAsync(_options.Node!.Value, await MountRegister.OpenAsync(disk, _ids, token), token);
         }
 
-        await OpenMappingAsync(_layer(disk), token);
+        await OpenMetadataAsync(_layer(disk), token);
         OpenListener(identity, services);
         CredentialCache? accounts = await OpenFollowersAsync(disk, token);
         if (_options.Has(NodeRole.Gateway))
@@ -168,7 +168,7 @@ internal sealed class ServerNode : IAsyncDisposable
             OpenGateway(accounts);
         }
 
-        if (Mapping.Member is not null && Gateway is null)
+        if (MetadataStore.Member is not null && Gateway is null)
         {
             OpenGarbageCollection();
         }
@@ -216,12 +216,12 @@ internal sealed class ServerNode : IAsyncDisposable
         });
     }
 
-    private async Task OpenMappingAsync(IDisk disk, CancellationToken token)
+    private async Task OpenMetadataAsync(IDisk disk, CancellationToken token)
     {
-        var setup = new ProcessMappingSetup(
+        var setup = new ProcessMetadataSetup(
             _peers, _options.Durability, _options.S3 is not null, _ids, _time, _logs, _meters);
-        Mapping = new ProcessMapping(_options.Mapping, setup);
-        await Mapping.OpenOwnAsync(_parts, disk, _options.Node, token);
+        MetadataStore = new ProcessMetadata(_options.MetadataStore, setup);
+        await MetadataStore.OpenOwnAsync(_parts, disk, _options.Node, token);
     }
 
     private void OpenListener(PeerIdentity identity, NetworkServices services)
@@ -238,7 +238,7 @@ internal sealed class ServerNode : IAsyncDisposable
             Secrets = identity.Secrets,
             Node = _options.Node,
         };
-        _listener = _parts.Own(new PeerListener(options, Storage, Mapping.Member, services));
+        _listener = _parts.Own(new PeerListener(options, Storage, MetadataStore.Member, services));
         StartListener(_listener, listen);
         if (_options.TakesStrangers && !listen.IsLoopback)
         {
@@ -253,7 +253,7 @@ internal sealed class ServerNode : IAsyncDisposable
     private async Task<CredentialCache?> OpenFollowersAsync(FileDisk disk, CancellationToken token)
     {
         ILogger logger = _logs.CreateLogger("Ambry.Host.Credentials");
-        bool isAlone = Mapping.Place == MappingPlace.Local;
+        bool isAlone = MetadataStore.Place == MetadataPlace.Local;
         var ring = new KeyRingFile(disk, _options.KeyRing, Environment.GetEnvironmentVariable);
         Seal = new SecretSeal(isAlone ? await ring.ReadOrMakeAsync(token) : await ring.ReadAsync(token), isAlone);
         CredentialCache? accounts = null;
@@ -263,24 +263,25 @@ internal sealed class ServerNode : IAsyncDisposable
             RootCredentials root = await RootCredentials.LoadAsync(disk, Environment.GetEnvironmentVariable, token);
             accounts = S3Component.OpenAccounts(root, Seal, _logs);
             rootKeys = root.FromEnvironment ? null : new RootKeyFile(disk, accounts, logger);
-            Mapping.Follow(UserRecord.Prefix, accounts.RefreshAsync);
-            Mapping.Follow(CredentialRecord.Prefix, accounts.RefreshAsync);
+            MetadataStore.Follow(UserRecord.Prefix, accounts.RefreshAsync);
+            MetadataStore.Follow(CredentialRecord.Prefix, accounts.RefreshAsync);
         }
 
         var consistency = new SecretMaintenance(Seal, ring, logger)
         {
             RootKeys = rootKeys,
             Accounts = accounts,
-            Settings = () => Mapping.Settings,
-            Alone = () => Mapping.Store as LocalMetadataStore,
+            Settings = () => MetadataStore.Settings,
+            Alone = () => MetadataStore.Store as LocalMetadataStore,
         };
 
-        if (_options.Mapping.Place is MappingPlace.Member or MappingPlace.Client)
+        if (_options.MetadataStore.Place is MetadataPlace.Member or MetadataPlace.Client)
         {
-            Mapping.Follow(SharedClusterMap.SettingName, (settings, _, stop) => ShareMap(settings).RefreshAsync(stop));
+            MetadataStore.Follow(
+                SharedClusterMap.SettingName, (settings, _, stop) => ShareMap(settings).RefreshAsync(stop));
         }
 
-        Mapping.Drive(_parts);
+        MetadataStore.Drive(_parts);
         _parts.Drive(
             "secrets",
             consistency.RunOnceAsync,
@@ -335,11 +336,11 @@ internal sealed class ServerNode : IAsyncDisposable
             _meters)
         {
             AbandonedUploadsAfter = s3.AbandonedUploadsAfter,
-            Leads = Mapping.Leads,
+            Leads = MetadataStore.Leads,
         };
         Gateway = _parts.Own(new LateGateway(
-            Mapping,
-            (parts, mapping) => S3Component.Open(parts, setup, mapping),
+            MetadataStore,
+            (parts, metadataStore) => S3Component.Open(parts, setup, metadataStore),
             _logs.CreateLogger("Ambry.Host.Gateway")));
     }
 
@@ -347,7 +348,7 @@ internal sealed class ServerNode : IAsyncDisposable
     private void OpenGarbageCollection()
     {
         var garbageCollection = new LeaderGarbageCollection(
-            Mapping, Router ?? CreateRouter(new RouterOptions()), _meters, _time, _logs);
+            MetadataStore, Router ?? CreateRouter(new RouterOptions()), _meters, _time, _logs);
         S3Component.DriveGarbageCollection(_parts, garbageCollection.RunOnceAsync, _time, _logs);
     }
 
@@ -360,12 +361,12 @@ internal sealed class ServerNode : IAsyncDisposable
     }
 
     /// <summary>What is not given away in time goes to others by an election.</summary>
-    private async Task DrainMappingAsync()
+    private async Task DrainMetadataAsync()
     {
         using var limit = new CancellationTokenSource(LeaveLimit, _time);
         try
         {
-            await Mapping.DrainAsync(limit.Token);
+            await MetadataStore.DrainAsync(limit.Token);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {

@@ -12,13 +12,13 @@ internal static class ServerRoutes
         [
             .. HealthRoutes.Create(readiness, () => node()?.Fault, () => node()?.WriteFault),
             .. ClusterMapRoutes.Create(() => node()?.Maps, () => node()?.SharedMap),
-            BackupRoute.Create(() => node()?.Mapping.Store),
-            .. MappingRoutes.Create(() => node()?.Mapping.Store, () => node()?.Jobs),
+            BackupRoute.Create(() => node()?.MetadataStore.Store),
+            .. MetadataRoutes.Create(() => node()?.MetadataStore.Store, () => node()?.Jobs),
             .. ConsistencyRoutes.Create(() => node()?.Gateway?.Front?.Consistency, () => node()?.Jobs),
             .. JobRoutes.Create(() => node()?.Jobs, TimeProvider.System),
-            .. CredentialRoutes.Create(() => node()?.Mapping.Settings, () => node()!.Seal, TimeProvider.System),
-            BucketRoutes.Create(() => node()?.Mapping.Store),
-            .. UserRoutes.Create(() => node()?.Mapping.Store, () => node()!.Seal, TimeProvider.System),
+            .. CredentialRoutes.Create(() => node()?.MetadataStore.Settings, () => node()!.Seal, TimeProvider.System),
+            BucketRoutes.Create(() => node()?.MetadataStore.Store),
+            .. UserRoutes.Create(() => node()?.MetadataStore.Store, () => node()!.Seal, TimeProvider.System),
             StatusRoute.Create(node),
             CompactRoute.Create(async token =>
                 readiness.Reason is null && node() is { } open ? await open.TryCompactAsync(token) : null),

@@ -87,10 +87,10 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         try
         {
-            var answer = await parts.Client.CallMappingAsync(
-                node, MappingRequestCodec.Encode(new LevelRequest()), either.Token).ConfigureAwait(false);
+            var answer = await parts.Client.CallMetadataAsync(
+                node, MetadataRequestCodec.Encode(new LevelRequest()), either.Token).ConfigureAwait(false);
             return answer.Error == PeerError.None
-                && MappingReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
+                && MetadataReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
                 && ReplyCodec.TryReadLevel(reply.Payload) >= CommandLevel.ManySettings;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

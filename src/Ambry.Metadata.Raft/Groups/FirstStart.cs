@@ -70,10 +70,10 @@ internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILo
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         try
         {
-            var answer = await setup.Client.CallMappingAsync(
-                node, MappingRequestCodec.Encode(new StatusRequest()), either.Token).ConfigureAwait(false);
+            var answer = await setup.Client.CallMetadataAsync(
+                node, MetadataRequestCodec.Encode(new StatusRequest()), either.Token).ConfigureAwait(false);
             return answer.Error == PeerError.None
-                && MappingReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
+                && MetadataReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
                 && StatusCodec.TryRead(reply.Payload) is { } status
                 && status.Shards.Count == parts.Members.Count
                     ? status.Shards.All(shard => shard.LastIndex == 0)

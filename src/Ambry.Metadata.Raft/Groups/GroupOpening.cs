@@ -9,7 +9,7 @@ internal static class GroupOpening
     /// A stop between swapping a state for an installed one and resetting the log is made good: the log begins behind
     /// the state.
     /// </summary>
-    /// <exception cref="MappingLostException">Entries between the state and the log are missing.</exception>
+    /// <exception cref="MetadataLostException">Entries between the state and the log are missing.</exception>
     public static async ValueTask ReconcileAsync(
         int shard, IRaftLog log, IShardState state, IGroupSnapshots? snapshots, CancellationToken token)
     {
@@ -29,7 +29,7 @@ internal static class GroupOpening
 
         if (state.AppliedIndex > log.LastIndex)
         {
-            throw new MappingLostException(
+            throw new MetadataLostException(
                 $"The log of shard {shard} ends at index {log.LastIndex}, but its state holds index "
                 + $"{state.AppliedIndex}: the log was lost or is an older one. Restore it, or remove this member and "
                 + "add "
@@ -38,7 +38,7 @@ internal static class GroupOpening
 
         if (state.AppliedIndex < log.BaseIndex)
         {
-            throw new MappingLostException(
+            throw new MetadataLostException(
                 $"The log of shard {shard} begins behind index {log.BaseIndex}, but its state ends at "
                 + $"{state.AppliedIndex}: the state was lost or is an older one. Remove this member and add it anew "
                 + "with "

@@ -94,7 +94,7 @@ internal sealed partial class RaftGroup
     {
         var request = new PromotionRequest(
             _parts.Shard, State.Term, caughtUpTo, State.LastCommittedEntryIndex, Members);
-        byte[] encoded = MappingRequestCodec.Encode(request);
+        byte[] encoded = MetadataRequestCodec.Encode(request);
         for (int tries = 1; ; tries++)
         {
             var error = await TryPromoteAsync(node, encoded, token).ConfigureAwait(false);
@@ -120,9 +120,9 @@ internal sealed partial class RaftGroup
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         try
         {
-            var answer = await _parts.Client.CallMappingAsync(node, request, either.Token).ConfigureAwait(false);
+            var answer = await _parts.Client.CallMetadataAsync(node, request, either.Token).ConfigureAwait(false);
             return answer.Error == PeerError.None
-                && MappingReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
+                && MetadataReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
                     ? ReplyCodec.TryReadError(reply.Payload)
                     : null;
         }

@@ -14,7 +14,7 @@ internal sealed record RaftGroupParts(
     IShardState State,
     BucketCache Buckets,
     MemberStorage Members,
-    IMappingClient Client,
+    IMetadataClient Client,
     RaftTiming Timing,
     TimeProvider Time,
     ILoggerFactory Logs)
@@ -86,10 +86,10 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
         }
     }
 
-    public MappingRole Role =>
+    public MetadataRole Role =>
         !IsStarted || LacksState || !Members.Contains(_parts.Self)
-            ? MappingRole.None
-            : IsLeader ? MappingRole.Leader : Leader is null ? MappingRole.Candidate : MappingRole.Follower;
+            ? MetadataRole.None
+            : IsLeader ? MetadataRole.Leader : Leader is null ? MetadataRole.Candidate : MetadataRole.Follower;
 
     /// <summary>Members that answer, as the leader sees it.</summary>
     public IEnumerable<DataNodeId> LiveMembers =>

@@ -71,9 +71,9 @@ internal sealed class RaftShard : IShard
         _loop = Task.Run(RunAsync, CancellationToken.None);
     }
 
-    public MappingShardStatus Status() => new(
+    public MetadataShardStatus Status() => new(
         Number,
-        _isOpen ? _group.Role : MappingRole.None,
+        _isOpen ? _group.Role : MetadataRole.None,
         _group.State.Term,
         Leader,
         _group.State.LastEntryIndex,

@@ -9,7 +9,8 @@ namespace Ambry.Metadata.Raft.Groups;
 /// The connections of one group over the mapping's streams: those it opens to other members, and those that they open
 /// here. Thread safe.
 /// </summary>
-internal sealed class RaftTransport(int channel, IMappingClient client) : IConnectionFactory, IConnectionListenerFactory
+internal sealed class RaftTransport(
+    int channel, IMetadataClient client) : IConnectionFactory, IConnectionListenerFactory
 {
     private const int PendingMax = 32;
 

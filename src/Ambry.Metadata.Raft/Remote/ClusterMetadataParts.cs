@@ -25,9 +25,9 @@ internal sealed class ClusterMetadataParts
         IEnumerable<DataNodeId> seeds = setup.Self is { } own ? [.. setup.Seeds, own] : setup.Seeds;
         var limits = new RemoteLimits(setup.CallTimeout, setup.AttemptTimeout, setup.CallTimeout * 3);
         Snapshots = new SnapshotReading(
-            MappingSnapshots.Over(client, setup.Time), new SnapshotPullOptions(), setup.Ids, setup.Time, logger);
+            MetadataSnapshots.Over(client, setup.Time), new SnapshotPullOptions(), setup.Ids, setup.Time, logger);
         Caller = new MemberCaller(
-            new MappingDirectory([.. seeds], setup.Time, logger), client, limits, setup.Ids, setup.Time, logger);
+            new MetadataDirectory([.. seeds], setup.Time, logger), client, limits, setup.Ids, setup.Time, logger);
         Poll = new MemberPoll(Caller, setup.StatusPeriod, logger);
         Release = new MemberRelease(Caller, Poll, ShardOf(0));
         View = new SystemView(Caller, ShardOf(0), setup.WatchPeriod, setup.StaleAfter, logger);

@@ -14,7 +14,7 @@ internal interface IMemberShard
     /// <summary>Who leads as far as is known here; null when nobody is known to.</summary>
     DataNodeId? Leader { get; }
 
-    MappingShardStatus Status();
+    MetadataShardStatus Status();
 
     /// <summary>Completes when the newcomer takes part. At the leader only; present members are no error.</summary>
     ValueTask<MetadataError> AddMemberAsync(DataNodeId member, CancellationToken token);

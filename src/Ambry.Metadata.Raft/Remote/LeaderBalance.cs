@@ -10,13 +10,13 @@ internal readonly record struct LeaderMove(int Shard, DataNodeId From, DataNodeI
 /// </summary>
 internal static class LeaderBalance
 {
-    public static IReadOnlyList<LeaderMove> Plan(MappingOverview overview)
+    public static IReadOnlyList<LeaderMove> Plan(MetadataOverview overview)
     {
         var led = overview.Nodes.ToDictionary(node => node.Self, _ => new List<int>());
         foreach (var node in overview.Nodes)
         {
             led[node.Self].AddRange(
-                node.Shards.Where(shard => shard.Role == MappingRole.Leader).Select(shard => shard.Shard));
+                node.Shards.Where(shard => shard.Role == MetadataRole.Leader).Select(shard => shard.Shard));
         }
 
         var moves = new List<LeaderMove>();
@@ -30,14 +30,14 @@ internal static class LeaderBalance
         return moves;
     }
 
-    private static LeaderMove? FindMove(MappingOverview overview, Dictionary<DataNodeId, List<int>> led)
+    private static LeaderMove? FindMove(MetadataOverview overview, Dictionary<DataNodeId, List<int>> led)
     {
         foreach (var (from, shards) in led.OrderByDescending(pair => pair.Value.Count))
         {
             foreach (int shard in shards)
             {
                 var to = overview.Nodes
-                    .Where(node => node.Self != from && node.Shards[shard] is { Role: MappingRole.Follower })
+                    .Where(node => node.Self != from && node.Shards[shard] is { Role: MetadataRole.Follower })
                     .OrderBy(node => led[node.Self].Count)
                     .FirstOrDefault();
                 if (to is not null && led[to.Self].Count + 1 < shards.Count)

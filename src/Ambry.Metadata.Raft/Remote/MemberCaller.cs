@@ -25,21 +25,21 @@ internal readonly record struct CallResult(CallEnd End, ReadOnlyMemory<byte> Pay
 /// <summary>A request to whoever leads a shard.</summary>
 /// <param name="MayRepeat">It changes nothing: it may be asked again when its fate is unknown.</param>
 /// <param name="Limit">Of all attempts together.</param>
-internal readonly record struct LeaderCall(int Shard, MappingRequest Request, bool MayRepeat, TimeSpan Limit);
+internal readonly record struct LeaderCall(int Shard, MetadataRequest Request, bool MayRepeat, TimeSpan Limit);
 
 /// <summary>
 /// Finds the leader of a shard and asks it: follows hints, tries other members, waits through a fail-over, each within
 /// limits. What changes something is repeated only when it certainly had no effect. Thread safe.
 /// </summary>
 internal sealed class MemberCaller(
-    MappingDirectory directory,
-    IMappingClient client,
+    MetadataDirectory directory,
+    IMetadataClient client,
     RemoteLimits limits,
     IIdSource ids,
     TimeProvider time,
     ILogger logger)
 {
-    public MappingDirectory Directory => directory;
+    public MetadataDirectory Directory => directory;
 
     public RemoteLimits Limits => limits;
 
@@ -71,25 +71,25 @@ internal sealed class MemberCaller(
     }
 
     /// <summary>Asks one member once. Null when there is no usable answer.</summary>
-    public async ValueTask<MappingReply?> CallMemberAsync(
-        DataNodeId node, MappingRequest request, TimeSpan limit, CancellationToken token)
+    public async ValueTask<MetadataReply?> CallMemberAsync(
+        DataNodeId node, MetadataRequest request, TimeSpan limit, CancellationToken token)
     {
-        var (reply, _) = await SendAsync(node, MappingRequestCodec.Encode(request), limit, token)
+        var (reply, _) = await SendAsync(node, MetadataRequestCodec.Encode(request), limit, token)
             .ConfigureAwait(false);
         return reply;
     }
 
-    private async ValueTask<(MappingReply? Reply, bool WasSent)> SendAsync(
+    private async ValueTask<(MetadataReply? Reply, bool WasSent)> SendAsync(
         DataNodeId node, byte[] request, TimeSpan limit, CancellationToken token)
     {
         // Not a timer that cancels the source: one that fires as the call ends would meet a disposed one, and throw
         // where nobody can catch it.
         using var limited = new CancellationTokenSource(limit, time);
         using var source = CancellationTokenSource.CreateLinkedTokenSource(token, limited.Token);
-        MappingAnswer answer;
+        MetadataAnswer answer;
         try
         {
-            answer = await client.CallMappingAsync(node, request, source.Token).ConfigureAwait(false);
+            answer = await client.CallMetadataAsync(node, request, source.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
@@ -104,7 +104,7 @@ internal sealed class MemberCaller(
             return (null, answer.WasSent && answer.Error != PeerError.BadRequest);
         }
 
-        if (MappingReply.TryDecode(answer.Body) is not { } reply)
+        if (MetadataReply.TryDecode(answer.Body) is not { } reply)
         {
             Log.NotAnAnswer(logger, node);
             return (null, WasSent: true);
@@ -204,19 +204,19 @@ internal sealed class MemberCaller(
             var relayed = leader == node ? null : leader;
             if (_request is null || relayed.HasValue != _relayed.HasValue)
             {
-                _request = MappingRequestCodec.Encode(Request(mayForward: relayed is not null));
+                _request = MetadataRequestCodec.Encode(Request(mayForward: relayed is not null));
             }
 
             _relayed = relayed;
         }
 
-        private MappingRequest Request(bool mayForward) => call.Request switch
+        private MetadataRequest Request(bool mayForward) => call.Request switch
         {
             SubmitRequest submit => submit with { MayForward = mayForward },
             ReadRequest read => read with { MayForward = mayForward },
             WatchRequest watch => watch with
             {
-                Kind = mayForward ? MappingRequestKind.WatchThrough : MappingRequestKind.Watch,
+                Kind = mayForward ? MetadataRequestKind.WatchThrough : MetadataRequestKind.Watch,
             },
             _ => call.Request,
         };

@@ -18,7 +18,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
         await poll.RunOnceAsync(token).ConfigureAwait(false);
 
         // The first one has the settings, and is asked for above all.
-        MappingShardStatus[] led = [.. ShardsByTheirLeaders()];
+        MetadataShardStatus[] led = [.. ShardsByTheirLeaders()];
         if (!led.Any(shard => shard.Shard == 0))
         {
             return false;
@@ -48,10 +48,10 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
         $"{newcomer} does not answer, or runs a release that is too old for this mapping: upgrade it first.";
 
     /// <summary>A removed member may still be configured, and believe that it has a part.</summary>
-    private IEnumerable<MappingShardStatus> ShardsByTheirLeaders() => caller.Directory.Members
+    private IEnumerable<MetadataShardStatus> ShardsByTheirLeaders() => caller.Directory.Members
         .Select(caller.Directory.StatusOf)
-        .OfType<MappingStatus>()
-        .SelectMany(status => status.Shards.Where(shard => shard.Role == MappingRole.Leader));
+        .OfType<MetadataStatus>()
+        .SelectMany(status => status.Shards.Where(shard => shard.Role == MetadataRole.Leader));
 
     /// <summary>0 for one that does not answer; the first releases answer that they do not know the question.</summary>
     private async Task<int> LevelOfAsync(DataNodeId member, CancellationToken token)

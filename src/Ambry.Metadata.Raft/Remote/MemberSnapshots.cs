@@ -22,7 +22,7 @@ internal sealed class MemberSnapshots : IAsyncDisposable
             setup.Time,
             setup.Logs.CreateLogger<SnapshotSource>());
         var pull = new SnapshotPull(new SnapshotReading(
-            MappingSnapshots.Over(setup.Client, setup.Time),
+            MetadataSnapshots.Over(setup.Client, setup.Time),
             new SnapshotPullOptions(),
             setup.Ids,
             setup.Time,

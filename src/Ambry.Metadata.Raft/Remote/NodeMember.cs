@@ -20,7 +20,7 @@ internal sealed class NodeShard(RaftShard shard) : IMemberShard
 
     public DataNodeId? Leader => shard.Leader;
 
-    public MappingShardStatus Status() => shard.Status();
+    public MetadataShardStatus Status() => shard.Status();
 
     public ValueTask<MetadataError> AddMemberAsync(DataNodeId member, CancellationToken token) =>
         shard.AddMemberAsync(member, token);

@@ -71,7 +71,7 @@ internal static class ReplyCodec
         while (rows.Count < count && !reader.Failed)
         {
             rows.Add(new ShardRow(
-                ReadKey(ref reader, source), ReadOptional(ref reader, source, PeerLimits.MaxMappingBytes)));
+                ReadKey(ref reader, source), ReadOptional(ref reader, source, PeerLimits.MaxMetadataBytes)));
         }
 
         return reader.AtEnd ? new ShardPage(error, rows, isTruncated, next) : null;
@@ -182,7 +182,7 @@ internal static class ReplyCodec
     private static void WriteRow(RecordWriter writer, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte>? value)
     {
         writer.Bytes(key.Span, ShardQueryCodec.MaxKeyBytes);
-        WriteOptional(writer, value, PeerLimits.MaxMappingBytes);
+        WriteOptional(writer, value, PeerLimits.MaxMetadataBytes);
     }
 
     private static void WriteOptional(RecordWriter writer, ReadOnlyMemory<byte>? bytes, int max)

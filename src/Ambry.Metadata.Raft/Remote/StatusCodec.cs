@@ -7,7 +7,7 @@ internal static class StatusCodec
 {
     private const int MaxShards = State.SlotMap.Slots;
 
-    public static RecordWriter Write(MappingStatus status)
+    public static RecordWriter Write(MetadataStatus status)
     {
         var writer = new RecordWriter();
         NodeCodec.Write(writer, status.Self);
@@ -21,21 +21,21 @@ internal static class StatusCodec
     }
 
     /// <summary>Null when it is none. Its shards are numbered from 0 in order.</summary>
-    public static MappingStatus? TryRead(ReadOnlyMemory<byte> source)
+    public static MetadataStatus? TryRead(ReadOnlyMemory<byte> source)
     {
         var reader = new RecordReader(source.Span);
         var node = NodeCodec.Read(ref reader);
         int count = reader.Count(MaxShards);
-        var shards = new List<MappingShardStatus>(Math.Min(count, 64));
+        var shards = new List<MetadataShardStatus>(Math.Min(count, 64));
         while (shards.Count < count && !reader.Failed)
         {
             shards.Add(Read(ref reader, shards.Count));
         }
 
-        return reader.AtEnd ? new MappingStatus(node, shards) : null;
+        return reader.AtEnd ? new MetadataStatus(node, shards) : null;
     }
 
-    private static void Write(RecordWriter writer, MappingShardStatus shard)
+    private static void Write(RecordWriter writer, MetadataShardStatus shard)
     {
         writer.Byte((byte)shard.Role);
         writer.Number(shard.Term);
@@ -48,15 +48,15 @@ internal static class StatusCodec
         NodeCodec.WriteMany(writer, shard.Members);
     }
 
-    private static MappingShardStatus Read(ref RecordReader reader, int number)
+    private static MetadataShardStatus Read(ref RecordReader reader, int number)
     {
-        var role = (MappingRole)reader.Byte();
+        var role = (MetadataRole)reader.Byte();
         if (!Enum.IsDefined(role))
         {
             reader.Fail();
         }
 
-        return new MappingShardStatus(
+        return new MetadataShardStatus(
             number,
             role,
             reader.NumberUpTo(long.MaxValue),

@@ -105,7 +105,7 @@ internal sealed class SystemView(
     }
 
     private static int Milliseconds(TimeSpan wait) =>
-        (int)Math.Min(wait.TotalMilliseconds, MappingRequestCodec.MaxWaitMilliseconds);
+        (int)Math.Min(wait.TotalMilliseconds, MetadataRequestCodec.MaxWaitMilliseconds);
 
     private (ulong Position, bool IsStarted) Position()
     {
@@ -118,7 +118,7 @@ internal sealed class SystemView(
     private async ValueTask<(MetadataError Error, SystemChangePage? Page)> AskAsync(
         ulong since, TimeSpan wait, CancellationToken token)
     {
-        var request = new WatchRequest(MappingRequestKind.Watch, since, Milliseconds(wait));
+        var request = new WatchRequest(MetadataRequestKind.Watch, since, Milliseconds(wait));
         var call = new LeaderCall(0, request, MayRepeat: true, caller.Limits.Call);
         var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
         return result.End switch

@@ -85,7 +85,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     /// </summary>
     internal (int Held, int Garbage) KeptLeaves => (_leaves.Pins.HeldCount, _leaves.Pins.GarbageCount);
 
-    /// <exception cref="MappingLostException">Entries between the files and the log are missing.</exception>
+    /// <exception cref="MetadataLostException">Entries between the files and the log are missing.</exception>
     public static async ValueTask<ShardEngine> OpenAsync(
         IDisk disk,
         string folder,

@@ -24,7 +24,7 @@ internal sealed record OpenedShard(PageFile Pages, LeafStore Store, LeafDirector
 /// </summary>
 internal static class ShardOpener
 {
-    /// <exception cref="MappingLostException">Entries between the files and the log are missing.</exception>
+    /// <exception cref="MetadataLostException">Entries between the files and the log are missing.</exception>
     public static async ValueTask<OpenedShard> OpenOrRebuildAsync(
         ShardFiles files, EngineThread thread, long oldestReplayableIndex, ILogger logger, CancellationToken token)
     {
@@ -107,6 +107,6 @@ internal static class ShardOpener
         string message = $"{files.Name} is damaged or lost: it holds index {flushedIndex}, and the log begins at "
             + $"{oldestReplayableIndex}, too late to make up for that. Nothing was removed. Copy the folder, then "
             + "restore a backup of the mapping, or make it anew (docs/operations/backup.md).";
-        throw damage is null ? new MappingLostException(message) : new MappingLostException(message, damage);
+        throw damage is null ? new MetadataLostException(message) : new MetadataLostException(message, damage);
     }
 }

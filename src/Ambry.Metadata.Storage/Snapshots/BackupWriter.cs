@@ -19,7 +19,7 @@ internal sealed class BackupWriter(Stream target) : IDisposable
         writer.Time(header.CreatedAt);
         writer.Count(header.ShardCount, ushort.MaxValue);
         writer.OptionalText(header.Name);
-        writer.OptionalId(header.MappingId);
+        writer.OptionalId(header.StoreId);
         await FrameAsync(BackupFrame.Header, writer, token).ConfigureAwait(false);
     }
 

@@ -90,7 +90,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     public async ValueTask MarkIncompleteAsync(CancellationToken token)
     {
         var context = new ApplyContext(new WriteSet(shards[0])) { Version = (ulong)(Index + 1) << 16 };
-        var put = new PutSettingCommand(MappingIdentityRecord.Rebuilt, Present, Expected: null);
+        var put = new PutSettingCommand(MetadataIdentityRecord.Rebuilt, Present, Expected: null);
         var outcome = await SettingCommands.ApplyAsync(context, put, token).ConfigureAwait(false);
         if (outcome.Error != MetadataError.None)
         {

@@ -20,7 +20,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
 
     public static string ShardFolder(string folder, int shard) => $"{folder}/shard-{shard:D4}";
 
-    /// <exception cref="MappingRestoreException">Something else is in the folder.</exception>
+    /// <exception cref="MetadataRestoreException">Something else is in the folder.</exception>
     public async ValueTask BeginAsync(CancellationToken token)
     {
         disk.CreateDirectory(folder);
@@ -31,7 +31,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
 
         if (disk.ListFiles(folder).Any(name => name != LockFile) || disk.ListDirectories(folder).Count > 0)
         {
-            throw new MappingRestoreException($"{folder} is not empty: a backup is restored into a new folder only.");
+            throw new MetadataRestoreException($"{folder} is not empty: a backup is restored into a new folder only.");
         }
 
         using (var mark = disk.Open(_mark, create: true))
@@ -52,7 +52,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
     /// </summary>
     public async ValueTask EndAsync(
         RestoreSummary summary,
-        MappingRestoreOptions options,
+        MetadataRestoreOptions options,
         TimeProvider time,
         ILogger logger,
         CancellationToken token)

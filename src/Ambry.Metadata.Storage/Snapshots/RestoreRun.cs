@@ -9,7 +9,7 @@ namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>Reads a backup into the folders of its shards, and makes one mapping of them. Used once.</summary>
 internal sealed class RestoreRun(
-    IDisk disk, string folder, MappingRestoreOptions options, TimeProvider time, ILogger logger)
+    IDisk disk, string folder, MetadataRestoreOptions options, TimeProvider time, ILogger logger)
 {
     private readonly SortedDictionary<int, long> _indexes = [];
     private ShardImport? _import;
@@ -21,14 +21,14 @@ internal sealed class RestoreRun(
     private long _deletionsDropped;
 
     /// <exception cref="CorruptRecordException">The backup is damaged or cut off.</exception>
-    /// <exception cref="MappingRestoreException">It has another number of shards than wanted.</exception>
+    /// <exception cref="MetadataRestoreException">It has another number of shards than wanted.</exception>
     public async ValueTask<RestoreSummary> ReadAsync(Stream source, CancellationToken token)
     {
         using var reader = new BackupReader(source);
         var header = await reader.ReadHeaderAsync(token).ConfigureAwait(false);
         if (options.ShardCount is { } wanted && wanted != header.ShardCount)
         {
-            throw new MappingRestoreException(
+            throw new MetadataRestoreException(
                 $"The backup has {header.ShardCount} shards and the mapping {wanted}: keys were placed by that number, "
                 + "restore it into a mapping with as many.");
         }
@@ -47,7 +47,7 @@ internal sealed class RestoreRun(
             return new RestoreSummary(
                 header.CreatedAt,
                 header.Name,
-                header.MappingId,
+                header.StoreId,
                 header.ShardCount,
                 _items,
                 shards.ReferenceIds.Index,
@@ -120,7 +120,7 @@ internal sealed class RestoreRun(
         try
         {
             // Names that were given since the backup are not in it: it must not judge their blobs.
-            var kept = _shard == 0 ? items.ConvertAll(MappingIdentityRecord.Forget) : items;
+            var kept = _shard == 0 ? items.ConvertAll(MetadataIdentityRecord.Forget) : items;
             await _import!.AppendAsync(kept, token).ConfigureAwait(false);
         }
         catch (ArgumentException fault)

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>Carries an encoded request to a node and brings the encoded answer back.</summary>
-internal delegate ValueTask<MappingAnswer> SnapshotCall(
+internal delegate ValueTask<MetadataAnswer> SnapshotCall(
     DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token);
 
 /// <summary>

@@ -60,7 +60,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
     public InstalledSnapshot? Installed => _generations.Installed;
 
     /// <summary>Opens the state that counts; an interrupted replacement is undone or finished first.</summary>
-    /// <exception cref="MappingLostException">Entries between the files and the log are missing.</exception>
+    /// <exception cref="MetadataLostException">Entries between the files and the log are missing.</exception>
     public static async ValueTask<SwappableShardState> OpenAsync(
         IDisk disk,
         string folder,
@@ -78,7 +78,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
             state._engine = await ShardEngine
                 .OpenAsync(disk, generations.CurrentFolder, options, log, time, logger, token).ConfigureAwait(false);
         }
-        catch (Exception lost) when (log.HasOtherCopies && lost is MappingLostException or CorruptRecordException)
+        catch (Exception lost) when (log.HasOtherCopies && lost is MetadataLostException or CorruptRecordException)
         {
             SnapshotLog.OpenedLost(logger, folder, lost);
             state._failure = new ShardFailedException($"Shard {folder} is lost here.", lost);

@@ -31,7 +31,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
                 new(new PeerAnswer(PeerError.None, Parse(frame, ReplicationCodec.TryReadMetadataAnswer))),
             MessageType.ClusterMapAnswer =>
                 new(new PeerAnswer(PeerError.None, Parse(frame, ReplicationCodec.TryReadMapAnswer))),
-            MessageType.MappingAnswer => ReadMappingAsync(Parse(frame, MappingCodec.TryReadHead), call, token),
+            MessageType.MetadataAnswer => ReadMetadataAsync(Parse(frame, MetadataCodec.TryReadHead), call, token),
             _ => throw new ProtocolException($"{frame.Header.Type} is no answer."),
         };
     }
@@ -49,7 +49,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
             ?? throw new ProtocolException("The body of an outcome is not one.");
         if (error == PeerError.None && call is not null
             && call.Type is MessageType.Get or MessageType.ReplicaMetadata
-                or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.Mapping)
+                or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.MetadataStore)
         {
             throw new ProtocolException($"A bare success answers no {call.Type.NameOf()}.");
         }
@@ -80,7 +80,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
     }
 
     /// <summary>The memory is the caller's to keep, so it is not pooled.</summary>
-    private async ValueTask<PeerAnswer> ReadMappingAsync(MappingHead head, PendingCall? call, CancellationToken token)
+    private async ValueTask<PeerAnswer> ReadMetadataAsync(MetadataHead head, PendingCall? call, CancellationToken token)
     {
         if (call is null || call.HasAnswer)
         {
@@ -94,7 +94,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
         }
 
         return Crc32C.Compute(content) == head.Checksum
-            ? new PeerAnswer(PeerError.None, new MappingBody(content))
+            ? new PeerAnswer(PeerError.None, new MetadataBody(content))
             : throw new ProtocolException("An answer of the mapping was damaged on its way.");
     }
 

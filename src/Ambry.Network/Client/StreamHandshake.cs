@@ -11,7 +11,7 @@ internal static class StreamHandshake
     /// <exception cref="IOException">The connection broke, or the peer does not speak the protocol.</exception>
     public static async ValueTask<PeerError> SayAsync(Stream stream, int channel, CancellationToken token)
     {
-        EncodedFrame hello = MappingCodec.EncodeOpenStream(channel);
+        EncodedFrame hello = MetadataCodec.EncodeOpenStream(channel);
         await FrameExchange.WriteAsync(stream, hello, CorrelationId, token).ConfigureAwait(false);
         ReceivedFrame answer = await FrameExchange.ReadAsync(stream, maxBody: 1, token).ConfigureAwait(false);
         return answer is { Type: MessageType.Outcome, CorrelationId: CorrelationId }

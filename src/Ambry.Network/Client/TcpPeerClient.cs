@@ -8,7 +8,7 @@ namespace Ambry.Network;
 /// that fails is left alone for a short and growing while, during which it is <see cref="PeerError.Unreachable"/> at
 /// once. Thread safe. Disposing answers what is under way with Unreachable.
 /// </summary>
-public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingClient, IAsyncDisposable
+public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataClient, IAsyncDisposable
 {
     /// <summary>How exactly limits are kept: forty looks within the shortest.</summary>
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(50);
@@ -22,8 +22,8 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingCli
     /// The mapping has connections and breakers of its own: its answers wait for quorums, which must neither take turns
     /// from blobs nor speak against a node's disks, nor the other way round.
     /// </summary>
-    private readonly ConcurrentDictionary<DataNodeId, PeerChannel> _mappingChannels = new();
-    private readonly TcpPeerClientOptions _mappingOptions;
+    private readonly ConcurrentDictionary<DataNodeId, PeerChannel> _metadataChannels = new();
+    private readonly TcpPeerClientOptions _metadataArguments;
     private readonly ITimer _sweeps;
     private volatile bool _isDisposed;
 
@@ -31,10 +31,10 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingCli
     public TcpPeerClient(TcpPeerClientOptions options, NetworkServices services)
     {
         _options = options;
-        _mappingOptions = options with
+        _metadataArguments = options with
         {
-            RequestTimeout = options.MappingTimeout,
-            BreakMax = options.MappingBreakMax,
+            RequestTimeout = options.MetadataTimeout,
+            BreakMax = options.MetadataBreakMax,
         };
         _services = services;
         _dialer = new PeerDialer(options, services);
@@ -111,27 +111,27 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingCli
         return answer.Value as ClusterMapResponse ?? new ClusterMapResponse(answer.Error, 0, default);
     }
 
-    public async ValueTask<MappingAnswer> CallMappingAsync(
+    public async ValueTask<MetadataAnswer> CallMetadataAsync(
         DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
     {
-        if (request.Length > PeerLimits.MaxMappingBytes)
+        if (request.Length > PeerLimits.MaxMetadataBytes)
         {
-            return new MappingAnswer(PeerError.BadRequest, default, WasSent: false);
+            return new MetadataAnswer(PeerError.BadRequest, default, WasSent: false);
         }
 
-        EncodedFrame head = MappingCodec.EncodeRequest(request.Span);
-        (PeerAnswer answer, bool wasSent) = await MappingChannelOf(node)
+        EncodedFrame head = MetadataCodec.EncodeRequest(request.Span);
+        (PeerAnswer answer, bool wasSent) = await MetadataChannelOf(node)
             .CallTrackedAsync(head, request, request.Length, token).ConfigureAwait(false);
-        return answer.Value is MappingBody body
-            ? new MappingAnswer(PeerError.None, body.Bytes)
-            : new MappingAnswer(answer.Error, default, wasSent);
+        return answer.Value is MetadataBody body
+            ? new MetadataAnswer(PeerError.None, body.Bytes)
+            : new MetadataAnswer(answer.Error, default, wasSent);
     }
 
     public async ValueTask<Stream> OpenStreamAsync(DataNodeId node, int channel, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(channel);
         (PeerError error, Stream? stream) =
-            await MappingChannelOf(node).OpenAsync(channel, token).ConfigureAwait(false);
+            await MetadataChannelOf(node).OpenAsync(channel, token).ConfigureAwait(false);
         if (stream is not null && _isDisposed)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
@@ -145,7 +145,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingCli
     {
         _isDisposed = true;
         await _sweeps.DisposeAsync().ConfigureAwait(false);
-        foreach (PeerChannel channel in _channels.Values.Concat(_mappingChannels.Values))
+        foreach (PeerChannel channel in _channels.Values.Concat(_metadataChannels.Values))
         {
             channel.Close();
         }
@@ -169,11 +169,11 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingCli
         return channel.CallAsync(head, content, bytes, token);
     }
 
-    private PeerChannel MappingChannelOf(DataNodeId node)
+    private PeerChannel MetadataChannelOf(DataNodeId node)
     {
-        PeerChannel channel = _mappingChannels.GetOrAdd(
+        PeerChannel channel = _metadataChannels.GetOrAdd(
             node,
-            static (node, client) => new PeerChannel(node, client._mappingOptions, client._dialer, client._services),
+            static (node, client) => new PeerChannel(node, client._metadataArguments, client._dialer, client._services),
             this);
         if (_isDisposed)
         {
@@ -194,7 +194,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMappingCli
                 channel.Sweep(now);
             }
 
-            foreach ((_, PeerChannel channel) in _mappingChannels)
+            foreach ((_, PeerChannel channel) in _metadataChannels)
             {
                 channel.Sweep(now);
             }

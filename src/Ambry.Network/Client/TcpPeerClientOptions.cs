@@ -56,7 +56,7 @@ public sealed record TcpPeerClientOptions
     /// For a request to the mapping from its start to its answer, and how long its peer may be silent: an outer bound,
     /// for whoever asks sets its own limits.
     /// </summary>
-    public TimeSpan MappingTimeout { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan MetadataTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>For a peer to take a new connection as a stream, once it is connected.</summary>
     public TimeSpan StreamTimeout { get; init; } = TimeSpan.FromSeconds(1);
@@ -64,7 +64,7 @@ public sealed record TcpPeerClientOptions
     /// <summary>
     /// The longest pause after a peer failed for the mapping, whose members look for each other all the time.
     /// </summary>
-    public TimeSpan MappingBreakMax { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan MetadataBreakMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A connection unused for this long is closed: sooner than the listener would.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(2);

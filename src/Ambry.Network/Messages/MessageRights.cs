@@ -29,7 +29,7 @@ internal static class MessageRights
         [MessageType.ClusterMap] = PeerRoles.All,
 
         // What it asks for is the mapping's affair, which has a table of its own.
-        [MessageType.Mapping] = PeerRoles.All,
+        [MessageType.MetadataStore] = PeerRoles.All,
         [MessageType.OpenStream] = Metadata,
 
         // These come before anybody has a role.

@@ -14,7 +14,7 @@ internal enum MessageType : byte
     ClusterMap = 8,
 
     /// <summary>A request to the mapping: what it asks is content, and the mapping's affair.</summary>
-    Mapping = 9,
+    MetadataStore = 9,
 
     /// <summary>
     /// The first frame of a connection that stops speaking in frames once it is answered with success.
@@ -33,7 +33,7 @@ internal enum MessageType : byte
     ReplicaMetadataAnswer = 0x86,
     FetchBlobsAnswer = 0x87,
     ClusterMapAnswer = 0x88,
-    MappingAnswer = 0x89,
+    MetadataAnswer = 0x89,
     HelloAnswer = 0x8B,
     ProofAnswer = 0x8C,
 
@@ -57,7 +57,7 @@ internal static class MessageTypes
         MessageType.ReplicaMetadata => "ReplicaMetadata",
         MessageType.FetchBlobs => "FetchBlobs",
         MessageType.ClusterMap => "ClusterMap",
-        MessageType.Mapping => "Mapping",
+        MessageType.MetadataStore => "Mapping",
         MessageType.OpenStream => "OpenStream",
         MessageType.Hello => "Hello",
         MessageType.Proof => "Proof",
@@ -65,7 +65,7 @@ internal static class MessageTypes
     };
 
     /// <summary>Content follows the frame: without a sound body nobody knows how much.</summary>
-    public static bool HasContent(this MessageType request) => request is MessageType.Put or MessageType.Mapping;
+    public static bool HasContent(this MessageType request) => request is MessageType.Put or MessageType.MetadataStore;
 
     /// <summary>Whether an answer of a type may follow a request of a type.</summary>
     public static bool MayAnswer(this MessageType answer, MessageType request) => answer == MessageType.Outcome

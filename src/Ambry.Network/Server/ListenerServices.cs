@@ -5,13 +5,13 @@ namespace Ambry.Network;
 /// <summary>What a listener answers out of; what is null it does not serve. Holds the places for streams. Thread
 /// safe.</summary>
 internal sealed class ListenerServices(
-    IPeerService? blobs, IMappingService? mapping, int maxStreams, RefusalLog refusals)
+    IPeerService? blobs, IMetadataService? metadataStore, int maxStreams, RefusalLog refusals)
 {
     private int _streams;
 
     public IPeerService? Blobs => blobs;
 
-    public IMappingService? Mapping => mapping;
+    public IMetadataService? MetadataStore => metadataStore;
 
     public int MaxStreams => maxStreams;
 
@@ -23,7 +23,7 @@ internal sealed class ListenerServices(
     /// <summary>Takes a place for a stream; to be handed back when None.</summary>
     public PeerError TryEnterStream()
     {
-        if (mapping is null)
+        if (metadataStore is null)
         {
             return PeerError.BadRequest;
         }

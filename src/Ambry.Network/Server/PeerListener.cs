@@ -45,16 +45,16 @@ public sealed class PeerListener : IAsyncDisposable
     }
 
     /// <param name="blobs">Null for a node without disks.</param>
-    /// <param name="mapping">Null for a node that is no member of the mapping.</param>
+    /// <param name="metadataStore">Null for a node that is no member of the mapping.</param>
     /// <exception cref="System.Security.Cryptography.CryptographicException">A certificate cannot be used.</exception>
     public PeerListener(
-        PeerListenerOptions options, IPeerService? blobs, IMappingService? mapping, NetworkServices services)
+        PeerListenerOptions options, IPeerService? blobs, IMetadataService? metadataStore, NetworkServices services)
     {
         _options = options;
         _services = services;
         _admission = new PeerAdmission(options, services);
         _gate = new ByteGate(options.MaxBytesInFlight);
-        _listener = new ListenerServices(blobs, mapping, options.MaxStreams, _admission.Refusals);
+        _listener = new ListenerServices(blobs, metadataStore, options.MaxStreams, _admission.Refusals);
         _dispatcher = new RequestDispatcher(_listener, _gate, services, _stopping.Token);
         _socket = new Socket(options.Listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         _sweeps = services.Time.CreateTimer(

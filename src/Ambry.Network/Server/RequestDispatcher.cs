@@ -38,15 +38,15 @@ internal sealed class RequestDispatcher(
     {
         switch (request)
         {
-            case MappingBody call when listener.Mapping is { } mapping:
-                if (permit.Roles == PeerRoles.All || mapping.Allows(permit.Roles, call.Bytes))
+            case MetadataBody call when listener.MetadataStore is { } metadataStore:
+                if (permit.Roles == PeerRoles.All || metadataStore.Allows(permit.Roles, call.Bytes))
                 {
-                    return AskMappingAsync(permit, mapping, call, gone);
+                    return AskMetadataAsync(permit, metadataStore, call, gone);
                 }
 
                 permit.Refuse();
                 return ValueTask.CompletedTask;
-            case not MappingBody when listener.Blobs is { } blobs:
+            case not MetadataBody when listener.Blobs is { } blobs:
                 return AnswerAsync(permit, blobs, request, canSendFiles, gone);
             default:
                 permit.Answer(PeerError.BadRequest);
@@ -54,10 +54,10 @@ internal sealed class RequestDispatcher(
         }
     }
 
-    private async ValueTask AskMappingAsync(
-        RequestPermit permit, IMappingService mapping, MappingBody call, CancellationToken gone)
+    private async ValueTask AskMetadataAsync(
+        RequestPermit permit, IMetadataService metadataStore, MetadataBody call, CancellationToken gone)
     {
-        MappingAnswer answer = await mapping.CallMappingAsync(call.Bytes, gone).ConfigureAwait(false);
+        MetadataAnswer answer = await metadataStore.CallMetadataAsync(call.Bytes, gone).ConfigureAwait(false);
         if (answer.Error != PeerError.None)
         {
             permit.Answer(answer.Error);

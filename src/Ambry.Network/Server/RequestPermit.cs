@@ -99,7 +99,7 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
     /// <summary>Of the mapping.</summary>
     public void Answer(ReadOnlyMemory<byte> body)
     {
-        EncodedFrame head = MappingCodec.EncodeAnswer(body.Span);
+        EncodedFrame head = MetadataCodec.EncodeAnswer(body.Span);
         _content = body;
         Send(PeerError.None, head);
     }

@@ -65,7 +65,8 @@ internal sealed partial class ServerConnection
         Finished(MessageType.OpenStream, PeerError.None, Volatile.Read(ref _usedAt));
         try
         {
-            await _listener.Mapping!.ServeStreamAsync(request.Channel, _stream, _gone.Token).ConfigureAwait(false);
+            await _listener.MetadataStore!.ServeStreamAsync(request.Channel, _stream, _gone.Token)
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (_gone.IsCancellationRequested)
         {

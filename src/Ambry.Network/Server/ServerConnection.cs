@@ -263,9 +263,10 @@ internal sealed partial class ServerConnection : IDisposable
             case PutHead put:
                 request = await ReceiveAsync(permit, put).ConfigureAwait(false);
                 break;
-            case MappingHead mapping:
-                request = new MappingBody(
-                    await ReceiveAsync(permit, mapping.ContentLength, mapping.Checksum).ConfigureAwait(false));
+            case MetadataHead metadataStore:
+                request = new MetadataBody(
+                    await ReceiveAsync(permit, metadataStore.ContentLength, metadataStore.Checksum)
+                        .ConfigureAwait(false));
                 break;
             case StreamHead stream:
                 return await BecomeStreamAsync(permit, stream, correlationId, isFirst).ConfigureAwait(false);
@@ -339,8 +340,8 @@ internal sealed partial class ServerConnection : IDisposable
         MessageType.ReplicaMetadata => ReplicationCodec.TryReadMetadataRequest(body),
         MessageType.FetchBlobs => ReplicationCodec.TryReadFetch(body),
         MessageType.ClusterMap => ReplicationCodec.TryReadMapRequest(body),
-        MessageType.Mapping => MappingCodec.TryReadHead(body),
-        MessageType.OpenStream => MappingCodec.TryReadOpenStream(body),
+        MessageType.MetadataStore => MetadataCodec.TryReadHead(body),
+        MessageType.OpenStream => MetadataCodec.TryReadOpenStream(body),
         _ => null,
     };
 

@@ -4,7 +4,7 @@ using Ambry.Router;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>Null inside when nothing is wrong.</summary>
-internal readonly record struct CheckedBlob(MappingFaultKind? Fault, BlobId Blob)
+internal readonly record struct CheckedBlob(MetadataFaultKind? Fault, BlobId Blob)
 {
     public static CheckedBlob Sound { get; } = default;
 }
@@ -23,7 +23,7 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace 
 
     public async ValueTask<CheckedBlob> CheckAsync(BlobId blob, long sizeBytes, CancellationToken token)
     {
-        var found = await CheckOneAsync(blob, sizeBytes, MappingFaultKind.BlobMissing, token);
+        var found = await CheckOneAsync(blob, sizeBytes, MetadataFaultKind.BlobMissing, token);
         if (found.Fault is null && blob.IsList)
         {
             found = await CheckListedAsync(blob, isNested: false, token);
@@ -32,21 +32,21 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace 
         return found.Fault is null && options.ReadsContent ? await ReadAsync(blob, sizeBytes, token) : found;
     }
 
-    private static MappingFaultKind FaultOf(RouterError error, MappingFaultKind missing) => error switch
+    private static MetadataFaultKind FaultOf(RouterError error, MetadataFaultKind missing) => error switch
     {
         RouterError.NotFound => missing,
-        RouterError.Corrupt => MappingFaultKind.Corrupt,
-        _ => MappingFaultKind.Unavailable,
+        RouterError.Corrupt => MetadataFaultKind.Corrupt,
+        _ => MetadataFaultKind.Unavailable,
     };
 
     private async ValueTask<CheckedBlob> CheckOneAsync(
-        BlobId blob, long sizeBytes, MappingFaultKind missing, CancellationToken token)
+        BlobId blob, long sizeBytes, MetadataFaultKind missing, CancellationToken token)
     {
         await blobs.SpendAsync(1, token);
         BlobsAsked++;
         var read = await router.GetPropertiesAsync(blob, token);
         return read.Properties is not { } properties ? new CheckedBlob(FaultOf(read.Error, missing), blob)
-            : properties.SizeBytes != sizeBytes ? new CheckedBlob(MappingFaultKind.SizeDiffers, blob)
+            : properties.SizeBytes != sizeBytes ? new CheckedBlob(MetadataFaultKind.SizeDiffers, blob)
             : CheckedBlob.Sound;
     }
 
@@ -55,17 +55,17 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace 
         var list = await router.GetPartsAsync(composite, ReadScope.Live, token);
         if (list.Error != RouterError.None)
         {
-            return new CheckedBlob(FaultOf(list.Error, MappingFaultKind.PartMissing), composite);
+            return new CheckedBlob(FaultOf(list.Error, MetadataFaultKind.PartMissing), composite);
         }
 
         foreach (var part in list.Parts)
         {
-            var found = await CheckOneAsync(part.Id, part.SizeBytes, MappingFaultKind.PartMissing, token);
+            var found = await CheckOneAsync(part.Id, part.SizeBytes, MetadataFaultKind.PartMissing, token);
             if (found.Fault is null && part.Id.IsList)
             {
                 // A composite that is listed itself lists no lists, a loan does.
                 found = isNested && composite.Kind == BlobKind.Composite
-                    ? new CheckedBlob(MappingFaultKind.Corrupt, part.Id)
+                    ? new CheckedBlob(MetadataFaultKind.Corrupt, part.Id)
                     : await CheckListedAsync(part.Id, isNested: true, token);
             }
 
@@ -87,7 +87,7 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace 
             var opened = await router.OpenReadAsync(blob, at, length, ReadScope.Live, token);
             if (opened.Reader is not { } reader)
             {
-                return new CheckedBlob(FaultOf(opened.Error, MappingFaultKind.BlobMissing), blob);
+                return new CheckedBlob(FaultOf(opened.Error, MetadataFaultKind.BlobMissing), blob);
             }
 
             await using (reader)
@@ -96,12 +96,12 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace 
                 BytesRead += read;
                 if (error != RouterError.None)
                 {
-                    return new CheckedBlob(FaultOf(error, MappingFaultKind.PartMissing), blob);
+                    return new CheckedBlob(FaultOf(error, MetadataFaultKind.PartMissing), blob);
                 }
 
                 if (read != length)
                 {
-                    return new CheckedBlob(MappingFaultKind.SizeDiffers, blob);
+                    return new CheckedBlob(MetadataFaultKind.SizeDiffers, blob);
                 }
             }
         }

@@ -53,7 +53,7 @@ internal sealed class CompositeSearch(BlobFacts facts)
     /// name that was appended to. One that does not say so may be made of anything.
     /// </summary>
     private static bool MayContain(ObjectBlobMetadata? made, ObjectBlobMetadata wanted) =>
-        made is null || made.MappingId == Guid.Empty || made.IsAppended
+        made is null || made.StoreId == Guid.Empty || made.IsAppended
         || made.ReferenceId == wanted.ReferenceId || made.UploadId == wanted.ReferenceId;
 
     /// <summary>Where parts are in no order: a chunk and its part have one writer and one number.</summary>

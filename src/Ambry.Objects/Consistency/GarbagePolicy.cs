@@ -11,7 +11,11 @@ namespace Ambry.Objects.Consistency;
 /// cannot be decided is no orphan. One task at a time.
 /// </summary>
 internal sealed class GarbagePolicy(
-    IMetadataStore mapping, IBlobRouter router, TimeProvider time, GarbageScanOptions options, MappingIdentity identity)
+    IMetadataStore metadataStore,
+    IBlobRouter router,
+    TimeProvider time,
+    GarbageScanOptions options,
+    MetadataIdentity identity)
 {
     private const int OwningKeysMax = 64;
     private const int OwningKeyBlobsMax = 10_000;
@@ -48,10 +52,10 @@ internal sealed class GarbagePolicy(
             ?? await AskAsync(blob.Id, blobMetadata, isFinal, token);
         if (isFinal && verdict == GarbageScanResult.Orphan)
         {
-            verdict = await ConfirmAsync(blobMetadata.MappingId, token);
+            verdict = await ConfirmAsync(blobMetadata.StoreId, token);
         }
 
-        return Verdict(blob, verdict, blobMetadata.BucketName) with { Generation = blobMetadata.MappingId };
+        return Verdict(blob, verdict, blobMetadata.BucketName) with { Generation = blobMetadata.StoreId };
     }
 
     private static ScannedBlob Verdict(in CatalogueBlob blob, GarbageScanResult verdict, string bucket = "") =>
@@ -61,13 +65,13 @@ internal sealed class GarbagePolicy(
 
     private GarbageScanResult? WithoutAsking(ObjectBlobMetadata blobMetadata, DateTimeOffset createdAt)
     {
-        if (blobMetadata.MappingId == Guid.Empty)
+        if (blobMetadata.StoreId == Guid.Empty)
         {
             return GarbageScanResult.Unannotated;
         }
 
-        bool isOwn = identity.Covers(blobMetadata.MappingId);
-        bool isGivenUp = !isOwn && createdAt < identity.BornAt && options.GivenUp.Contains(blobMetadata.MappingId);
+        bool isOwn = identity.Covers(blobMetadata.StoreId);
+        bool isGivenUp = !isOwn && createdAt < identity.BornAt && options.GivenUp.Contains(blobMetadata.StoreId);
         return !isOwn && !isGivenUp ? GarbageScanResult.OtherMapping
             : isOwn && createdAt < identity.BornAt ? GarbageScanResult.BeforeMapping
             : !IsOld(createdAt) || !IsGivenUp(blobMetadata, time.GetUtcNow()) ? GarbageScanResult.Young
@@ -82,7 +86,7 @@ internal sealed class GarbagePolicy(
     {
         try
         {
-            var now = await mapping.GetIdentityAsync(token);
+            var now = await metadataStore.GetIdentityAsync(token);
             return now.Covers(id) || (now.BornAt == identity.BornAt && options.GivenUp.Contains(id))
                 ? GarbageScanResult.Orphan
                 : GarbageScanResult.OtherMapping;
@@ -105,7 +109,7 @@ internal sealed class GarbagePolicy(
         // Of itself first, of composites then: a blob moves from an upload, or a name, into a composite, never back.
         if (!blobMetadata.IsChunk)
         {
-            var hold = await mapping.FindHoldsAsync(bucket, key, blob, token);
+            var hold = await metadataStore.FindHoldsAsync(bucket, key, blob, token);
             if (hold.Error != MetadataError.None || hold.Kind != HoldKind.Free)
             {
                 return hold.Error != MetadataError.None ? GarbageScanResult.MappingUnavailable
@@ -156,7 +160,8 @@ internal sealed class GarbagePolicy(
         }
 
         var askedAt = time.GetUtcNow();
-        var referenceIds = await mapping.ListReferencesAsync(new BucketId(blobMetadata.BucketId), at.Item2, token);
+        var referenceIds = await metadataStore.ListReferencesAsync(
+            new BucketId(blobMetadata.BucketId), at.Item2, token);
         var owningKey = new OwningKey(
             referenceIds.Error, askedAt, [.. referenceIds.Blobs.Where(blob => blob.Kind == BlobKind.Composite)]);
         if (_owningKeys.Count >= OwningKeysMax)

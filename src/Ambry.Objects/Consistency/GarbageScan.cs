@@ -17,7 +17,7 @@ public sealed class GarbageScan
     private const int StallsMax = 3;
 
     private readonly IBlobCatalogue _catalogue;
-    private readonly IMetadataStore _mapping;
+    private readonly IMetadataStore _metadataStore;
     private readonly IBlobRouter _router;
     private readonly SharedPartRelease _sharedParts;
     private readonly TimeProvider _time;
@@ -27,16 +27,16 @@ public sealed class GarbageScan
     /// <param name="metrics">Null for none.</param>
     public GarbageScan(
         IBlobCatalogue catalogue,
-        IMetadataStore mapping,
+        IMetadataStore metadataStore,
         IBlobRouter router,
         TimeProvider time,
         ILogger<GarbageScan> logger,
         ObjectsMetrics? metrics = null)
     {
         _catalogue = catalogue;
-        _mapping = mapping;
+        _metadataStore = metadataStore;
         _router = router;
-        _sharedParts = new SharedPartRelease(mapping, router, logger);
+        _sharedParts = new SharedPartRelease(metadataStore, router, logger);
         _time = time;
         _logger = logger;
         _metrics = metrics ?? ObjectsMetrics.None;
@@ -53,7 +53,7 @@ public sealed class GarbageScan
         GarbageScanOptions options, GarbageScanProgress progress, CancellationToken token)
     {
         options.Validate();
-        var identity = await _mapping.GetIdentityAsync(token);
+        var identity = await _metadataStore.GetIdentityAsync(token);
         if (options.GivenUp.Count > 0)
         {
             await CheckGivenUpAsync(options, identity, token);
@@ -62,7 +62,7 @@ public sealed class GarbageScan
         var run = new Run(
             options,
             progress,
-            new GarbagePolicy(_mapping, _router, _time, options, identity),
+            new GarbagePolicy(_metadataStore, _router, _time, options, identity),
             new Pace(_time, options.BlobsPerSecond),
             new Pace(_time, options.BytesPerSecond));
         progress.Begin(options.IsDryRun);
@@ -75,7 +75,7 @@ public sealed class GarbageScan
             }
         }
 
-        if (await new ReferenceScan(_mapping, _time, _logger).RunAsync(options, token) is { } references)
+        if (await new ReferenceScan(_metadataStore, _time, _logger).RunAsync(options, token) is { } references)
         {
             progress.Count(references);
         }
@@ -92,10 +92,10 @@ public sealed class GarbageScan
 
     /// <summary>Looks through everything first: who still writes is no former generation of this mapping.</summary>
     private async ValueTask CheckGivenUpAsync(
-        GarbageScanOptions options, MappingIdentity identity, CancellationToken token)
+        GarbageScanOptions options, MetadataIdentity identity, CancellationToken token)
     {
         var rule = new GivingUp(options, identity, _time.GetUtcNow());
-        rule.Check(await _mapping.IsRebuiltAsync(token));
+        rule.Check(await _metadataStore.IsRebuiltAsync(token));
         rule.Check(await RunAsync(rule.Rehearsal, new GarbageScanProgress(), token));
     }
 

@@ -6,7 +6,7 @@ namespace Ambry.Objects.Consistency;
 /// When blobs of former generations may be judged as if this mapping had written them. What it was restored from is the
 /// only other place where their names may be, so there has to be time to go back to that. Pure.
 /// </summary>
-internal sealed class GivingUp(GarbageScanOptions options, MappingIdentity identity, DateTimeOffset now)
+internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity identity, DateTimeOffset now)
 {
     /// <summary>A mapping that writes to the same data nodes does so once in this time, or is taken for gone.</summary>
     private static readonly TimeSpan DayMin = TimeSpan.FromHours(24);

@@ -9,7 +9,7 @@ namespace Ambry.Objects.Consistency;
 /// the name. Such a blob would stay for good, however its other names go. Only ids that say when they were made are
 /// judged, and each is looked for among all names twice. Bounded memory; one run at a time.
 /// </summary>
-internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, ILogger logger)
+internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider time, ILogger logger)
 {
     /// <summary>Ids looked for in one walk over all names: some 100 MB.</summary>
     private const int BatchMax = 1_000_000;
@@ -22,12 +22,12 @@ internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, I
         var tally = default(ReferenceTally);
         var batch = new Dictionary<Guid, Kept>();
         var before = time.GetUtcNow() - options.MinAge - options.ClockSkewMax;
-        for (int shard = 0; shard < mapping.ShardCount; shard++)
+        for (int shard = 0; shard < metadataStore.ShardCount; shard++)
         {
             ReadOnlyMemory<byte> from = default;
             do
             {
-                var page = await mapping.ListSharedAsync(shard, from, token);
+                var page = await metadataStore.ListSharedAsync(shard, from, token);
                 if (page.Error != MetadataError.None)
                 {
                     return null;
@@ -78,7 +78,8 @@ internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, I
                 continue;
             }
 
-            var error = await mapping.ReleaseSharedAsync(kept.Shard, new ReferenceKey(kept.Blob, referenceId), token);
+            var error = await metadataStore.ReleaseSharedAsync(
+                kept.Shard, new ReferenceKey(kept.Blob, referenceId), token);
             if (error == MetadataError.None)
             {
                 released++;
@@ -92,12 +93,12 @@ internal sealed class ReferenceScan(IMetadataStore mapping, TimeProvider time, I
     /// <summary>False when a shard did not answer.</summary>
     private async ValueTask<bool> StrikeNamedAsync(Dictionary<Guid, Kept> batch, CancellationToken token)
     {
-        for (int shard = 0; shard < mapping.ShardCount && batch.Count > 0; shard++)
+        for (int shard = 0; shard < metadataStore.ShardCount && batch.Count > 0; shard++)
         {
             ReadOnlyMemory<byte> from = default;
             do
             {
-                var page = await mapping.ListNamedAsync(shard, from, token);
+                var page = await metadataStore.ListNamedAsync(shard, from, token);
                 if (page.Error != MetadataError.None)
                 {
                     return false;

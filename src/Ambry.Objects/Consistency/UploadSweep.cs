@@ -9,7 +9,7 @@ namespace Ambry.Objects.Consistency;
 /// number may run at once. Single driver: one <see cref="RunOnceAsync"/> at a time.
 /// </summary>
 public sealed class UploadSweep(
-    IMetadataStore mapping, TimeProvider time, TimeSpan abandonedAfter, ILogger<UploadSweep> logger)
+    IMetadataStore metadataStore, TimeProvider time, TimeSpan abandonedAfter, ILogger<UploadSweep> logger)
 {
     private const int PageItems = 1000;
 
@@ -17,14 +17,14 @@ public sealed class UploadSweep(
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int aborted = 0;
-        foreach (var bucket in await mapping.ListBucketsAsync(token))
+        foreach (var bucket in await metadataStore.ListBucketsAsync(token))
         {
             UploadRecord? last = null;
             bool isMore = true;
             while (isMore)
             {
                 var query = new UploadListQuery(default, default, last?.Key.Bytes ?? default, last?.Id, PageItems);
-                var page = await mapping.ListUploadsAsync(bucket, query, token);
+                var page = await metadataStore.ListUploadsAsync(bucket, query, token);
                 foreach (var item in page.Items)
                 {
                     last = item.Upload!;
@@ -46,7 +46,7 @@ public sealed class UploadSweep(
             return false;
         }
 
-        var error = await mapping.AbortUploadAsync(bucket, upload.Key, upload.Id, token);
+        var error = await metadataStore.AbortUploadAsync(bucket, upload.Key, upload.Id, token);
         if (error == MetadataError.None)
         {
             Log.UploadAbandoned(logger, UploadIds.Format(upload.Id), upload.InitiatedAt);
@@ -61,7 +61,7 @@ public sealed class UploadSweep(
         int after = 0;
         while (true)
         {
-            var page = await mapping.ListPartsAsync(bucket, upload.Key, upload.Id, after, PageItems, token);
+            var page = await metadataStore.ListPartsAsync(bucket, upload.Key, upload.Id, after, PageItems, token);
 
             // What cannot be read now is left for the next time.
             if (page.Error != MetadataError.None || page.Parts.Any(part => part.LastModified > limit))

@@ -30,7 +30,7 @@ public sealed class VerifyOptions
 }
 
 /// <summary>What is wrong with a name.</summary>
-public enum MappingFaultKind
+public enum MetadataFaultKind
 {
     /// <summary>No replica has the blob, or it was deleted.</summary>
     BlobMissing,
@@ -54,8 +54,8 @@ public enum MappingFaultKind
 /// <param name="UploadId">Of a part under way; else null.</param>
 /// <param name="Version">Commit order of the version; 0 for a part.</param>
 /// <param name="Blob">The blob that is meant: the name's, or one that it is made of.</param>
-public sealed record MappingFault(
-    MappingFaultKind Kind, string Bucket, ReadOnlyMemory<byte> Key, ulong Version, string? UploadId, BlobId Blob);
+public sealed record MetadataFault(
+    MetadataFaultKind Kind, string Bucket, ReadOnlyMemory<byte> Key, ulong Version, string? UploadId, BlobId Blob);
 
 /// <param name="Names">Versions, with content.</param>
 /// <param name="Bytes">As the names say.</param>
@@ -71,5 +71,5 @@ public sealed record VerifyReport(
     long BlobsAsked,
     long BytesRead,
     long FaultCount,
-    IReadOnlyList<MappingFault> Faults,
+    IReadOnlyList<MetadataFault> Faults,
     bool IsComplete);

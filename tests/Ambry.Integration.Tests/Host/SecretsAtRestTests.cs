@@ -70,14 +70,14 @@ public sealed class SecretsAtRestTests : IDisposable
             Options, NullLoggerFactory.Instance, null, default))
         {
             using var limit = new CancellationTokenSource(Patience);
-            while (await SealingRecord.FindAsync(store.Mapping.Settings, limit.Token) is not { IsClean: true })
+            while (await SealingRecord.FindAsync(store.MetadataStore.Settings, limit.Token) is not { IsClean: true })
             {
                 await Task.Yield();
             }
 
             Find(secrets).ShouldBeEmpty("also while it runs");
             var cache = new CredentialCache(store.Credentials, "owner", "Owner", store.Seal, NullLogger.Instance);
-            await cache.RefreshAsync(store.Mapping.Settings, null, default);
+            await cache.RefreshAsync(store.MetadataStore.Settings, null, default);
             Encoding.UTF8.GetString(cache.Find(live.AccessKey)!.Secret).ShouldBe(live.SecretKey);
             cache.Find(gone.AccessKey).ShouldBeNull();
         }
@@ -118,19 +118,19 @@ public sealed class SecretsAtRestTests : IDisposable
 
         File.Delete(Path.Combine(Data, KeyRingFile.FileName));
         using var disk = new FileDisk(Data);
-        await using LocalMetadataStore mapping = await LocalMetadataStore.OpenAsync(
+        await using LocalMetadataStore metadataStore = await LocalMetadataStore.OpenAsync(
             disk, "mapping", new MetadataOptions(), TimeProvider.System, NullLoggerFactory.Instance, default);
-        await mapping.Settings.DeleteAsync(SealingRecord.SettingName, null, default);
+        await metadataStore.Settings.DeleteAsync(SealingRecord.SettingName, null, default);
         foreach (CredentialRecord record in new[] { live, gone })
         {
-            (await mapping.Settings.PutAsync(record.SettingName, record.ToJson(), null, default)).Error
+            (await metadataStore.Settings.PutAsync(record.SettingName, record.ToJson(), null, default)).Error
                 .ShouldBe(MetadataError.None);
         }
 
         // Into the leaves, and not into the log alone.
-        await mapping.ForgetAsync(default);
-        await mapping.Settings.PutAsync(live.SettingName, (live with { Note = "again" }).ToJson(), null, default);
-        await mapping.Settings.DeleteAsync(gone.SettingName, null, default);
+        await metadataStore.ForgetAsync(default);
+        await metadataStore.Settings.PutAsync(live.SettingName, (live with { Note = "again" }).ToJson(), null, default);
+        await metadataStore.Settings.DeleteAsync(gone.SettingName, null, default);
     }
 
     private void LeaveOpen()

@@ -99,8 +99,8 @@ public sealed class ServerOptionsReaderTests
         options.S3.Listen.Url.ShouldBe("http://0.0.0.0:9000");
         options.S3.Tls.ShouldBeNull();
         options.S3.LogsRequests.ShouldBeFalse();
-        options.Mapping.ShouldBe(
-            new MappingSettings(MappingPlace.Local, [], 8, 2, 1L << 30, TimeSpan.FromSeconds(1)));
+        options.MetadataStore.ShouldBe(
+            new MetadataSettings(MetadataPlace.Local, [], 8, 2, 1L << 30, TimeSpan.FromSeconds(1)));
         options.RouterMemoryBytes.ShouldBe(32L << 20);
         options.Handle!.Accounts.Single().Containers.Single().Cacheable.ShouldBeTrue();
         options.Node.ShouldBeNull();
@@ -198,8 +198,8 @@ public sealed class ServerOptionsReaderTests
             "admin": "127.0.0.1:6101", "metadata": {"members": ["m1:6001", "m2:6001"]}
             """);
 
-        options.Mapping.Place.ShouldBe(MappingPlace.Member);
-        options.Mapping.Members.ShouldBe([new DataNodeId("m1", 6001), new DataNodeId("m2", 6001)]);
+        options.MetadataStore.Place.ShouldBe(MetadataPlace.Member);
+        options.MetadataStore.Members.ShouldBe([new DataNodeId("m1", 6001), new DataNodeId("m2", 6001)]);
         options.Node.ShouldBe(new DataNodeId("m1", 6001));
         options.PeerListen!.Port.ShouldBe(6001);
     }
@@ -207,17 +207,18 @@ public sealed class ServerOptionsReaderTests
     [Fact]
     public void A_member_may_wait_to_be_added() => Good(Data.Replace(
         "[\"data\"]", "[\"data\", \"metadata\"], \"metadata\": {\"members\": []}", StringComparison.Ordinal))
-        .Mapping.ShouldSatisfyAllConditions(
-            mapping => mapping.Place.ShouldBe(MappingPlace.Member), mapping => mapping.Members.ShouldBeEmpty());
+        .MetadataStore.ShouldSatisfyAllConditions(
+            metadataStore => metadataStore.Place.ShouldBe(MetadataPlace.Member),
+            metadataStore => metadataStore.Members.ShouldBeEmpty());
 
     [Fact]
     public void A_gateway_and_a_data_node_may_ask_members()
     {
         const string members = "\"metadata\": {\"members\": [\"m1:6001\"]}";
         Good($"{Gateway.Replace(", \"metadata\"]", "]", StringComparison.Ordinal)}, {members}")
-            .Mapping.Place.ShouldBe(MappingPlace.Client);
-        Good($"{Data}, {members}").Mapping.Place.ShouldBe(MappingPlace.Client);
-        Good(Data).Mapping.Place.ShouldBe(MappingPlace.None);
+            .MetadataStore.Place.ShouldBe(MetadataPlace.Client);
+        Good($"{Data}, {members}").MetadataStore.Place.ShouldBe(MetadataPlace.Client);
+        Good(Data).MetadataStore.Place.ShouldBe(MetadataPlace.None);
     }
 
     [Theory]

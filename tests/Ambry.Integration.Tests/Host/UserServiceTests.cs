@@ -11,7 +11,7 @@ namespace Ambry.Integration.Tests.Host;
 /// <summary>Owners beside the root owner: what operators do with them, and what gateways make of them.</summary>
 public sealed class UserServiceTests
 {
-    private readonly ModelMetadataStore _mapping = new(shardCount: 1, defaultWidth: 1);
+    private readonly ModelMetadataStore _metadataStore = new(shardCount: 1, defaultWidth: 1);
     private readonly UserService _service;
     private readonly CredentialCache _cache = new(
         new RootCredentials("ROOTKEY", "rootsecret", FromEnvironment: true),
@@ -20,13 +20,14 @@ public sealed class UserServiceTests
         SecretSeal.None,
         NullLogger.Instance);
 
-    public UserServiceTests() => _service = new UserService(_mapping, _mapping, SecretSeal.None, TimeProvider.System);
+    public UserServiceTests() =>
+        _service = new UserService(_metadataStore, _metadataStore, SecretSeal.None, TimeProvider.System);
 
     [Fact]
     public async Task A_new_user_is_accepted_with_its_key_and_acts_for_itself()
     {
         CredentialRecord key = await AddAsync("ann");
-        await _cache.RefreshAsync(_mapping, null, default);
+        await _cache.RefreshAsync(_metadataStore, null, default);
 
         _cache.Find(key.AccessKey)!.Principal.Account.ShouldBe("ann");
         _cache.FindOwner("ann")!.DisplayName.ShouldBe("Ann");
@@ -40,7 +41,7 @@ public sealed class UserServiceTests
     public async Task A_gateway_that_knows_no_users_does_not_take_their_keys_for_the_root_owners()
     {
         CredentialRecord key = await AddAsync("ann");
-        Setting kept = (await _mapping.FindAsync(key.SettingName, default))!;
+        Setting kept = (await _metadataStore.FindAsync(key.SettingName, default))!;
         Encoding.UTF8.GetString(kept.Value.Span).ShouldNotContain("\"secretKey\"");
     }
 
@@ -74,7 +75,7 @@ public sealed class UserServiceTests
         added.Count(one => one.Answer.Fault is null).ShouldBe(1);
         UserHoldings only = (await _service.ListAsync(default)).ShouldHaveSingleItem();
         (await _service.RemoveAsync(only.User.Id, null, default)).Fault.ShouldBeNull();
-        (await _mapping.ListAsync("account/", default)).ShouldBeEmpty();
+        (await _metadataStore.ListAsync("account/", default)).ShouldBeEmpty();
         (await _service.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
             .Answer.Fault.ShouldBeNull();
     }
@@ -82,7 +83,7 @@ public sealed class UserServiceTests
     [Fact]
     public async Task A_number_that_was_taken_for_a_user_who_never_came_is_free()
     {
-        await _mapping.PutAsync("account/111111111111", "gone"u8.ToArray(), null, default);
+        await _metadataStore.PutAsync("account/111111111111", "gone"u8.ToArray(), null, default);
         (await _service.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
             .Answer.Fault.ShouldBeNull();
     }
@@ -92,30 +93,30 @@ public sealed class UserServiceTests
     {
         CredentialRecord key = await AddAsync("ann");
         await AddAsync("bob");
-        await _mapping.CreateBucketAsync("first", "ann", "us-east-1", 0, DateTimeOffset.UnixEpoch, default);
+        await _metadataStore.CreateBucketAsync("first", "ann", "us-east-1", 0, DateTimeOffset.UnixEpoch, default);
 
         (await _service.RemoveAsync("ann", null, default)).Fault.ShouldNotBeNull()
             .ShouldContain("owns 1 bucket(s) (first)");
         (await _service.RemoveAsync("ann", "nobody", default)).Fault.ShouldNotBeNull().ShouldContain("nobody");
         (await _service.RemoveAsync("ann", "ann", default)).Fault.ShouldNotBeNull();
-        await _cache.RefreshAsync(_mapping, null, default);
+        await _cache.RefreshAsync(_metadataStore, null, default);
         _cache.Find(key.AccessKey).ShouldNotBeNull();
 
         (await _service.RemoveAsync("ann", "bob", default)).Fault.ShouldBeNull();
-        await _cache.RefreshAsync(_mapping, null, default);
+        await _cache.RefreshAsync(_metadataStore, null, default);
         _cache.Find(key.AccessKey).ShouldBeNull();
         _cache.FindOwner("ann").ShouldBeNull();
-        (await _mapping.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe("bob");
+        (await _metadataStore.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe("bob");
 
         (await _service.RemoveAsync("bob", UserService.RootName, default)).Fault.ShouldBeNull();
-        (await _mapping.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe(GatewayOptions.DefaultOwnerId);
+        (await _metadataStore.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe(GatewayOptions.DefaultOwnerId);
         (await _service.ListAsync(default)).ShouldBeEmpty();
     }
 
     [Fact]
     public async Task A_key_goes_with_its_user_and_needs_one()
     {
-        var keys = new CredentialService(_mapping, SecretSeal.None, TimeProvider.System);
+        var keys = new CredentialService(_metadataStore, SecretSeal.None, TimeProvider.System);
         await AddAsync("ann");
         CredentialRecord second = (await keys.CreateAsync(
             new NewCredential(null, null) { UserId = "ann" }, default)).Record!;
@@ -126,8 +127,8 @@ public sealed class UserServiceTests
             .ShouldBe("there is no user ann");
 
         // Left behind by somebody who made it at the same time.
-        await _mapping.PutAsync(second.SettingName, second.ToJson(), null, default);
-        await _cache.RefreshAsync(_mapping, null, default);
+        await _metadataStore.PutAsync(second.SettingName, second.ToJson(), null, default);
+        await _cache.RefreshAsync(_metadataStore, null, default);
         _cache.Find(second.AccessKey).ShouldBeNull();
     }
 

@@ -16,7 +16,7 @@ internal sealed class MemoryLink
     private readonly DataNodeId _from;
     private readonly DataNodeId _to;
 
-    public MemoryLink(MemoryMappingNetwork network, DataNodeId from, DataNodeId to)
+    public MemoryLink(MemoryMetadataNetwork network, DataNodeId from, DataNodeId to)
     {
         (_from, _to) = (from, to);
         Near = new End(this, network, _back.Reader, _there.Writer);
@@ -38,7 +38,7 @@ internal sealed class MemoryLink
         }
     }
 
-    private sealed class End(MemoryLink link, MemoryMappingNetwork network, PipeReader reader, PipeWriter writer)
+    private sealed class End(MemoryLink link, MemoryMetadataNetwork network, PipeReader reader, PipeWriter writer)
         : Stream
     {
         public override bool CanRead => true;

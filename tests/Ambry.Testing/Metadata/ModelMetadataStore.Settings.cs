@@ -7,7 +7,7 @@ public sealed partial class ModelMetadataStore
 {
     private readonly Dictionary<string, Setting> _settings = new(StringComparer.Ordinal);
     private readonly List<(ulong Position, string Name)> _changes = [];
-    private MappingIdentity? _identity;
+    private MetadataIdentity? _identity;
     private volatile bool _isRebuilt;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -81,12 +81,12 @@ public sealed partial class ModelMetadataStore
 
     public ValueTask<bool> IsRebuiltAsync(CancellationToken token) => ValueTask.FromResult(_isRebuilt);
 
-    public ValueTask<MappingIdentity> GetIdentityAsync(CancellationToken token)
+    public ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token)
     {
         lock (_gate)
         {
             var id = new Guid(1, 2, 3, new byte[8]);
-            _identity ??= new MappingIdentity(id, DateTimeOffset.FromUnixTimeMilliseconds(1), [id]);
+            _identity ??= new MetadataIdentity(id, DateTimeOffset.FromUnixTimeMilliseconds(1), [id]);
             return ValueTask.FromResult(_identity);
         }
     }

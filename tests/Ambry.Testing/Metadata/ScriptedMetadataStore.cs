@@ -179,7 +179,7 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
 
     public ValueTask<bool> IsRebuiltAsync(CancellationToken token) => inner.IsRebuiltAsync(token);
 
-    public ValueTask<MappingIdentity> GetIdentityAsync(CancellationToken token)
+    public ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token)
     {
         IdentitiesAsked++;
         return IdentityFault?.Invoke() == true

@@ -183,8 +183,8 @@ public sealed class ObjectSimulation
             case 0:
                 break;
             case 1:
-                bool mapping = _random.Next(2) == 0;
-                _disk.SyncFault = path => FailFrom(ref after, SimWorld.IsMappingLog(path) == mapping);
+                bool metadataStore = _random.Next(2) == 0;
+                _disk.SyncFault = path => FailFrom(ref after, SimWorld.IsMetadataLog(path) == metadataStore);
                 break;
             default:
                 _disk.StopAtCall = _disk.MutatingCalls + after;

@@ -26,7 +26,7 @@ internal sealed class SimWorld
 
     private const int Partitions = 3;
     private const int SegmentBytes = 64 * 1024;
-    private const string Mapping = "mapping";
+    private const string MetadataStore = "mapping";
 
     private static readonly DataNodeId Here = new("sim", 6667);
 
@@ -62,7 +62,7 @@ internal sealed class SimWorld
     public GarbageCollector GarbageCollector { get; }
 
     /// <summary>Whether a file belongs to the log of the mapping.</summary>
-    public static bool IsMappingLog(string path) => path.StartsWith(Mapping + "/log/", StringComparison.Ordinal);
+    public static bool IsMetadataLog(string path) => path.StartsWith(MetadataStore + "/log/", StringComparison.Ordinal);
 
     /// <summary>Opens what is on the disk, or begins it.</summary>
     public static async Task<SimWorld> OpenAsync(SimDisk disk, SimDurables durables, Random random)
@@ -70,7 +70,7 @@ internal sealed class SimWorld
         var uneven = new UnevenDisk(disk, random);
         var options = new MetadataOptions { ShardCount = durables.Images.Count, LogSegmentBytes = SegmentBytes };
         var metadata = await LocalMetadataStore.OpenAsync(
-            uneven, Mapping, options, durables.Time, NullLogger.Instance, OpenState, CancellationToken.None);
+            uneven, MetadataStore, options, durables.Time, NullLogger.Instance, OpenState, CancellationToken.None);
         durables.Abandoned.Add(metadata);
         var storage = new StorageNodeOptions
         {

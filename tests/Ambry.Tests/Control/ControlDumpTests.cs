@@ -68,7 +68,7 @@ public sealed class ControlDumpTests
     [Fact]
     public async Task The_log_of_a_mapping_is_dumped()
     {
-        using var sample = new UnpackedSample(SamplesV1.Mapping);
+        using var sample = new UnpackedSample(SamplesV1.MetadataStore);
 
         ControlRun run = await ControlRun.OfAsync("dump", "log", Path.Combine(sample.Root, "mapping", "log"));
 

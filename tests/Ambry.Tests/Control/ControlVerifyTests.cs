@@ -13,7 +13,7 @@ public sealed class ControlVerifyTests
     [Theory]
     [InlineData(SamplesV2.ClosedStore, "verify-closed")]
     [InlineData(SamplesV2.KilledStore, "verify-killed")]
-    [InlineData(SamplesV1.Mapping, "verify-mapping")]
+    [InlineData(SamplesV1.MetadataStore, "verify-mapping")]
     [InlineData(SamplesV2.CompactedStore, "verify-compacted")]
     [InlineData(SamplesV2.CompactingStore, "verify-compacting")]
     public async Task A_sample_is_right(string name, string golden)

@@ -20,8 +20,8 @@ public sealed class ListenerFuzzTests
             ReplicationCodec.Encode(
                 new FetchBlobsRequest(new DataNodeId("n", 1), new PartitionId(7), [NetworkKit.Id(1)])),
             5),
-        [.. RawPeer.Sealed(MappingCodec.EncodeRequest(new byte[500]), 6), .. new byte[500]],
-        RawPeer.Sealed(MappingCodec.EncodeOpenStream(1), 7),
+        [.. RawPeer.Sealed(MetadataCodec.EncodeRequest(new byte[500]), 6), .. new byte[500]],
+        RawPeer.Sealed(MetadataCodec.EncodeOpenStream(1), 7),
     ];
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class ListenerFuzzTests
         }
 
         await ShouldServeAsync(kit, client, seed);
-        pool.LargestBytes.ShouldBeLessThanOrEqualTo(PeerLimits.MaxMappingBytes, $"seed {seed}");
+        pool.LargestBytes.ShouldBeLessThanOrEqualTo(PeerLimits.MaxMetadataBytes, $"seed {seed}");
         await Eventually.ShouldBeTrueAsync(
             () => kit.Listener.BytesInFlight == 0 && pool.Outstanding == 0, $"All is given back, seed {seed}.");
     }

@@ -19,9 +19,9 @@ public sealed class ProofTests
         (await PutAsync(blobs, Required(Ours))).ShouldBe(PeerError.None);
         blobs.Listener.UnprovenPeers.ShouldBeEmpty();
 
-        await using var mapping = new MappingKit(options => options with { Secrets = Required(Ours) });
-        TcpPeerClient client = mapping.Client(options => options with { Secrets = Required(Ours) });
-        await using Stream stream = await client.OpenStreamAsync(mapping.Node, 3, default).InTimeAsync();
+        await using var metadataStore = new MetadataKit(options => options with { Secrets = Required(Ours) });
+        TcpPeerClient client = metadataStore.Client(options => options with { Secrets = Required(Ours) });
+        await using Stream stream = await client.OpenStreamAsync(metadataStore.Node, 3, default).InTimeAsync();
         await stream.WriteAsync(new byte[] { 7 });
         byte[] echo = new byte[1];
         await stream.ReadExactlyAsync(echo).AsTask().InTimeAsync();
@@ -63,9 +63,9 @@ public sealed class ProofTests
             {
                 foreach (PeerSecrets? dialler in mixed)
                 {
-                    await using var kit = new MappingKit(options => options with { Secrets = listener });
+                    await using var kit = new MetadataKit(options => options with { Secrets = listener });
                     TcpPeerClient client = kit.Client(options => options with { Secrets = dialler });
-                    (await client.CallMappingAsync(kit.Node, new byte[3], default).InTimeAsync())
+                    (await client.CallMetadataAsync(kit.Node, new byte[3], default).InTimeAsync())
                         .Error.ShouldBe(PeerError.None);
                     await using Stream stream = await client.OpenStreamAsync(kit.Node, 1, default).InTimeAsync();
                     bool proves = listener is not null && dialler is not null;

@@ -30,7 +30,7 @@ public sealed class RoleTests : IDisposable
 
         foreach (PeerRoles role in Roles)
         {
-            await using var kit = new MappingKit(
+            await using var kit = new MetadataKit(
                 options => options with { Tls = _certificates.Make("node", "127.0.0.1", PeerRoles.Data) },
                 new Ambry.Testing.Peers.InMemoryPeerService());
             TcpPeerClient client = kit.Client(
@@ -45,14 +45,14 @@ public sealed class RoleTests : IDisposable
     [Fact]
     public async Task What_the_mapping_does_not_permit_a_role_is_refused_and_the_connection_goes_on()
     {
-        await using var kit = new MappingKit(
+        await using var kit = new MetadataKit(
             options => options with { Tls = _certificates.Make("node", "127.0.0.1", PeerRoles.Metadata) });
         TcpPeerClient client = kit.Client(
             options => options with { Tls = _certificates.Make("gateway", "peer", PeerRoles.Gateway) });
 
-        (await client.CallMappingAsync(kit.Node, new byte[] { 0 }, default).InTimeAsync()).Error
+        (await client.CallMetadataAsync(kit.Node, new byte[] { 0 }, default).InTimeAsync()).Error
             .ShouldBe(PeerError.BadRequest);
-        (await client.CallMappingAsync(kit.Node, new byte[] { 1 }, default).InTimeAsync()).Error
+        (await client.CallMetadataAsync(kit.Node, new byte[] { 1 }, default).InTimeAsync()).Error
             .ShouldBe(PeerError.None);
         kit.Service.Calls.ShouldBe(1);
     }
@@ -107,7 +107,7 @@ public sealed class RoleTests : IDisposable
             MessageType.FetchBlobs => (await client.FetchBlobsAsync(
                 node, new FetchBlobsRequest(node, id.Partition, [id]), default)).Error,
             MessageType.ClusterMap => (await client.GetClusterMapAsync(node, 0, default)).Error,
-            MessageType.Mapping => (await client.CallMappingAsync(node, new byte[] { 1 }, default)).Error,
+            MessageType.MetadataStore => (await client.CallMetadataAsync(node, new byte[] { 1 }, default)).Error,
             MessageType.OpenStream => await OpenAsync(client, node),
             _ => throw new ArgumentOutOfRangeException(nameof(type), type, "How is it sent?"),
         };

@@ -69,7 +69,7 @@ public sealed class ConsistencyOverNodesTests
         {
             var before = (await first.Store.FindObjectAsync(Path(key), default)).Value!;
             var after = (await second.Store.FindObjectAsync(Path(key), default)).Value!;
-            MappingRebuilderTests.ShouldShowTheSame(after, before);
+            MetadataRebuilderTests.ShouldShowTheSame(after, before);
         }
 
         (await second.VerifyAsync()).FaultCount.ShouldBe(0);
@@ -155,13 +155,13 @@ public sealed class ConsistencyOverNodesTests
             _catalogue, _metadata, _router, _world.Time, NullLogger<GarbageScan>.Instance)
             .RunAsync(ObjectsWorld.Unpaced(), new GarbageScanProgress(), default);
 
-        public async Task<VerifyReport> VerifyAsync() => await new MappingVerifier(
-            _metadata, _router, _world.Time, NullLogger<MappingVerifier>.Instance)
+        public async Task<VerifyReport> VerifyAsync() => await new MetadataVerifier(
+            _metadata, _router, _world.Time, NullLogger<MetadataVerifier>.Instance)
             .RunAsync(
                 new VerifyOptions { ReadsContent = true, BlobsPerSecond = 0, BytesPerSecond = 0 }, null, default);
 
-        public async Task<RebuildReport> RebuildAsync() => await new MappingRebuilder(
-            _catalogue, _metadata, _router, _world.Time, NullLogger<MappingRebuilder>.Instance)
+        public async Task<RebuildReport> RebuildAsync() => await new MetadataRebuilder(
+            _catalogue, _metadata, _router, _world.Time, NullLogger<MetadataRebuilder>.Instance)
             .RunAsync(new RebuildOptions(), default);
 
         public ValueTask DisposeAsync() => _metadata.DisposeAsync();

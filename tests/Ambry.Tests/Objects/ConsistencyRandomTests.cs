@@ -45,7 +45,7 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
         await world.CollectGarbageAsync();
         world.Age();
         var reached = await ReachedAsync(world, uploads);
-        var before = await MappingRebuilderTests.AllAsync(world);
+        var before = await MetadataRebuilderTests.AllAsync(world);
 
         var report = await world.ScanAsync();
         await world.CollectGarbageAsync();
@@ -63,16 +63,16 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
     /// from.</summary>
     private static async Task RebuildAsync(ObjectsWorld world, SortedDictionary<string, StoredObject> before)
     {
-        world.LoseMapping();
-        var report = await MappingRebuilderTests.RebuildAsync(world);
+        world.LoseMetadata();
+        var report = await MetadataRebuilderTests.RebuildAsync(world);
         report.Error.ShouldBe(RebuildError.None);
-        var after = await MappingRebuilderTests.AllAsync(world);
+        var after = await MetadataRebuilderTests.AllAsync(world);
         foreach (var (name, seen) in before.Where(pair => pair.Value.Entry.Handle.OwningKey is null))
         {
             after.ShouldContainKey(name);
             if (after[name].Entry.Handle == seen.Entry.Handle)
             {
-                MappingRebuilderTests.ShouldShowTheSame(after[name], seen);
+                MetadataRebuilderTests.ShouldShowTheSame(after[name], seen);
                 continue;
             }
 
@@ -86,7 +86,7 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
     private static async Task<HashSet<BlobId>> ReachedAsync(ObjectsWorld world, List<Upload> uploads)
     {
         var reached = new HashSet<BlobId>();
-        foreach (var seen in (await MappingRebuilderTests.AllAsync(world)).Values)
+        foreach (var seen in (await MetadataRebuilderTests.AllAsync(world)).Values)
         {
             await AddAsync(world, reached, seen.Entry.Handle.Id);
         }

@@ -244,7 +244,7 @@ public sealed class GarbageScanTests
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("small", Small);
         await world.PutWellAsync("large", Large);
-        world.LoseMapping();
+        world.LoseMetadata();
         await world.Store.CreateBucketAsync(ObjectsWorld.Bucket, "owner", "here", default);
         world.Age();
 

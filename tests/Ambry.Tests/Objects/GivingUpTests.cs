@@ -62,8 +62,8 @@ public sealed class GivingUpTests
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("k", Small);
         var former = (await world.Metadata.GetIdentityAsync(default)).Id;
-        world.LoseMapping();
-        (await MappingRebuilderTests.RebuildAsync(world)).Error.ShouldBe(RebuildError.None);
+        world.LoseMetadata();
+        (await MetadataRebuilderTests.RebuildAsync(world)).Error.ShouldBe(RebuildError.None);
         world.Age();
 
         (await RefusalAsync(world, former)).ShouldContain("made anew out of blobs");

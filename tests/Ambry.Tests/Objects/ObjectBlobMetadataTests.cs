@@ -21,7 +21,7 @@ public sealed class ObjectBlobMetadataTests
         UserMetadata = [new NameValue("colour", "blau")],
         BucketCreatedAt = DateTimeOffset.UnixEpoch.AddDays(1),
         BucketRegion = "here",
-        MappingId = new Guid("ffeeddcc-bbaa-9988-7766-554433221100"),
+        StoreId = new Guid("ffeeddcc-bbaa-9988-7766-554433221100"),
         UploadId = new Guid("01010101-0202-0303-0404-050505050505"),
         NamedBefore = DateTimeOffset.UnixEpoch.AddDays(2),
         LastModified = DateTimeOffset.UnixEpoch.AddDays(3),
@@ -103,7 +103,7 @@ public sealed class ObjectBlobMetadataTests
 
         ObjectBlobMetadata.TryDecode(bytes, out var read).ShouldBeTrue();
         (read!.BucketId, read.PartNumber, read.ReferenceId, read.BucketName).ShouldBe((1u, 2, Full.ReferenceId, "b"));
-        (read.Owner, read.ETag, read.MappingId, read.IsChunk).ShouldBe(("o", "e", Guid.Empty, false));
+        (read.Owner, read.ETag, read.StoreId, read.IsChunk).ShouldBe(("o", "e", Guid.Empty, false));
         read.Headers.ShouldBe([new NameValue("h", "v")]);
         read.NamedBefore.ShouldBe(default);
         for (int length = 0; length < bytes.Length; length++)
@@ -117,8 +117,8 @@ public sealed class ObjectBlobMetadataTests
     {
         var chunk = Full.ForChunk();
         chunk.IsChunk.ShouldBeTrue();
-        (chunk.BucketId, chunk.MappingId, chunk.ReferenceId, chunk.PartNumber, chunk.NamedBefore).ShouldBe(
-            (Full.BucketId, Full.MappingId, Full.ReferenceId, Full.PartNumber, Full.NamedBefore));
+        (chunk.BucketId, chunk.StoreId, chunk.ReferenceId, chunk.PartNumber, chunk.NamedBefore).ShouldBe(
+            (Full.BucketId, Full.StoreId, Full.ReferenceId, Full.PartNumber, Full.NamedBefore));
         chunk.Encode().Length.ShouldBeLessThan(120 + chunk.Key.Length);
     }
 

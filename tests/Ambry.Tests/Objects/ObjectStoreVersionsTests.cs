@@ -200,7 +200,7 @@ public sealed class ObjectStoreVersionsTests
         await using var world = await CreateAsync();
         await world.SetVersioningAsync(VersioningMode.Enabled);
         string kept = (await world.PutWellAsync("k", [1])).VersionId!;
-        world.LoseMapping();
+        world.LoseMetadata();
         await world.Store.CreateBucketAsync(ObjectsWorld.Bucket, "owner", "here", default);
         await world.SetVersioningAsync(VersioningMode.Enabled);
         var put = await world.PutWellAsync("k", [2]);

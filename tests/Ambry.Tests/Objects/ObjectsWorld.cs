@@ -30,7 +30,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     {
         Nodes = new MemoryCatalogueNodes(Routing.Peers);
         Catalogue = new ClusterBlobCatalogue(Routing.Map, Nodes);
-        LoseMapping();
+        LoseMetadata();
     }
 
     public RouterWorld Routing { get; } = new();
@@ -56,17 +56,17 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     }
 
     /// <summary>An empty mapping, and the same blobs.</summary>
-    public InMemoryMetadataStore LoseMapping()
+    public InMemoryMetadataStore LoseMetadata()
     {
         var empty = InMemoryMetadataStore.Create(new MetadataOptions { ShardCount = 4 }, _identities, Routing.Time);
-        UseMapping(empty);
+        UseMetadata(empty);
         return empty;
     }
 
     /// <summary>Another mapping over the same blobs, which is disposed with this.</summary>
-    public void UseMapping(ShardedMetadataStore mapping)
+    public void UseMetadata(ShardedMetadataStore metadataStore)
     {
-        _metadata = mapping;
+        _metadata = metadataStore;
         Metadata = new ScriptedMetadataStore(_metadata);
         Store = new ObjectStore(Metadata, Routing.Router, _ids, Routing.Time, NullLogger<ObjectStore>.Instance);
         GarbageCollector = new GarbageCollector(Metadata, Routing.Router, NullLogger<GarbageCollector>.Instance);

@@ -52,21 +52,22 @@ internal static class SampleWriter
     }
 
     /// <summary>A bucket, keys, one of them deleted, and one written over.</summary>
-    public static async Task<SimDisk> MappingAsync()
+    public static async Task<SimDisk> MetadataAsync()
     {
         var disk = new SimDisk();
-        LocalMetadataStore mapping = await OpenMappingAsync(disk);
-        var samples = new MetadataSamples(SamplesV1.MappingKeys);
-        BucketResult bucket = await mapping.CreateBucketAsync("samples", "o", "r", 0, SampleBlob.CreatedAt, NoToken);
-        foreach (int number in Enumerable.Range(0, SamplesV1.MappingKeys).Append(0))
+        LocalMetadataStore metadataStore = await OpenMetadataAsync(disk);
+        var samples = new MetadataSamples(SamplesV1.MetadataKeys);
+        BucketResult bucket = await metadataStore.CreateBucketAsync(
+            "samples", "o", "r", 0, SampleBlob.CreatedAt, NoToken);
+        foreach (int number in Enumerable.Range(0, SamplesV1.MetadataKeys).Append(0))
         {
             ObjectVersion entry = samples.Entry(ETag(number));
-            (await mapping.CommitObjectAsync(bucket.Bucket!, Key(number), entry, default, NoToken)).Error
+            (await metadataStore.CommitObjectAsync(bucket.Bucket!, Key(number), entry, default, NoToken)).Error
                 .ShouldBe(MetadataError.None);
         }
 
-        await mapping.DeleteObjectAsync(bucket.Bucket!, Key(SamplesV1.DeletedKey), default, NoToken);
-        await mapping.DisposeAsync();
+        await metadataStore.DeleteObjectAsync(bucket.Bucket!, Key(SamplesV1.DeletedKey), default, NoToken);
+        await metadataStore.DisposeAsync();
         return disk;
     }
 
@@ -81,9 +82,9 @@ internal static class SampleWriter
 
     public static string ETag(int number) => $"etag-{number}";
 
-    public static ValueTask<LocalMetadataStore> OpenMappingAsync(SimDisk disk) => LocalMetadataStore.OpenAsync(
+    public static ValueTask<LocalMetadataStore> OpenMetadataAsync(SimDisk disk) => LocalMetadataStore.OpenAsync(
         disk,
-        SamplesV1.MappingFolder,
+        SamplesV1.MetadataFolder,
         new MetadataOptions { ShardCount = 2, LogSegmentBytes = 64 << 10 },
         new FakeTimeProvider(SampleBlob.CreatedAt),
         NullLoggerFactory.Instance,

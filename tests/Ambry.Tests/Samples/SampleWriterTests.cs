@@ -30,7 +30,7 @@ public sealed class SampleWriterTests
 
     [Fact]
     public async Task A_mapping_is_made() => await MakeAsync(
-        "mapping", SampleWriter.MappingAsync, SamplesV1Tests.ShouldHoldMappingAsync);
+        "mapping", SampleWriter.MetadataAsync, SamplesV1Tests.ShouldHoldMetadataAsync);
 
     [Fact]
     public void A_token_is_made_as_ever()

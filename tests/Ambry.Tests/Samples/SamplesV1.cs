@@ -11,16 +11,16 @@ internal static class SamplesV1
 {
     public const string ClosedStore = "v1/store-closed.zip";
     public const string KilledStore = "v1/store-killed.zip";
-    public const string Mapping = "v1/mapping.zip";
+    public const string MetadataStore = "v1/mapping.zip";
     public const string FindTokenFile = "v1/find-token.bin";
 
     /// <summary>The folder of the store within its zip.</summary>
     public const string StoreFolder = "partitions/7";
 
     /// <summary>The folder of the mapping within its zip.</summary>
-    public const string MappingFolder = "mapping";
+    public const string MetadataFolder = "mapping";
 
-    public const int MappingKeys = 20;
+    public const int MetadataKeys = 20;
 
     /// <summary>The key that was deleted again.</summary>
     public const int DeletedKey = 5;

@@ -63,14 +63,14 @@ public sealed class SamplesV1Tests
     }
 
     [Theory]
-    [InlineData(SamplesV1.Mapping)]
-    [InlineData(SamplesV2.Mapping)]
+    [InlineData(SamplesV1.MetadataStore)]
+    [InlineData(SamplesV2.MetadataStore)]
     public async Task Metadata_older_than_format_1_is_refused_at_opening(string sample)
     {
         SimDisk disk = await SampleArchive.LoadAsync(sample);
 
         var refusal = await Should.ThrowAsync<CorruptRecordException>(
-            () => SampleWriter.OpenMappingAsync(disk).AsTask());
+            () => SampleWriter.OpenMetadataAsync(disk).AsTask());
 
         refusal.Message.ShouldContain("older than format 1");
     }
@@ -78,10 +78,10 @@ public sealed class SamplesV1Tests
     [Fact]
     public async Task The_log_of_a_mapping_reads_back_alone()
     {
-        SimDisk disk = await SampleArchive.LoadAsync(SamplesV1.Mapping);
+        SimDisk disk = await SampleArchive.LoadAsync(SamplesV1.MetadataStore);
         var options = new AppendLogOptions { SegmentBytes = 64 << 10 };
         await using AppendLog log = await AppendLog.OpenAsync(
-            disk, $"{SamplesV1.MappingFolder}/log", options, TimeProvider.System, null, default);
+            disk, $"{SamplesV1.MetadataFolder}/log", options, TimeProvider.System, null, default);
 
         var lsns = new List<long>();
         await foreach (LogRecord record in log.ReadFromAsync(1, default))
@@ -92,7 +92,7 @@ public sealed class SamplesV1Tests
 
         // The bucket, the keys, one again, one deletion; a batch may have taken more than one of them.
         lsns.ShouldBe(Enumerable.Range(1, lsns.Count).Select(number => (long)number));
-        lsns.Count.ShouldBeGreaterThanOrEqualTo(SamplesV1.MappingKeys);
+        lsns.Count.ShouldBeGreaterThanOrEqualTo(SamplesV1.MetadataKeys);
     }
 
     [Fact]
@@ -120,14 +120,14 @@ public sealed class SamplesV1Tests
         await ShouldHoldAsync(store, SamplesV1.Killed);
     }
 
-    internal static async Task ShouldHoldMappingAsync(SimDisk disk)
+    internal static async Task ShouldHoldMetadataAsync(SimDisk disk)
     {
-        await using LocalMetadataStore mapping = await SampleWriter.OpenMappingAsync(disk);
-        BucketRecord? bucket = await mapping.FindBucketAsync("samples", default);
+        await using LocalMetadataStore metadataStore = await SampleWriter.OpenMetadataAsync(disk);
+        BucketRecord? bucket = await metadataStore.FindBucketAsync("samples", default);
         bucket.ShouldNotBeNull().CreatedAt.ShouldBe(SampleBlob.CreatedAt);
-        for (int i = 0; i < SamplesV1.MappingKeys; i++)
+        for (int i = 0; i < SamplesV1.MetadataKeys; i++)
         {
-            ObjectResult found = await mapping.FindObjectAsync(bucket, SampleWriter.Key(i), default);
+            ObjectResult found = await metadataStore.FindObjectAsync(bucket, SampleWriter.Key(i), default);
             bool deleted = i == SamplesV1.DeletedKey;
             found.Error.ShouldBe(deleted ? MetadataError.NoSuchKey : MetadataError.None);
             found.Entry?.ETag.ShouldBe(SampleWriter.ETag(i));

@@ -12,7 +12,7 @@ internal static class SamplesV2
 {
     public const string ClosedStore = "v2/store-closed.zip";
     public const string KilledStore = "v2/store-killed.zip";
-    public const string Mapping = "v2/mapping.zip";
+    public const string MetadataStore = "v2/mapping.zip";
     public const string CompactedStore = "v2/store-compacted.zip";
     public const string CompactingStore = "v2/store-compacting.zip";
 

@@ -82,14 +82,14 @@ internal static class DecommissionCommand
     private static async Task<bool> MayGoAsync(
         ControlStreams io, ClusterNodes nodes, ClusterLayout layout, DataNodeId node, CancellationToken token)
     {
-        MappingHold hold = await MappingHolds.FindAsync(nodes, layout, node, token);
-        if (hold is MappingHold.None or MappingHold.Unknown)
+        MetadataHold hold = await MetadataHolds.FindAsync(nodes, layout, node, token);
+        if (hold is MetadataHold.None or MetadataHold.Unknown)
         {
             return true;
         }
 
         await io.Error.WriteLineAsync(
-            $"ambryctl: {MappingHolds.NextStep(node, hold)}, and decommission it again. Nothing was changed.");
+            $"ambryctl: {MetadataHolds.NextStep(node, hold)}, and decommission it again. Nothing was changed.");
         return false;
     }
 
@@ -172,8 +172,8 @@ internal static class DecommissionCommand
             ClusterLayout layout = await nodes.ReadAsync(token);
             if (layout.HardwareLayout.Datacenters.All(d => d.DataNodes.All(n => ClusterNodes.IdOf(n) != node)))
             {
-                MappingHold hold = await MappingHolds.FindAsync(nodes, layout, node, token);
-                string? next = MappingHolds.NextStep(node, hold);
+                MetadataHold hold = await MetadataHolds.FindAsync(nodes, layout, node, token);
+                string? next = MetadataHolds.NextStep(node, hold);
                 io.Result.Set("mayBeStopped", next is null);
                 await io.Output.WriteLineAsync(next is not null
                     ? $"{node} is out of the map, but {next}"

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Engine;
-using Ambry.Bench.Mapping;
+using Ambry.Bench.MetadataStore;
 using Ambry.Bench.S3;
 
 namespace Ambry.Bench.Crowd;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Ambry.Bench.Cluster;
-using Ambry.Bench.Mapping;
+using Ambry.Bench.MetadataStore;
 
 namespace Ambry.Bench.Crowd;
 

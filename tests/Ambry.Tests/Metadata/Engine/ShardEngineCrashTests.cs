@@ -231,7 +231,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         disk.Flip(DataFile, 0);
         disk.Flip(DataFile, 40);
         var before = disk.Bytes(DataFile);
-        await Should.ThrowAsync<MappingLostException>(async () => await model.OpenAsync(oldestReplayableIndex: 2));
+        await Should.ThrowAsync<MetadataLostException>(async () => await model.OpenAsync(oldestReplayableIndex: 2));
         disk.Bytes(DataFile).ShouldBe(before);
     }
 
@@ -241,7 +241,7 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
         var disk = new EngineDisk();
         var model = await FlushedAsync(disk, "value");
         disk.Delete(DataFile);
-        await Should.ThrowAsync<MappingLostException>(async () => await model.OpenAsync(oldestReplayableIndex: 2));
+        await Should.ThrowAsync<MetadataLostException>(async () => await model.OpenAsync(oldestReplayableIndex: 2));
         var rebuilt = await model.OpenAsync(oldestReplayableIndex: 1);
         model.Replay(rebuilt);
         await model.ShouldMatchAsync(rebuilt);

@@ -21,7 +21,7 @@ public sealed class ClusterBackupTests
         byte[] backup;
         BucketRecord bucket;
         ObjectVersion last;
-        await using (var cluster = new MappingCluster(shards: 2))
+        await using (var cluster = new MetadataCluster(shards: 2))
         {
             await cluster.OpenAllAsync(3);
             await using var client = await ClientAsync(cluster);
@@ -42,7 +42,7 @@ public sealed class ClusterBackupTests
     [Fact]
     public async Task A_member_that_is_gone_does_not_keep_a_backup_from_being_made()
     {
-        await using var cluster = new MappingCluster(shards: 2);
+        await using var cluster = new MetadataCluster(shards: 2);
         await cluster.OpenAllAsync(3);
         await using var client = await ClientAsync(cluster);
         var bucket = await BackupTesting.FillAsync(client, client.Settings, 22, 30);
@@ -62,12 +62,12 @@ public sealed class ClusterBackupTests
             .ShouldBe(last.ReferenceId);
     }
 
-    private static ValueTask<ClusterMetadataStore> ClientAsync(MappingCluster cluster) =>
+    private static ValueTask<ClusterMetadataStore> ClientAsync(MetadataCluster cluster) =>
         ClusterMetadataStore.OpenAsync(
             new ClusterMetadataSetup
             {
-                Seeds = [MappingCluster.Name(1), MappingCluster.Name(2), MappingCluster.Name(3)],
-                Client = cluster.Network.ClientOf(MappingCluster.Name(9)),
+                Seeds = [MetadataCluster.Name(1), MetadataCluster.Name(2), MetadataCluster.Name(3)],
+                Client = cluster.Network.ClientOf(MetadataCluster.Name(9)),
                 Ids = new RandomIdSource(),
                 Time = TimeProvider.System,
                 Logs = NullLoggerFactory.Instance,

@@ -11,14 +11,14 @@ namespace Ambry.Tests.Metadata.Raft;
 /// <summary>The leader checks for itself, because a caller's check may be stale when its request arrives.</summary>
 public sealed class CommandLevelGuardTests : IAsyncLifetime
 {
-    private static readonly DataNodeId First = MappingCluster.Name(1);
-    private static readonly DataNodeId Older = MappingCluster.Name(2);
+    private static readonly DataNodeId First = MetadataCluster.Name(1);
+    private static readonly DataNodeId Older = MetadataCluster.Name(2);
 
-    private readonly MappingCluster _cluster = new();
+    private readonly MetadataCluster _cluster = new();
 
     public async Task InitializeAsync()
     {
-        _cluster.Network.Refuses = (to, body) => to == Older && MappingRequestCodec.TryDecode(body) is LevelRequest;
+        _cluster.Network.Refuses = (to, body) => to == Older && MetadataRequestCodec.TryDecode(body) is LevelRequest;
         await _cluster.OpenAsync(First, First);
         await _cluster.OpenAsync(Older);
         await _cluster.LeaderAsync(0);
@@ -43,7 +43,7 @@ public sealed class CommandLevelGuardTests : IAsyncLifetime
     {
         Task<MetadataError>? raising = null;
         _cluster.Network.Answered = (_, _, body) =>
-            raising ??= MappingRequestCodec.TryDecode(body) is PromotionRequest ? RaiseAsync() : null;
+            raising ??= MetadataRequestCodec.TryDecode(body) is PromotionRequest ? RaiseAsync() : null;
 
         (await AddAsync()).ShouldBe(MetadataError.None);
 

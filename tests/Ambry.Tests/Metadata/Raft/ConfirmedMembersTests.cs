@@ -9,7 +9,7 @@ namespace Ambry.Tests.Metadata.Raft;
 public sealed class ConfirmedMembersTests
 {
     private readonly ConfirmedMembers _confirmed = new();
-    private readonly DataNodeId[] _names = [.. Enumerable.Range(1, 5).Select(MappingCluster.Name)];
+    private readonly DataNodeId[] _names = [.. Enumerable.Range(1, 5).Select(MetadataCluster.Name)];
 
     [Fact]
     public void The_lease_begins_when_the_last_one_of_a_majority_was_asked()

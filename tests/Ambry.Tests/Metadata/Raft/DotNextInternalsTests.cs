@@ -35,10 +35,10 @@ public sealed class DotNextInternalsTests
     [Fact]
     public async Task Answers_of_followers_pass_through_the_log_in_the_flow_of_their_request()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAllAsync(2);
-        await cluster.SubmitAsync(0, MappingLoad.Create("one"));
+        await cluster.SubmitAsync(0, MetadataLoad.Create("one"));
 
-        (await cluster.ReadAsync(0, MappingLoad.Find("one"))).Rows.Count.ShouldBe(1);
+        (await cluster.ReadAsync(0, MetadataLoad.Find("one"))).Rows.Count.ShouldBe(1);
     }
 }

@@ -11,18 +11,18 @@ namespace Ambry.Tests.Metadata.Raft;
 /// <summary>A newcomer that is a member and has not heard of it: the group needs its vote.</summary>
 public sealed class JoiningTests
 {
-    private static readonly DataNodeId One = MappingCluster.Name(1);
-    private static readonly DataNodeId Two = MappingCluster.Name(2);
-    private static readonly DataNodeId Three = MappingCluster.Name(3);
+    private static readonly DataNodeId One = MetadataCluster.Name(1);
+    private static readonly DataNodeId Two = MetadataCluster.Name(2);
+    private static readonly DataNodeId Three = MetadataCluster.Name(3);
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_first_of_two_is_elected_by_a_second_that_never_heard_that_it_is_one(bool isRestarted)
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAsync(One, One);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Two);
         CutAfterPromote(cluster, Two);
         using var stop = new CancellationTokenSource();
@@ -41,20 +41,20 @@ public sealed class JoiningTests
         cluster.Network.Heal(One, Two);
         await cluster.OpenAsync(One, One);
 
-        (await cluster.SubmitAsync(0, MappingLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
-        (await cluster.ReadAsync(0, MappingLoad.Find("early"))).Rows.Count.ShouldBe(1);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.ReadAsync(0, MetadataLoad.Find("early"))).Rows.Count.ShouldBe(1);
         await cluster.UntilAsync(() => cluster.Nodes[Two].Shards[0].Members.Count == 2, "the second to know");
     }
 
     [Fact]
     public async Task Of_three_the_second_is_elected_by_a_third_that_never_heard_that_it_is_one()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAsync(One, One);
         await cluster.OpenAsync(Two);
         await cluster.UntilAsync(() => cluster.Nodes[One].Shards[0].IsLeader, "a leader");
         (await AddAsync(cluster.Nodes[One], Two, default)).ShouldBe(MetadataError.None);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Three);
         CutAfterPromote(cluster, Three);
         var leader = await cluster.LeaderAsync(0);
@@ -67,24 +67,24 @@ public sealed class JoiningTests
         await stop.CancelAsync();
         await Record.ExceptionAsync(() => adding);
 
-        (await cluster.SubmitAsync(0, MappingLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
-        (await cluster.ReadAsync(0, MappingLoad.Find("early"))).Rows.Count.ShouldBe(1);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.ReadAsync(0, MetadataLoad.Find("early"))).Rows.Count.ShouldBe(1);
         cluster.Nodes[Three].Shards[0].Members.Count.ShouldBe(3);
     }
 
     [Fact]
     public async Task A_newcomer_that_cannot_be_told_is_not_added_and_nothing_changes()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAsync(One, One);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Two);
-        cluster.Network.Refuses = (_, request) => MappingRequestCodec.TryDecode(request) is PromotionRequest;
+        cluster.Network.Refuses = (_, request) => MetadataRequestCodec.TryDecode(request) is PromotionRequest;
 
         (await AddAsync(cluster.Nodes[One], Two, default)).ShouldBe(MetadataError.Unavailable);
 
         cluster.Nodes[One].Shards[0].Members.ShouldBe([One]);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
         cluster.Network.Refuses = null;
         (await AddAsync(cluster.Nodes[One], Two, default)).ShouldBe(MetadataError.None);
         cluster.Nodes[One].Shards[0].Members.ShouldBe([One, Two]);
@@ -93,9 +93,9 @@ public sealed class JoiningTests
     [Fact]
     public async Task One_that_lacks_what_was_committed_is_not_welcome_and_stays_on_probation()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAsync(One, One);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         var two = await cluster.OpenAsync(Two);
         await cluster.UntilAsync(() => two.Shards[0].Group.IsStarted, "the newcomer");
         var status = cluster.Nodes[One].Status().Shards[0];
@@ -109,10 +109,10 @@ public sealed class JoiningTests
     }
 
     /// <summary>From the moment that the newcomer may vote, the one that welcomed it reaches it no more.</summary>
-    private static void CutAfterPromote(MappingCluster cluster, DataNodeId newcomer) =>
+    private static void CutAfterPromote(MetadataCluster cluster, DataNodeId newcomer) =>
         cluster.Network.Answered = (from, to, request) =>
         {
-            if (to == newcomer && MappingRequestCodec.TryDecode(request) is PromotionRequest)
+            if (to == newcomer && MetadataRequestCodec.TryDecode(request) is PromotionRequest)
             {
                 cluster.Network.Cut(from, to);
             }

@@ -21,7 +21,7 @@ public abstract class LostShardTest
 
     private int _next;
 
-    private protected static MappingCluster NewCluster() => new()
+    private protected static MetadataCluster NewCluster() => new()
     {
         Options = new MetadataOptions
         {
@@ -38,8 +38,8 @@ public abstract class LostShardTest
         },
     };
 
-    private protected static async Task OpenAgainAsync(MappingCluster cluster, DataNodeId node) =>
-        await cluster.OpenAsync(node, [.. Enumerable.Range(1, 3).Select(MappingCluster.Name)]);
+    private protected static async Task OpenAgainAsync(MetadataCluster cluster, DataNodeId node) =>
+        await cluster.OpenAsync(node, [.. Enumerable.Range(1, 3).Select(MetadataCluster.Name)]);
 
     private protected static void Damage(SimDisk disk, string how)
     {
@@ -59,7 +59,7 @@ public abstract class LostShardTest
     }
 
     /// <summary>All that the leader has is there, too, and the member may lead again.</summary>
-    private protected static async Task ExpectWholeAsync(MappingCluster cluster, DataNodeId victim)
+    private protected static async Task ExpectWholeAsync(MetadataCluster cluster, DataNodeId victim)
     {
         var shard = cluster.Nodes[victim].Shards[Shard];
         await cluster.UntilAsync(() => !shard.State.HasFailed && !shard.State.IsDamaged, "the copy to be whole");
@@ -85,17 +85,17 @@ public abstract class LostShardTest
             .Select(item => $"{Convert.ToHexString(item.Key.Span)}={item.Value.Length}"),
     ];
 
-    private protected async Task ExpectShortLogAsync(MappingCluster cluster, DataNodeId node)
+    private protected async Task ExpectShortLogAsync(MetadataCluster cluster, DataNodeId node)
     {
         await cluster.UntilAsync(
             () => SegmentsOf(cluster, node) <= 3, "the log to be cut", _ => SubmitAsync(cluster, shard: 0));
     }
 
-    private static int SegmentsOf(MappingCluster cluster, DataNodeId node) =>
+    private static int SegmentsOf(MetadataCluster cluster, DataNodeId node) =>
         cluster.DiskOf(node).ListFiles("mapping/log").Count(name => name.EndsWith(".log", StringComparison.Ordinal));
 
     /// <summary>Afterwards no log can make a lost copy anew.</summary>
-    private protected async Task WriteUntilLogIsCutAsync(MappingCluster cluster)
+    private protected async Task WriteUntilLogIsCutAsync(MetadataCluster cluster)
     {
         await WriteAsync(cluster, 20);
         await cluster.UntilAsync(
@@ -104,7 +104,7 @@ public abstract class LostShardTest
             looks => SubmitAsync(cluster, looks % 2));
     }
 
-    private protected async Task WriteAsync(MappingCluster cluster, int count)
+    private protected async Task WriteAsync(MetadataCluster cluster, int count)
     {
         for (int i = 0; i < count; i++)
         {
@@ -112,6 +112,6 @@ public abstract class LostShardTest
         }
     }
 
-    private protected async ValueTask<CommandOutcome> SubmitAsync(MappingCluster cluster, int shard) =>
+    private protected async ValueTask<CommandOutcome> SubmitAsync(MetadataCluster cluster, int shard) =>
         await cluster.SubmitAsync(shard, new PutSettingCommand($"setting-{_next++ % 50}", new byte[ValueBytes], null));
 }

@@ -14,28 +14,28 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task Three_members_elect_a_leader_and_replicate()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAllAsync(3);
 
-        (await cluster.SubmitAsync(0, MappingLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("one"))).Error.ShouldBe(MetadataError.BucketExists);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("one"))).Error.ShouldBe(MetadataError.BucketExists);
 
         await cluster.UntilAsync(
             () => cluster.Nodes.Values.All(node => node.BucketCache.Find("one") is not null),
             "the bucket on every member");
-        (await cluster.ReadAsync(0, MappingLoad.Find("one"))).Rows.Count.ShouldBe(1);
-        (await cluster.ReadAsync(0, MappingLoad.Find("two"))).Rows.ShouldBeEmpty();
+        (await cluster.ReadAsync(0, MetadataLoad.Find("one"))).Rows.Count.ShouldBe(1);
+        (await cluster.ReadAsync(0, MetadataLoad.Find("two"))).Rows.ShouldBeEmpty();
         await cluster.UntilAsync(() => cluster.Nodes.Values.All(node => node.IsReady), "all to be ready");
         var leader = await cluster.LeaderAsync(0);
         foreach (var node in cluster.Nodes.Values.Where(node => node != leader))
         {
             (await node.Shards[0].SubmitAsync(new byte[1], default)).Error.ShouldBe(MetadataError.NoLeader);
-            (await node.Shards[0].ReadAsync(MappingLoad.Find("one"), default)).Error.ShouldBe(MetadataError.NoLeader);
+            (await node.Shards[0].ReadAsync(MetadataLoad.Find("one"), default)).Error.ShouldBe(MetadataError.NoLeader);
             node.Shards[0].Leader.ShouldBe(leader.Self);
         }
 
         var status = leader.Status().Shards.ShouldHaveSingleItem();
-        status.Role.ShouldBe(MappingRole.Leader);
+        status.Role.ShouldBe(MetadataRole.Leader);
         status.Members.Count.ShouldBe(3);
         leader.Members().Sum(member => member.Leading).ShouldBe(1);
     }
@@ -45,9 +45,9 @@ public sealed class MetadataNodeTests
     [InlineData(2)]
     public async Task Killing_leaders_under_load_loses_nothing_that_was_acknowledged(int seed)
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAllAsync(3);
-        var load = new MappingLoad(cluster, "kill");
+        var load = new MetadataLoad(cluster, "kill");
         load.Start(writers: 8);
         for (int round = 0; round < 2; round++)
         {
@@ -65,9 +65,9 @@ public sealed class MetadataNodeTests
     [InlineData(3)]
     public async Task Killing_all_under_load_loses_nothing_that_was_acknowledged(int seed)
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAllAsync(3);
-        var load = new MappingLoad(cluster, "all");
+        var load = new MetadataLoad(cluster, "all");
         load.Start(writers: 8);
         await load.WaitForMoreAsync(100);
         var names = cluster.Nodes.Keys.ToArray();
@@ -89,7 +89,7 @@ public sealed class MetadataNodeTests
     [InlineData(7)]
     public async Task Power_that_fails_at_any_disk_call_of_members_that_fold_and_cut_their_logs_loses_nothing(int seed)
     {
-        await using var cluster = new MappingCluster
+        await using var cluster = new MetadataCluster
         {
             Options = new MetadataOptions { ShardCount = 1, LogSegmentBytes = 64 * 1024 },
             LogOptions = new RaftLogOptions { RetainBytes = 0, CopyBytesMax = 0 },
@@ -98,7 +98,7 @@ public sealed class MetadataNodeTests
         var random = new Random(seed);
         await cluster.OpenAllAsync(3);
         var names = cluster.Nodes.Keys.ToArray();
-        var load = new MappingLoad(cluster, "power");
+        var load = new MetadataLoad(cluster, "power");
         load.Start(writers: 8);
         for (int round = 0; round < 2; round++)
         {
@@ -130,9 +130,9 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task A_leader_that_hangs_is_replaced_and_comes_back()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAllAsync(3);
-        var load = new MappingLoad(cluster, "hang");
+        var load = new MetadataLoad(cluster, "hang");
         load.Start(writers: 4);
         await load.WaitForMoreAsync(20);
         var hung = await cluster.LeaderAsync(0);
@@ -149,9 +149,9 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task A_leader_that_is_cut_off_answers_no_read_from_before()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAllAsync(3);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("first"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("first"))).Error.ShouldBe(MetadataError.None);
         var old = await cluster.LeaderAsync(0);
         cluster.Network.Isolate(old.Self);
 
@@ -165,7 +165,7 @@ public sealed class MetadataNodeTests
             while (!stop.IsCancellationRequested)
             {
                 bool mustSee = Volatile.Read(ref isWritten) != 0;
-                var page = await old.Shards[0].ReadAsync(MappingLoad.Find("second"), default);
+                var page = await old.Shards[0].ReadAsync(MetadataLoad.Find("second"), default);
                 asked++;
                 if (mustSee && page.Error == MetadataError.None && page.Rows.Count == 0)
                 {
@@ -176,7 +176,7 @@ public sealed class MetadataNodeTests
             }
         });
         await cluster.LeaderAsync(0, old.Self);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("second"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("second"))).Error.ShouldBe(MetadataError.None);
         Volatile.Write(ref isWritten, 1);
         int before = Volatile.Read(ref asked);
         await cluster.UntilAsync(() => Volatile.Read(ref asked) > before + 100, "reads of the old leader");
@@ -191,37 +191,37 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task Without_a_majority_nothing_is_answered_and_afterwards_everything_is_there()
     {
-        await using var cluster = new MappingCluster
+        await using var cluster = new MetadataCluster
         {
-            Timing = new MappingCluster().Timing with { ProposalTimeout = TimeSpan.FromSeconds(1) },
+            Timing = new MetadataCluster().Timing with { ProposalTimeout = TimeSpan.FromSeconds(1) },
         };
         await cluster.OpenAllAsync(3);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("before"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("before"))).Error.ShouldBe(MetadataError.None);
         var leader = await cluster.LeaderAsync(0);
         cluster.Network.Isolate(leader.Self);
 
-        var command = Ambry.Metadata.Commands.CommandCodec.Encode(MappingLoad.Create("lost"));
+        var command = Ambry.Metadata.Commands.CommandCodec.Encode(MetadataLoad.Create("lost"));
         (await leader.Shards[0].SubmitAsync(command, default)).Error
             .ShouldBeOneOf(MetadataError.Unavailable, MetadataError.NoLeader);
         await cluster.UntilAsync(() => !leader.Shards[0].IsLeader, "the leader to step down");
         (await leader.Shards[0].SubmitAsync(command, default)).Error.ShouldBe(MetadataError.NoLeader);
         cluster.Network.Rejoin(leader.Self);
 
-        (await cluster.SubmitAsync(0, MappingLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
-        (await cluster.ReadAsync(0, MappingLoad.Find("before"))).Rows.Count.ShouldBe(1);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.ReadAsync(0, MetadataLoad.Find("before"))).Rows.Count.ShouldBe(1);
     }
 
     [Fact]
     public async Task A_member_that_stops_gives_leadership_away_first()
     {
-        await using var cluster = new MappingCluster(shards: 2);
+        await using var cluster = new MetadataCluster(shards: 2);
         await cluster.OpenAllAsync(3);
         var leader = await cluster.LeaderAsync(0);
         await cluster.LeaderAsync(1);
 
         await cluster.StopAsync(leader.Self);
 
-        (await cluster.SubmitAsync(0, MappingLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(leader.Self);
         await cluster.UntilAsync(
             () => cluster.Nodes[leader.Self].BucketCache.Find("after") is not null, "the member to catch up");
@@ -230,7 +230,7 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task Leadership_is_spread_over_the_members()
     {
-        await using var cluster = new MappingCluster(shards: 6);
+        await using var cluster = new MetadataCluster(shards: 6);
         await cluster.OpenAllAsync(3);
 
         await cluster.UntilAsync(

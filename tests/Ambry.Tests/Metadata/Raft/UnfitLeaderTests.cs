@@ -13,8 +13,8 @@ public sealed class UnfitLeaderTests
     [Fact]
     public async Task Members_with_a_damaged_copy_vote_for_the_one_that_is_whole()
     {
-        var whole = MappingCluster.Name(3);
-        await using var cluster = new MappingCluster
+        var whole = MetadataCluster.Name(3);
+        await using var cluster = new MetadataCluster
         {
             OpenState = node => (_, _) => ValueTask.FromResult<IShardState>(
                 new MemoryShardState(isDurable: false) { IsDamaged = node != whole }),
@@ -22,16 +22,16 @@ public sealed class UnfitLeaderTests
 
         await cluster.OpenAllAsync(3);
 
-        (await cluster.SubmitAsync(0, MappingLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
         (await cluster.LeaderAsync(0)).Self.ShouldBe(whole);
     }
 
     [Fact]
     public async Task A_leader_whose_disk_is_full_gives_way_to_one_that_has_room()
     {
-        await using var cluster = new MappingCluster();
+        await using var cluster = new MetadataCluster();
         await cluster.OpenAllAsync(3);
-        (await cluster.SubmitAsync(0, MappingLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
         var full = (await cluster.LeaderAsync(0)).Self;
         var disk = (SimDisk)cluster.DiskOf(full);
         disk.CapacityBytes = disk.UsedBytes;

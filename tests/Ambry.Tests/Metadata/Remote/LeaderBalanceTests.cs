@@ -43,7 +43,7 @@ public sealed class LeaderBalanceTests
     public void A_member_that_does_not_take_part_is_given_nothing()
     {
         var overview = Overview(2, [0, 0, 0, 0]);
-        var outside = overview.Nodes[1].Shards.Select(shard => shard with { Role = MappingRole.None }).ToList();
+        var outside = overview.Nodes[1].Shards.Select(shard => shard with { Role = MetadataRole.None }).ToList();
 
         LeaderBalance.Plan(overview with { Nodes = [overview.Nodes[0], overview.Nodes[1] with { Shards = outside }] })
             .ShouldBeEmpty();
@@ -52,18 +52,18 @@ public sealed class LeaderBalanceTests
     private static int[] Counts(int members, int[] leaders) =>
         [.. Enumerable.Range(0, members).Select(member => leaders.Count(leader => leader == member))];
 
-    private static MappingOverview Overview(int members, int[] leaders)
+    private static MetadataOverview Overview(int members, int[] leaders)
     {
         DataNodeId[] names = [.. Enumerable.Range(0, members).Select(number => new DataNodeId("m", number))];
-        return new MappingOverview(
+        return new MetadataOverview(
             leaders.Length,
             [
-                .. names.Select(name => new MappingStatus(
+                .. names.Select(name => new MetadataStatus(
                     name,
                     [
-                        .. leaders.Select((leader, shard) => new MappingShardStatus(
+                        .. leaders.Select((leader, shard) => new MetadataShardStatus(
                             shard,
-                            leader == name.Port ? MappingRole.Leader : MappingRole.Follower,
+                            leader == name.Port ? MetadataRole.Leader : MetadataRole.Follower,
                             1,
                             names[leader],
                             0,

@@ -105,11 +105,11 @@ public sealed class RemoteCodecTests
     [Fact]
     public void The_largest_command_fits_a_request_and_a_request_a_message()
     {
-        byte[] request = MappingRequestCodec.Encode(
+        byte[] request = MetadataRequestCodec.Encode(
             new SubmitRequest(0, false, new byte[RecordLimits.CommandBytes]));
 
-        request.Length.ShouldBeLessThanOrEqualTo(PeerLimits.MaxMappingBytes);
-        Should.Throw<ArgumentException>(() => MappingRequestCodec.Encode(
+        request.Length.ShouldBeLessThanOrEqualTo(PeerLimits.MaxMetadataBytes);
+        Should.Throw<ArgumentException>(() => MetadataRequestCodec.Encode(
             new SubmitRequest(0, false, new byte[RecordLimits.CommandBytes + 1])));
     }
 
@@ -132,17 +132,17 @@ public sealed class RemoteCodecTests
             new HoldsQuery(bucket, key, samples.Blob(), new byte[] { 7 }),
             new HoldsQuery(bucket, key, null, ReadOnlyMemory<byte>.Empty),
         ];
-        MappingRequest[] requests =
+        MetadataRequest[] requests =
         [
             new PingRequest(),
             new StatusRequest(),
             new LevelRequest(),
             new SubmitRequest(1023, true, new byte[] { 1, 2, 3 }),
             .. queries.Select(query => new ReadRequest(7, false, query)),
-            new WatchRequest(MappingRequestKind.Watch, ulong.MaxValue, 1000),
-            new WatchRequest(MappingRequestKind.WatchThrough, 0, 0),
-            new MemberRequest(MappingRequestKind.AddMember, 3, Node),
-            new MemberRequest(MappingRequestKind.RemoveMember, 3, Node),
+            new WatchRequest(MetadataRequestKind.Watch, ulong.MaxValue, 1000),
+            new WatchRequest(MetadataRequestKind.WatchThrough, 0, 0),
+            new MemberRequest(MetadataRequestKind.AddMember, 3, Node),
+            new MemberRequest(MetadataRequestKind.RemoveMember, 3, Node),
             new GiveLeadershipRequest(3, Node),
             new GiveLeadershipRequest(3, null),
             new SnapshotRequest(new byte[] { 1, 2, 3 }),
@@ -154,8 +154,8 @@ public sealed class RemoteCodecTests
         {
             yield return new RemoteSample(
                 $"{number++} {request.Kind}",
-                MappingRequestCodec.Encode(request),
-                bytes => MappingRequestCodec.TryDecode(bytes) is { } read ? MappingRequestCodec.Encode(read) : null);
+                MetadataRequestCodec.Encode(request),
+                bytes => MetadataRequestCodec.TryDecode(bytes) is { } read ? MetadataRequestCodec.Encode(read) : null);
         }
 
         foreach (var answer in Answers(samples))
@@ -169,8 +169,8 @@ public sealed class RemoteCodecTests
         var owningKey = new BucketRecord(new BucketId(7), "home", MetadataSamples.Time, "owner", "eu-1", 4);
         yield return new RemoteSample(
             "reply",
-            new MappingReply(ReplyStatus.NotLeader, Node, new byte[] { 1 }).Encode(),
-            bytes => MappingReply.TryDecode(bytes)?.Encode());
+            new MetadataReply(ReplyStatus.NotLeader, Node, new byte[] { 1 }).Encode(),
+            bytes => MetadataReply.TryDecode(bytes)?.Encode());
         yield return new RemoteSample(
             "outcome",
             ReplyCodec.Write(
@@ -186,14 +186,14 @@ public sealed class RemoteCodecTests
             "changes",
             ReplyCodec.Write(new SystemChangePage(1UL << 40, true, buckets, [new("s", 3), new("t", 0)])).ToArray(),
             bytes => ReplyCodec.TryReadChanges(bytes) is { } read ? ReplyCodec.Write(read).ToArray() : null);
-        MappingShardStatus[] shards =
+        MetadataShardStatus[] shards =
         [
-            new(0, MappingRole.Leader, 3, Node, 9, 8, 7, 6, 5, [Node, new DataNodeId("n2", 1)]),
-            new(1, MappingRole.Candidate, 4, null, 0, 0, 0, 0, 0, []),
+            new(0, MetadataRole.Leader, 3, Node, 9, 8, 7, 6, 5, [Node, new DataNodeId("n2", 1)]),
+            new(1, MetadataRole.Candidate, 4, null, 0, 0, 0, 0, 0, []),
         ];
         yield return new RemoteSample(
             "status",
-            StatusCodec.Write(new MappingStatus(Node, shards)).ToArray(),
+            StatusCodec.Write(new MetadataStatus(Node, shards)).ToArray(),
             bytes => StatusCodec.TryRead(bytes) is { } read ? StatusCodec.Write(read).ToArray() : null);
     }
 

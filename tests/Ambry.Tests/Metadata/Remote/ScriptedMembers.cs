@@ -39,7 +39,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
 {
     private readonly DataNodeId?[] _leaders;
     private readonly ConcurrentDictionary<DataNodeId, DataNodeId> _beliefs = new();
-    private readonly MappingService[] _services;
+    private readonly MetadataService[] _services;
     private readonly CountingShard[] _shards;
     private int _calls;
 
@@ -67,7 +67,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
 
         _services =
         [
-            .. Names.Select(name => new MappingService(new MappingServiceParts(
+            .. Names.Select(name => new MetadataService(new MetadataServiceParts(
                 name,
                 [.. Enumerable.Range(0, shards).Select(shard => new Member(this, name, shard))],
                 BucketCache.Changes,
@@ -85,7 +85,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
     public long[] Terms { get; }
 
     /// <summary>From, to and request; from is null for a gateway.</summary>
-    public Func<DataNodeId?, DataNodeId, MappingRequest, WireFault> Script { get; set; } =
+    public Func<DataNodeId?, DataNodeId, MetadataRequest, WireFault> Script { get; set; } =
         (_, _, _) => WireFault.None;
 
     /// <summary>Calls of gateways and of members.</summary>
@@ -93,7 +93,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
 
     public IReadOnlyList<CountingShard> Shards => _shards;
 
-    public MappingService ServiceOf(int member) => _services[member];
+    public MetadataService ServiceOf(int member) => _services[member];
 
     public void Lead(int shard, DataNodeId? leader)
     {
@@ -116,7 +116,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
     }
 
     /// <param name="from">Null for a gateway.</param>
-    public IMappingClient ClientOf(DataNodeId? from) => new Client(this, from);
+    public IMetadataClient ClientOf(DataNodeId? from) => new Client(this, from);
 
     public async ValueTask DisposeAsync()
     {
@@ -126,31 +126,31 @@ internal sealed class ScriptedMembers : IAsyncDisposable
         }
     }
 
-    private sealed class Client(ScriptedMembers members, DataNodeId? from) : IMappingClient
+    private sealed class Client(ScriptedMembers members, DataNodeId? from) : IMetadataClient
     {
-        public async ValueTask<MappingAnswer> CallMappingAsync(
+        public async ValueTask<MetadataAnswer> CallMetadataAsync(
             DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
         {
             Interlocked.Increment(ref members._calls);
             int index = members.Names.ToList().IndexOf(node);
             var fault = index < 0
                 ? WireFault.NotSent
-                : members.Script(from, node, MappingRequestCodec.TryDecode(request)!);
+                : members.Script(from, node, MetadataRequestCodec.TryDecode(request)!);
             if (fault is WireFault.NotSent or WireFault.RequestLost)
             {
-                return new MappingAnswer(PeerError.Unreachable, default, fault == WireFault.RequestLost);
+                return new MetadataAnswer(PeerError.Unreachable, default, fault == WireFault.RequestLost);
             }
 
-            var answer = await members._services[index].CallMappingAsync(request.ToArray(), token);
+            var answer = await members._services[index].CallMetadataAsync(request.ToArray(), token);
             switch (fault)
             {
                 case WireFault.AnswerLost:
-                    return new MappingAnswer(PeerError.Unreachable, default);
+                    return new MetadataAnswer(PeerError.Unreachable, default);
                 case WireFault.Hangs:
                     await new TaskCompletionSource().Task.WaitAsync(token);
                     return answer;
                 case WireFault.Garbage:
-                    return new MappingAnswer(PeerError.None, new byte[] { 1, 2, 3 });
+                    return new MetadataAnswer(PeerError.None, new byte[] { 1, 2, 3 });
                 default:
                     return answer;
             }
@@ -170,9 +170,9 @@ internal sealed class ScriptedMembers : IAsyncDisposable
             ? leader
             : members.LeaderOf(number);
 
-        public MappingShardStatus Status() => new(
+        public MetadataShardStatus Status() => new(
             number,
-            IsLeader ? MappingRole.Leader : MappingRole.Follower,
+            IsLeader ? MetadataRole.Leader : MetadataRole.Follower,
             members.Terms[number],
             Leader,
             1,

@@ -90,9 +90,9 @@ public sealed class SystemViewTests : IAsyncDisposable
     }
 
     /// <summary>Of a process that knows all members and who leads.</summary>
-    private async Task<(SystemView View, MemberPoll Poll)> OpenAsync(IMappingClient client)
+    private async Task<(SystemView View, MemberPoll Poll)> OpenAsync(IMetadataClient client)
     {
-        var directory = new MappingDirectory([_members.Names[0]], TimeProvider.System, NullLogger.Instance);
+        var directory = new MetadataDirectory([_members.Names[0]], TimeProvider.System, NullLogger.Instance);
         var caller = new MemberCaller(
             directory, client, Limits, new SequentialIds(1), TimeProvider.System, NullLogger.Instance);
         var poll = new MemberPoll(caller, NetworkKit.Patience, NullLogger.Instance);
@@ -103,7 +103,7 @@ public sealed class SystemViewTests : IAsyncDisposable
     }
 
     /// <summary>Holds the answer that ends the first full reading, and what is asked once that was let go.</summary>
-    private sealed class HeldClient(IMappingClient client) : IMappingClient
+    private sealed class HeldClient(IMetadataClient client) : IMetadataClient
     {
         public TaskCompletionSource LastAnswerHeld { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -111,7 +111,7 @@ public sealed class SystemViewTests : IAsyncDisposable
 
         public TaskCompletionSource NextAsked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public async ValueTask<MappingAnswer> CallMappingAsync(
+        public async ValueTask<MetadataAnswer> CallMetadataAsync(
             DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
         {
             if (LetGo.Task.IsCompleted)
@@ -120,8 +120,8 @@ public sealed class SystemViewTests : IAsyncDisposable
                 await new TaskCompletionSource().Task.WaitAsync(token);
             }
 
-            var answer = await client.CallMappingAsync(node, request, token);
-            if (MappingRequestCodec.TryDecode(request) is WatchRequest { WaitMilliseconds: 0 }
+            var answer = await client.CallMetadataAsync(node, request, token);
+            if (MetadataRequestCodec.TryDecode(request) is WatchRequest { WaitMilliseconds: 0 }
                 && LastAnswerHeld.TrySetResult())
             {
                 await LetGo.Task.WaitAsync(token);

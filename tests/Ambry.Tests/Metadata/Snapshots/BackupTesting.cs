@@ -24,20 +24,20 @@ internal static class BackupTesting
             NullLoggerFactory.Instance,
             CancellationToken.None);
 
-    public static async Task<byte[]> BackupAsync(IMappingBackup mapping)
+    public static async Task<byte[]> BackupAsync(IMetadataBackup metadataStore)
     {
         using var target = new MemoryStream();
-        var summary = await mapping.BackupAsync(target, "the name", CancellationToken.None);
+        var summary = await metadataStore.BackupAsync(target, "the name", CancellationToken.None);
         summary.Bytes.ShouldBe(target.Length);
         return target.ToArray();
     }
 
     public static ValueTask<RestoreSummary> RestoreAsync(
-        IDisk disk, byte[] backup, int? shards = null, string folder = Folder) => MappingRestore.ToFolderAsync(
+        IDisk disk, byte[] backup, int? shards = null, string folder = Folder) => MetadataRestore.ToFolderAsync(
         disk,
         folder,
         new MemoryStream(backup),
-        new MappingRestoreOptions { ShardCount = shards, LogSegmentBytes = 1 << 20 },
+        new MetadataRestoreOptions { ShardCount = shards, LogSegmentBytes = 1 << 20 },
         new FakeTimeProvider(),
         NullLoggerFactory.Instance,
         CancellationToken.None);

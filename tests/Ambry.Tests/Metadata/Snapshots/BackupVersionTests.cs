@@ -38,7 +38,7 @@ public sealed class BackupVersionTests
         var stale = new BackupHeader(MetadataSamples.Time, 1, null, null);
         var shard = (IShardSnapshots)store.Shards[0].State;
 
-        var failure = await Should.ThrowAsync<IOException>(() => MappingBackup.WriteAsync(
+        var failure = await Should.ThrowAsync<IOException>(() => MetadataBackup.WriteAsync(
             Stream.Null, stale, (_, token) => shard.TakeAsync(token), NullLogger.Instance, default).AsTask());
 
         failure.Message.ShouldContain("Run the backup again");

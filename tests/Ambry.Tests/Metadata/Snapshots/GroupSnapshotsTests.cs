@@ -182,10 +182,10 @@ public sealed class GroupSnapshotsTests
             await To.DisposeAsync();
         }
 
-        private async ValueTask<MappingAnswer> CallAsync(
+        private async ValueTask<MetadataAnswer> CallAsync(
             DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token) =>
             node == Leader
-                ? new MappingAnswer(PeerError.None, await Source.AnswerAsync(request, token))
-                : new MappingAnswer(PeerError.ReplicaUnavailable, default);
+                ? new MetadataAnswer(PeerError.None, await Source.AnswerAsync(request, token))
+                : new MetadataAnswer(PeerError.ReplicaUnavailable, default);
     }
 }

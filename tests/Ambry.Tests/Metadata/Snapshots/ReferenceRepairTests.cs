@@ -160,7 +160,7 @@ public sealed class ReferenceRepairTests
     {
         using var backup = new MemoryStream();
         var header = new BackupHeader(MetadataSamples.Time, 2, null, null);
-        await MappingBackup.WriteAsync(backup, header, OpenAsync, NullLogger.Instance, None);
+        await MetadataBackup.WriteAsync(backup, header, OpenAsync, NullLogger.Instance, None);
         var disk = new SimDisk();
         var summary = await BackupTesting.RestoreAsync(disk, backup.ToArray());
         return (await BackupTesting.OpenAsync(disk, shards: 2), summary);

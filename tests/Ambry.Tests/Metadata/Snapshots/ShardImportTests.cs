@@ -127,7 +127,7 @@ public sealed class ShardImportTests(ITestOutputHelper output)
 
             if (files.IsHalfMade)
             {
-                await Should.ThrowAsync<MappingLostException>(async () => await OpenAsync(disk, oldestIndex: 78));
+                await Should.ThrowAsync<MetadataLostException>(async () => await OpenAsync(disk, oldestIndex: 78));
                 files.IsHalfMade.ShouldBeTrue();
             }
 

@@ -136,7 +136,7 @@ public sealed class SnapshotPullTests(ITestOutputHelper output)
             TimeProvider.System,
             NullLogger<SnapshotSource>.Instance);
 
-        private async ValueTask<MappingAnswer> CallAsync(
+        private async ValueTask<MetadataAnswer> CallAsync(
             DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
         {
             Calls++;
@@ -148,13 +148,13 @@ public sealed class SnapshotPullTests(ITestOutputHelper output)
 
             if (Happens(LossOneIn))
             {
-                return new MappingAnswer(PeerError.ReplicaUnavailable, default);
+                return new MetadataAnswer(PeerError.ReplicaUnavailable, default);
             }
 
             byte[] answer = (await Source.AnswerAsync(request, token)).ToArray();
             if (Happens(LossOneIn))
             {
-                return new MappingAnswer(PeerError.ReplicaUnavailable, default);
+                return new MetadataAnswer(PeerError.ReplicaUnavailable, default);
             }
 
             if (Happens(LossOneIn))
@@ -162,7 +162,7 @@ public sealed class SnapshotPullTests(ITestOutputHelper output)
                 answer[random.Next(answer.Length)] ^= 4;
             }
 
-            return new MappingAnswer(PeerError.None, answer);
+            return new MetadataAnswer(PeerError.None, answer);
         }
 
         private bool Happens(int oneIn) => oneIn > 0 && random.Next(oneIn) == 0;

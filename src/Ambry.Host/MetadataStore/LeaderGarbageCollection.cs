@@ -1,0 +1,32 @@
+using System.Diagnostics.Metrics;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Router;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.MetadataStore;
+
+/// <summary>
+/// Deletes the blobs of deleted objects in a process that leads shards of the mapping and serves no S3. Single driver.
+/// </summary>
+internal sealed class LeaderGarbageCollection(
+    ProcessMetadata metadataStore, IBlobRouter router, IMeterFactory meters, TimeProvider time, ILoggerFactory logs)
+{
+    private GarbageCollector? _garbageCollector;
+
+    /// <summary>Waits until the mapping can be asked.</summary>
+    public async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        _garbageCollector ??= Create(await metadataStore.StoreAsync(token));
+        return await _garbageCollector.RunOnceAsync(token);
+    }
+
+    private GarbageCollector Create(IMetadataStore store) => new(
+        store,
+        router,
+        logs.CreateLogger<GarbageCollector>(),
+        time,
+        itemsPerSecond: 0,
+        new ObjectsMetrics(meters),
+        metadataStore.Leads);
+}

@@ -1,0 +1,228 @@
+using System.Diagnostics.Metrics;
+using Ambry.Disks;
+using Ambry.Host.Configuration;
+using Ambry.Host.Parts;
+using Ambry.Host.Settings;
+using Ambry.Log;
+using Ambry.Metadata;
+using Ambry.Metadata.Raft;
+using Ambry.Metadata.Storage;
+using Ambry.Network;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.MetadataStore;
+
+/// <summary>
+/// What this process has of the mapping: all of it, a member's part, or only a way to ask. The way to ask is opened in
+/// the background, as the members may start later than this process does. Thread safe once opened.
+/// </summary>
+internal sealed class ProcessMetadata
+{
+    /// <summary>Below the data folder.</summary>
+    internal const string Folder = "mapping";
+
+    internal const int SegmentBytes = 32 * 1024 * 1024;
+
+    /// <summary>How soon the mapping is asked again when it did not answer.</summary>
+    private static readonly LoopInterval RetryInterval = LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(250));
+
+    /// <summary>One attempt to open; the log says after each why not.</summary>
+    private static readonly TimeSpan OpenLimit = TimeSpan.FromSeconds(20);
+
+    private readonly MetadataSettings _settings;
+    private readonly ProcessMetadataSetup _setup;
+    private readonly ILogger _logger;
+    private readonly MetadataMetrics _metrics;
+    private readonly List<(string Prefix, SettingsRefresh Refresh)> _followers = [];
+    private readonly TaskCompletionSource<ShardedMetadataStore> _opened =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private volatile LocalMetadataStore? _local;
+    private volatile ClusterMetadataStore? _cluster;
+    private SettingsFollower? _follower;
+
+    public ProcessMetadata(MetadataSettings settings, ProcessMetadataSetup setup)
+    {
+        _settings = settings;
+        _setup = setup;
+        _logger = setup.Logs.CreateLogger("Ambry.Host.Mapping");
+        _metrics = new MetadataMetrics(setup.Meters, setup.Time);
+    }
+
+    public MetadataPlace Place => _settings.Place;
+
+    /// <summary>Null unless this process is a member.</summary>
+    public MetadataNode? Member { get; private set; }
+
+    /// <summary>Null until it is open, and where there is none.</summary>
+    public ISystemSettings? Settings => Store?.Settings;
+
+    /// <summary>Null until it is open, and where there is none.</summary>
+    public ShardedMetadataStore? Store => _local is { } local ? local : _cluster;
+
+    /// <summary>Null until it is open, and without a replicated mapping.</summary>
+    public ClusterMetadataStore? Cluster => _cluster;
+
+    /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
+    public string? Fault
+    {
+        get
+        {
+            if (Member is { IsReady: false })
+            {
+                return "this member of the mapping has shards without a leader, or waits to be added; see "
+                    + "'ambryctl mapping status'";
+            }
+
+            return _settings.Place switch
+            {
+                MetadataPlace.Local when _local is { IsReady: false } => "the mapping has stopped; the log says why",
+                MetadataPlace.Member or MetadataPlace.Client when _setup.NeedsStore => FaultOfCluster(),
+                _ => null,
+            };
+        }
+    }
+
+    /// <summary>Has a part told of settings that begin with a prefix; before <see cref="Drive"/>.</summary>
+    public void Follow(string prefix, SettingsRefresh refresh) =>
+        _followers.Add((prefix, refresh));
+
+    /// <summary>Opens what this process holds itself. A member answers its peers from here on.</summary>
+    public async ValueTask OpenOwnAsync(ComponentLifetime parts, IDisk disk, DataNodeId? self, CancellationToken token)
+    {
+        switch (_settings.Place)
+        {
+            case MetadataPlace.Local:
+                _local = parts.Own(await LocalMetadataStore.OpenAsync(
+                    disk, Folder, ToOptions(), _setup.Time, _setup.Logs, token));
+                _opened.SetResult(_local);
+                break;
+            case MetadataPlace.Member:
+                Member = parts.Own(await MetadataNode.OpenAsync(ToMember(disk, self!.Value), token));
+                break;
+            default:
+                break;
+        }
+    }
+
+    /// <summary>Begins to ask the mapping, and to follow its settings.</summary>
+    public void Drive(ComponentLifetime parts)
+    {
+        if (_settings.Place == MetadataPlace.None)
+        {
+            return;
+        }
+
+        parts.Own(new ClusterCloser(this));
+        parts.Drive(
+            "mapping", RunOnceAsync, RetryInterval, _setup.Time, _setup.Logs.CreateLogger("Ambry.Host.Workers"));
+    }
+
+    /// <summary>Whether this process leads a shard; of a mapping that it has alone, each.</summary>
+    public bool Leads(int shard) => _local is not null || (Member?.Leads(shard) ?? false);
+
+    /// <summary>Waits until the mapping can be asked.</summary>
+    public Task<ShardedMetadataStore> StoreAsync(CancellationToken token) => _opened.Task.WaitAsync(token);
+
+    /// <summary>Gives leadership away, so that nobody waits for an election.</summary>
+    public ValueTask DrainAsync(CancellationToken token) => Member?.DrainAsync(token) ?? ValueTask.CompletedTask;
+
+    private string? FaultOfCluster() => _cluster switch
+    {
+        null => "the mapping has not answered yet",
+        { IsReady: false } => "the mapping does not answer: shards have no leader, or no member can be reached",
+        _ => null,
+    };
+
+    private async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        if (_follower is null)
+        {
+            if (Settings is null && !await TryOpenAsync(token))
+            {
+                return 0;
+            }
+
+            ISystemSettings settings = Settings!;
+            _follower = new SettingsFollower(settings, _logger);
+            foreach ((string prefix, SettingsRefresh refresh) in _followers)
+            {
+                _follower.Add(prefix, (names, stop) => refresh(settings, names, stop));
+            }
+        }
+
+        return await _follower.RunOnceAsync(token);
+    }
+
+    private async ValueTask<bool> TryOpenAsync(CancellationToken token)
+    {
+        try
+        {
+            _cluster = await ClusterMetadataStore.OpenAsync(ToCluster(), token);
+            _opened.SetResult(_cluster);
+            return true;
+        }
+        catch (Exception fault) when (fault is IOException or TimeoutException)
+        {
+            Log.MetadataNotOpen(_logger, fault.Message);
+            return false;
+        }
+    }
+
+    private MetadataOptions ToOptions() => new()
+    {
+        Durability = _setup.Durability,
+        LogSegmentBytes = SegmentBytes,
+        ShardCount = _settings.Shards,
+        DefaultBucketWidth = _settings.BucketWidth,
+        CacheBytes = _settings.CacheBytes,
+        Limits = _settings.Limits,
+        Metrics = _metrics,
+    };
+
+    private MetadataNodeSetup ToMember(IDisk disk, DataNodeId self) => new()
+    {
+        Disk = disk,
+        Folder = Folder,
+        Options = ToOptions(),
+        Self = self,
+        FirstMembers = _settings.Members,
+        ElectionTimeout = _settings.ElectionTimeout,
+        Client = _setup.Peers,
+        Ids = _setup.Ids,
+        Time = _setup.Time,
+        Logs = _setup.Logs,
+    };
+
+    private ClusterMetadataSetup ToCluster() => new()
+    {
+        Seeds = _settings.Members.Count > 0 || Member is null ? _settings.Members : [Member.Self],
+        Client = _setup.Peers,
+        Ids = _setup.Ids,
+        Time = _setup.Time,
+        Logs = _setup.Logs,
+        Options = ToOptions(),
+        Self = Member?.Self,
+        Local = Member,
+        OpenTimeout = OpenLimit,
+        ElectionTimeout = _settings.ElectionTimeout,
+    };
+
+    /// <summary>Closes what the loop opened, after the loop has ended.</summary>
+    private sealed class ClusterCloser(ProcessMetadata metadataStore) : IAsyncDisposable
+    {
+        public ValueTask DisposeAsync() => metadataStore._cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
+}
+
+/// <summary>What the mapping of a process stands on. Immutable.</summary>
+/// <param name="NeedsStore">Whether this process answers clients out of the mapping.</param>
+internal sealed record ProcessMetadataSetup(
+    TcpPeerClient Peers,
+    DurabilityMode Durability,
+    bool NeedsStore,
+    IIdSource Ids,
+    TimeProvider Time,
+    ILoggerFactory Logs,
+    IMeterFactory Meters);

@@ -1,0 +1,44 @@
+using System.Globalization;
+using Ambry.Objects.Consistency;
+
+namespace Ambry.Host.MetadataStore;
+
+/// <summary>
+/// What an operator is told of a rebuilt mapping: of each bucket what is back and what is not, with counts; then what
+/// no blob says; then the blobs that may be missed. Pure.
+/// </summary>
+internal static class RebuildText
+{
+    public static IEnumerable<string> Of(RebuildReport report) =>
+        report.Buckets.SelectMany(LinesOf)
+            .Concat(report.LostBuckets.Select(name => $"{name}: not back; only parts of uploads were written for it"))
+            .Concat(RebuildReport.NotKnown.Select(line => $"not known: {line}"))
+            .Concat(report.Listed.Select(blob => $"{blob.Id}: {blob.Reason}, bucket {blob.Bucket}"));
+
+    private static IEnumerable<string> LinesOf(RebuiltBucket bucket)
+    {
+        yield return Invariant(
+            $"{bucket.Name}: {bucket.Objects} objects, {bucket.Bytes} bytes, each under its first name");
+        (long Count, string What)[] losses =
+        [
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.OlderVersion), "older versions are not back"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Older), "blobs of replaced or deleted objects are left over"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.EarlierBucket),
+                "blobs of an earlier bucket of that name, kept for copies elsewhere, have no name"),
+            (bucket.LooseParts, "parts belong to no object: of uploads under way, or of replaced objects"),
+            (bucket.ETagsComputed, "ETags were computed anew"),
+            (bucket.ETagsUnknown, "ETags are made up, as the objects are too large to compute them"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Unreadable), "blobs could not be read"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Refused), "names were refused by the mapping"),
+        ];
+        foreach ((long count, string what) in losses)
+        {
+            if (count > 0)
+            {
+                yield return Invariant($"{bucket.Name}: {count} {what}");
+            }
+        }
+    }
+
+    private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}

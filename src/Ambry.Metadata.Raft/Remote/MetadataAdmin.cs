@@ -1,0 +1,193 @@
+using Ambry.Protocol;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>
+/// Changes of members, shard by shard at each shard's leader. Every step is idempotent, so what was interrupted is
+/// simply asked for again. Thread safe; one change at a time.
+/// </summary>
+internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, MemberRelease release)
+    : IMetadataAdmin, IDisposable
+{
+    /// <summary>A newcomer gets the shard's state first, which takes as long as there is of it.</summary>
+    private static readonly TimeSpan StepLimit = TimeSpan.FromMinutes(10);
+
+    /// <summary>Rounds of moving leaders: an election may go to another one than was hoped for.</summary>
+    private const int BalanceRounds = 8;
+
+    /// <summary>On a loaded machine a round may be lost to elections that nobody asked for.</summary>
+    private static readonly TimeSpan BalanceLimit = TimeSpan.FromMinutes(3);
+
+    private readonly SemaphoreSlim _one = new(1, 1);
+
+    public async ValueTask<MetadataOverview> StatusAsync(CancellationToken token)
+    {
+        await poll.RunOnceAsync(token).ConfigureAwait(false);
+        var directory = caller.Directory;
+        var nodes = directory.Members
+            .Select(directory.StatusOf)
+            .OfType<MetadataStatus>()
+            .OrderBy(status => status.Self.ToString(), StringComparer.Ordinal)
+            .ToList();
+        var silent = directory.Members.Where(member => directory.StatusOf(member) is null).ToList();
+        var leaderless = Enumerable.Range(0, directory.ShardCount)
+            .Where(shard => nodes.All(node => node.Shards[shard].Role != MetadataRole.Leader))
+            .ToList();
+        var overview = new MetadataOverview(directory.ShardCount, nodes, silent, leaderless);
+
+        // A removed member may still be among the configured ones, and is missed by nobody.
+        return nodes.Count == 0
+            ? overview
+            : overview with { Silent = [.. silent.Where(overview.Members.Contains)] };
+    }
+
+    public ValueTask<MetadataChange> AddMemberAsync(
+        DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token) =>
+        ChangeAsync(MetadataRequestKind.AddMember, member, progress, token);
+
+    public ValueTask<MetadataChange> RemoveMemberAsync(
+        DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token) =>
+        ChangeAsync(MetadataRequestKind.RemoveMember, member, progress, token);
+
+    public async ValueTask<MetadataChange> BalanceLeadersAsync(
+        IProgress<MetadataProgress>? progress, CancellationToken token)
+    {
+        await _one.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            long started = caller.Time.GetTimestamp();
+            for (int round = 0; round < BalanceRounds || caller.Time.GetElapsedTime(started) < BalanceLimit; round++)
+            {
+                var overview = await StatusAsync(token).ConfigureAwait(false);
+                var moves = LeaderBalance.Plan(overview);
+                if (moves.Count == 0)
+                {
+                    return Balanced(overview, progress);
+                }
+
+                foreach (var move in moves)
+                {
+                    var request = new GiveLeadershipRequest(move.Shard, move.To);
+                    await caller.CallMemberAsync(move.From, request, caller.Limits.Call, token).ConfigureAwait(false);
+                }
+
+                await AwaitLeadersAsync(token).ConfigureAwait(false);
+            }
+
+            return new MetadataChange(
+                [],
+                $"The leaders are still spread unevenly after {BalanceLimit.TotalMinutes:F0} minutes, as elections "
+                    + "under load take whom they like. All shards are served, and the members go on spreading them by "
+                    + "themselves.");
+        }
+        finally
+        {
+            _one.Release();
+        }
+    }
+
+    public void Dispose() => _one.Dispose();
+
+    private static MetadataChange Balanced(MetadataOverview overview, IProgress<MetadataProgress>? progress)
+    {
+        for (int shard = 0; shard < overview.ShardCount; shard++)
+        {
+            progress?.Report(new MetadataProgress(shard, shard + 1, overview.ShardCount));
+        }
+
+        return overview.LeaderlessShards.Count == 0
+            ? new MetadataChange([.. Enumerable.Range(0, overview.ShardCount)], null)
+            : new MetadataChange([], $"Nobody leads shard {overview.LeaderlessShards[0]}.");
+    }
+
+    private async ValueTask AwaitLeadersAsync(CancellationToken token)
+    {
+        long started = caller.Time.GetTimestamp();
+        do
+        {
+            await Task.Delay(caller.Limits.PauseMax, caller.Time, token).ConfigureAwait(false);
+            await poll.RunOnceAsync(token).ConfigureAwait(false);
+        }
+        while (caller.Time.GetElapsedTime(started) < caller.Limits.Call
+            && !Enumerable.Range(0, caller.Directory.ShardCount).All(caller.Directory.IsLed));
+    }
+
+    private async ValueTask<MetadataChange> ChangeAsync(
+        MetadataRequestKind kind, DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token)
+    {
+        await _one.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            await poll.RunOnceAsync(token).ConfigureAwait(false);
+            if (kind == MetadataRequestKind.AddMember
+                && await release.FaultOfAsync(member, token).ConfigureAwait(false) is { } old)
+            {
+                return new MetadataChange([], old);
+            }
+
+            var done = new List<int>();
+            for (int shard = 0; shard < caller.Directory.ShardCount; shard++)
+            {
+                if (await ChangeShardAsync(new MemberRequest(kind, shard, member), token).ConfigureAwait(false)
+                    is { } failure)
+                {
+                    return new MetadataChange(done, failure);
+                }
+
+                done.Add(shard);
+                progress?.Report(new MetadataProgress(shard, done.Count, caller.Directory.ShardCount));
+            }
+
+            await poll.RunOnceAsync(token).ConfigureAwait(false);
+            return new MetadataChange(done, null);
+        }
+        finally
+        {
+            _one.Release();
+        }
+    }
+
+    /// <summary>
+    /// Null when the shard's group is as asked. Asked again and again: a newcomer that needs the shard's state first is
+    /// refused until it has it.
+    /// </summary>
+    private async ValueTask<string?> ChangeShardAsync(MemberRequest request, CancellationToken token)
+    {
+        long started = caller.Time.GetTimestamp();
+        while (await TryChangeShardAsync(request, token).ConfigureAwait(false) is var error and not MetadataError.None)
+        {
+            if (error == MetadataError.PreconditionFailed)
+            {
+                return MemberRelease.TooOld(request.Member);
+            }
+
+            bool isThere = request.Kind != MetadataRequestKind.AddMember || await caller
+                .CallMemberAsync(request.Member, new PingRequest(), caller.Limits.Call, token)
+                .ConfigureAwait(false) is { Status: ReplyStatus.Done };
+            if (!isThere || caller.Time.GetElapsedTime(started) > StepLimit)
+            {
+                return isThere
+                    ? $"Shard {request.Shard}: {error}."
+                    : $"{request.Member} does not answer as a member of a mapping.";
+            }
+
+            await Task.Delay(caller.Limits.PauseMax, caller.Time, token).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    private async ValueTask<MetadataError> TryChangeShardAsync(MemberRequest request, CancellationToken token)
+    {
+        // Idempotent: it may be asked again whatever became of it.
+        var call = new LeaderCall(request.Shard, request, MayRepeat: true, StepLimit);
+        var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
+        return result.End switch
+        {
+            CallEnd.Done => ReplyCodec.TryReadError(result.Payload) ?? MetadataError.Unavailable,
+            CallEnd.NoLeader => MetadataError.NoLeader,
+            CallEnd.Busy => MetadataError.Busy,
+            _ => MetadataError.Unavailable,
+        };
+    }
+}

@@ -1,0 +1,361 @@
+using System.Diagnostics;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Remote;
+
+/// <summary>What a member lets other nodes ask for.</summary>
+/// <param name="Shards">By number.</param>
+/// <param name="Changes">Of shard 0.</param>
+internal sealed record MetadataServiceParts(
+    DataNodeId Self,
+    IReadOnlyList<IMemberShard> Shards,
+    SystemChanges Changes,
+    IMetadataClient Client,
+    TimeProvider Time,
+    ILogger Logger)
+{
+    /// <summary>Answers requests about snapshots; null when there are none here.</summary>
+    public Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>? ServeSnapshot { get; init; }
+}
+
+/// <summary>
+/// A member's side of the requests between nodes. What is certain to have had no effect is answered as such: NotLeader,
+/// Busy, BadRequest. A request is passed on at most once, and never repeated here. Bounded. Thread safe.
+/// </summary>
+internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataService, IMetadataCalls
+{
+    /// <summary>Requests under way; a gateway has at most some hundreds.</summary>
+    private const int MaxCalls = 4096;
+
+    /// <summary>Waits for news under way: one a process, and a few more at fail-over.</summary>
+    private const int MaxWatches = 1024;
+
+    // Changes of members that are under way; also the lock.
+    private readonly Dictionary<MemberRequest, Task<MetadataError>> _changes = [];
+    private int _calls;
+    private int _watches;
+
+    /// <summary>The service of a member, once its shards and its catalogue are made.</summary>
+    public static MetadataService Of(
+        MetadataNode node, MetadataNodeSetup setup, MemberSnapshots? snapshots = null) => new(new MetadataServiceParts(
+        node.Self,
+        [.. node.Shards.Select(shard => new NodeShard(shard))],
+        node.BucketCache.Changes,
+        setup.Client,
+        setup.Time,
+        setup.Logs.CreateLogger<MetadataService>())
+        {
+            ServeSnapshot = snapshots is null
+            ? null
+            : async (request, token) => await snapshots.Source.AnswerAsync(request, token).ConfigureAwait(false),
+        });
+
+    public async ValueTask<MetadataAnswer> CallMetadataAsync(ReadOnlyMemory<byte> request, CancellationToken token)
+    {
+        byte[] reply = MetadataRequestCodec.TryDecode(request) is { } decoded
+            ? await AnswerAsync(decoded, token).ConfigureAwait(false)
+            : MetadataReply.Of(ReplyStatus.BadRequest).Encode();
+        return new MetadataAnswer(PeerError.None, reply);
+    }
+
+    public bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) => MetadataRights.Allows(caller, request);
+
+    /// <summary>No streams beside those of consensus, which the node serves itself.</summary>
+    public Task ServeStreamAsync(int channel, Stream stream, CancellationToken token) => Task.CompletedTask;
+
+    public MetadataStatus Status() => new(parts.Self, [.. parts.Shards.Select(shard => shard.Status())]);
+
+    private async ValueTask<byte[]> AnswerAsync(MetadataRequest request, CancellationToken token)
+    {
+        bool isWatch = request is WatchRequest;
+        try
+        {
+            bool fits = isWatch
+                ? Interlocked.Increment(ref _watches) <= MaxWatches
+                : Interlocked.Increment(ref _calls) <= MaxCalls;
+            var reply = fits
+                ? await DispatchAsync(request, token).ConfigureAwait(false)
+                : MetadataReply.Of(ReplyStatus.Busy);
+            return reply.Encode();
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            Log.MetadataRequestFailed(parts.Logger, failure, request.Kind.ToString());
+            return MetadataReply.Of(ReplyStatus.Failed).Encode();
+        }
+        finally
+        {
+            if (isWatch)
+            {
+                Interlocked.Decrement(ref _watches);
+            }
+            else
+            {
+                Interlocked.Decrement(ref _calls);
+            }
+        }
+    }
+
+    private async ValueTask<MetadataReply> DispatchAsync(MetadataRequest request, CancellationToken token) =>
+        request switch
+        {
+            PingRequest => MetadataReply.Of(ReplyStatus.Done),
+            StatusRequest => MetadataReply.Done(StatusCodec.Write(Status())),
+            LevelRequest => MetadataReply.Done(ReplyCodec.WriteLevel(CommandLevel.Newest)),
+            SubmitRequest submit => await SubmitAsync(submit, token).ConfigureAwait(false),
+            ReadRequest read => await ReadAsync(read, token).ConfigureAwait(false),
+            WatchRequest watch => await WatchAsync(watch, token).ConfigureAwait(false),
+            MemberRequest member => await ChangeAsync(member, token).ConfigureAwait(false),
+            GiveLeadershipRequest give => await GiveAsync(give, token).ConfigureAwait(false),
+            PromotionRequest promote => await PromoteAsync(promote, token).ConfigureAwait(false),
+            SnapshotRequest snapshot => await SnapshotAsync(snapshot, token).ConfigureAwait(false),
+            _ => throw new UnreachableException(),
+        };
+
+    private async ValueTask<MetadataReply> SubmitAsync(SubmitRequest request, CancellationToken token)
+    {
+        if (request.Shard >= parts.Shards.Count)
+        {
+            return MetadataReply.Of(ReplyStatus.BadRequest);
+        }
+
+        var member = parts.Shards[request.Shard];
+        if (!member.IsLeader)
+        {
+            return request.MayForward && FindOther(member) is { } leader
+                ? await ForwardAsync(leader, request with { MayForward = false }, token).ConfigureAwait(false)
+                : MetadataReply.NotLeader(FindOther(member));
+        }
+
+        // Once in the log it would stop every copy of the shard that does not know it.
+        if (!CommandCodec.TryDecode(request.Command.Span, out _))
+        {
+            Log.UnknownCommand(parts.Logger, request.Shard);
+            return MetadataReply.Done(ReplyCodec.Write(new CommandOutcome(MetadataError.Unavailable)));
+        }
+
+        // Whether the caller is still there says nothing about a command that was taken in.
+        var outcome = await member.Shard.SubmitAsync(request.Command, CancellationToken.None).ConfigureAwait(false);
+        return outcome.Error == MetadataError.NoLeader
+            ? MetadataReply.NotLeader(FindOther(member))
+            : MetadataReply.Done(ReplyCodec.Write(outcome));
+    }
+
+    private async ValueTask<MetadataReply> ReadAsync(ReadRequest request, CancellationToken token)
+    {
+        if (request.Shard >= parts.Shards.Count)
+        {
+            return MetadataReply.Of(ReplyStatus.BadRequest);
+        }
+
+        var member = parts.Shards[request.Shard];
+        if (!member.IsLeader)
+        {
+            return request.MayForward && FindOther(member) is { } leader
+                ? await ForwardAsync(leader, request with { MayForward = false }, token).ConfigureAwait(false)
+                : MetadataReply.NotLeader(FindOther(member));
+        }
+
+        var page = await member.Shard.ReadAsync(request.Query, token).ConfigureAwait(false);
+        return page.Error switch
+        {
+            MetadataError.NoLeader => MetadataReply.NotLeader(FindOther(member)),
+            MetadataError.Unavailable => MetadataReply.Of(ReplyStatus.Failed),
+            _ => MetadataReply.Done(ReplyCodec.Write(page)),
+        };
+    }
+
+    /// <summary>
+    /// Everything that was answered before the call is in the answer, or in the tables when it says so.
+    /// </summary>
+    private async ValueTask<MetadataReply> WatchAsync(WatchRequest request, CancellationToken token)
+    {
+        var member = parts.Shards[0];
+        if (!member.IsLeader)
+        {
+            return request.Kind == MetadataRequestKind.WatchThrough && FindOther(member) is { } leader
+                ? await ForwardAsync(leader, request with { Kind = MetadataRequestKind.Watch }, token)
+                    .ConfigureAwait(false)
+                : MetadataReply.NotLeader(FindOther(member));
+        }
+
+        var barrier = await member.Shard.ReadAsync(new GetQuery(null, StateKeys.NextBucket), token)
+            .ConfigureAwait(false);
+        if (barrier.Error != MetadataError.None)
+        {
+            return barrier.Error == MetadataError.NoLeader
+                ? MetadataReply.NotLeader(FindOther(member))
+                : MetadataReply.Of(ReplyStatus.Failed);
+        }
+
+        var page = await WaitAsync(request, token).ConfigureAwait(false);
+        return await CompleteAsync(member, page, token).ConfigureAwait(false) is { } whole
+            ? MetadataReply.Done(ReplyCodec.Write(whole))
+            : MetadataReply.Of(ReplyStatus.Failed);
+    }
+
+    /// <summary>
+    /// Puts back in what the journal leaves out. What changed once more since then comes as it is now, and again with
+    /// the next answer. Null when the shard cannot say.
+    /// </summary>
+    private static async ValueTask<SystemChangePage?> CompleteAsync(
+        IMemberShard member, SystemChangePage page, CancellationToken token)
+    {
+        var buckets = new List<BucketChange>(page.Buckets.Count);
+        long bytes = 0;
+        foreach (var change in page.Buckets)
+        {
+            if (change.Bucket is not { Record.Documents.IsEmpty: false })
+            {
+                buckets.Add(change);
+                continue;
+            }
+
+            var found = await member.Shard.ReadAsync(new GetQuery(null, StateKeys.Bucket(change.Name)), token)
+                .ConfigureAwait(false);
+            if (found.Error != MetadataError.None)
+            {
+                return null;
+            }
+
+            var value = found.Rows.Count == 0 ? null : found.Rows[0].Value;
+            buckets.Add(new BucketChange(change.Name, value is { } stored ? StoredValues.Bucket(stored) : null));
+            bytes += value?.Length ?? 0;
+            if (bytes > ShardQueries.AnswerBytesMax)
+            {
+                // More than an answer may have: everything has to be read again, which is done in pieces.
+                return new SystemChangePage(page.Position, IsComplete: false, [], []);
+            }
+        }
+
+        return page with { Buckets = buckets };
+    }
+
+    private async ValueTask<SystemChangePage> WaitAsync(WatchRequest request, CancellationToken token)
+    {
+        var page = parts.Changes.Read(request.Since);
+        if (!page.IsEmpty || request.WaitMilliseconds == 0)
+        {
+            return page;
+        }
+
+        using var limit = new CancellationTokenSource(
+            TimeSpan.FromMilliseconds(request.WaitMilliseconds), parts.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, token);
+        try
+        {
+            return await parts.Changes.WaitAsync(request.Since, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            // No news is an answer too.
+            return parts.Changes.Read(request.Since);
+        }
+    }
+
+    private async ValueTask<MetadataReply> ChangeAsync(MemberRequest request, CancellationToken token)
+    {
+        if (request.Shard >= parts.Shards.Count)
+        {
+            return MetadataReply.Of(ReplyStatus.BadRequest);
+        }
+
+        var member = parts.Shards[request.Shard];
+        if (!member.IsLeader)
+        {
+            return MetadataReply.NotLeader(FindOther(member));
+        }
+
+        var error = await ChangeOnceAsync(member, request).WaitAsync(token).ConfigureAwait(false);
+        return error == MetadataError.NoLeader
+            ? MetadataReply.NotLeader(FindOther(member))
+            : MetadataReply.Done(ReplyCodec.Write(error));
+    }
+
+    /// <summary>
+    /// A change takes longer than a caller waits for an answer: it goes on without one, and who asks again joins it.
+    /// </summary>
+    private Task<MetadataError> ChangeOnceAsync(IMemberShard member, MemberRequest request)
+    {
+        lock (_changes)
+        {
+            if (!_changes.TryGetValue(request, out var change))
+            {
+                _changes[request] = change = Task.Run(() => ChangeAsync(member, request));
+            }
+
+            return change;
+        }
+    }
+
+    private async Task<MetadataError> ChangeAsync(IMemberShard member, MemberRequest request)
+    {
+        bool isAdding = request.Kind == MetadataRequestKind.AddMember;
+        try
+        {
+            var error = isAdding
+                ? await member.AddMemberAsync(request.Member, CancellationToken.None).ConfigureAwait(false)
+                : await member.RemoveMemberAsync(request.Member, CancellationToken.None).ConfigureAwait(false);
+            if (error == MetadataError.None)
+            {
+                Log.MemberChanged(parts.Logger, request.Shard, request.Member, isAdding ? "added" : "removed");
+            }
+
+            return error;
+        }
+        finally
+        {
+            lock (_changes)
+            {
+                _changes.Remove(request);
+            }
+        }
+    }
+
+    private async ValueTask<MetadataReply> GiveAsync(GiveLeadershipRequest request, CancellationToken token)
+    {
+        if (request.Shard >= parts.Shards.Count)
+        {
+            return MetadataReply.Of(ReplyStatus.BadRequest);
+        }
+
+        var member = parts.Shards[request.Shard];
+        return member.IsLeader
+            ? MetadataReply.Done(ReplyCodec.Write(
+                await member.GiveLeadershipAsync(request.To, token).ConfigureAwait(false)))
+            : MetadataReply.NotLeader(FindOther(member));
+    }
+
+    private async ValueTask<MetadataReply> PromoteAsync(PromotionRequest request, CancellationToken token) =>
+        request.Shard < parts.Shards.Count
+            ? MetadataReply.Done(ReplyCodec.Write(
+                await parts.Shards[request.Shard].PromoteAsync(request, token).ConfigureAwait(false)))
+            : MetadataReply.Of(ReplyStatus.BadRequest);
+
+    private async ValueTask<MetadataReply> SnapshotAsync(SnapshotRequest request, CancellationToken token) =>
+        parts.ServeSnapshot is { } serve
+            ? new MetadataReply(ReplyStatus.Done, null, await serve(request.Body, token).ConfigureAwait(false))
+            : MetadataReply.Of(ReplyStatus.BadRequest);
+
+    /// <summary>The leader, when it is somebody else: what was asked here is not asked here again.</summary>
+    private DataNodeId? FindOther(IMemberShard member) =>
+        member.Leader is { } leader && leader != parts.Self ? leader : null;
+
+    private async ValueTask<MetadataReply> ForwardAsync(
+        DataNodeId leader, MetadataRequest request, CancellationToken token)
+    {
+        var answer = await parts.Client.CallMetadataAsync(leader, MetadataRequestCodec.Encode(request), token)
+            .ConfigureAwait(false);
+        if (answer.Error == PeerError.None && MetadataReply.TryDecode(answer.Body) is { } reply)
+        {
+            return reply;
+        }
+
+        return answer.WasSent ? MetadataReply.Of(ReplyStatus.Failed) : MetadataReply.NotLeader(null);
+    }
+}

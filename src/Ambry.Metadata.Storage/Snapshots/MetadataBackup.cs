@@ -1,0 +1,151 @@
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.State;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage.Snapshots;
+
+/// <summary>Takes a snapshot of a shard, here or on another member.</summary>
+internal delegate ValueTask<IShardSnapshot> BackupShardOpener(int shard, CancellationToken token);
+
+/// <summary>
+/// Writes all shards to one stream while the mapping goes on serving: each shard as it was at one index, one after the
+/// other, so two shards are not of one moment. The system shard comes last: a bucket number that any other shard
+/// mentions had been given out by then, so a restored mapping never gives it out again. The difference between the
+/// moments is why a restore leaves out what would delete blobs or close buckets, and why the holders of blobs are read
+/// once more at the end: docs/adr/0011-holders-in-backups.md. Layout: docs/formats.md, "Mapping: backup".
+/// </summary>
+internal static class MetadataBackup
+{
+    /// <summary>How often one shard begins anew because its snapshot was lost on the way.</summary>
+    private const int RestartsMax = 5;
+
+    private static readonly byte[] LevelKey = StateKeys.Setting(CommandLevel.SettingName);
+
+    /// <summary>Writes a backup in the oldest format that can hold the metadata store.</summary>
+    /// <exception cref="IOException">A shard cannot be read; what was written is no backup.</exception>
+    public static async ValueTask<BackupSummary> RunAsync(
+        Stream target, BackupHeader header, BackupShardOpener open, ILogger logger, CancellationToken token)
+    {
+        bool isRaised = await ReadAsync(open, 0, system => HasLevelAsync(system, token), logger, token)
+            .ConfigureAwait(false);
+        return await WriteAsync(target, header with { HasManySettings = isRaised }, open, logger, token)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Writes a backup in the format that the header asks for.</summary>
+    /// <exception cref="IOException">A shard cannot be read; what was written is no backup.</exception>
+    public static async ValueTask<BackupSummary> WriteAsync(
+        Stream target, BackupHeader header, BackupShardOpener open, ILogger logger, CancellationToken token)
+    {
+        using var writer = new BackupWriter(target);
+        await writer.BeginAsync(header, token).ConfigureAwait(false);
+        long items = 0;
+        for (int i = 1; i <= header.ShardCount; i++)
+        {
+            int shard = i % header.ShardCount;
+            items += await ReadAsync(
+                open, shard, moment => WriteShardAsync(writer, header, shard, moment, token), logger, token)
+                .ConfigureAwait(false);
+        }
+
+        // The system shard was read behind all others, and has who borrowed from it for a name in one of them.
+        for (int i = 1; i < header.ShardCount; i++)
+        {
+            int shard = i;
+            await ReadAsync(open, shard, moment => WriteReferencesAsync(writer, shard, moment, token), logger, token)
+                .ConfigureAwait(false);
+        }
+
+        await writer.EndAsync(header.ShardCount, items, token).ConfigureAwait(false);
+        SnapshotLog.BackedUp(logger, header.ShardCount, items, writer.BytesWritten);
+        return new BackupSummary(header.ShardCount, items, writer.BytesWritten);
+    }
+
+    private static async ValueTask<bool> HasLevelAsync(IShardSnapshot system, CancellationToken token)
+    {
+        // No key lies between this one and the level's, because UTF-8 has no byte 0xFF.
+        byte[] before = [.. LevelKey[..^1], (byte)(LevelKey[^1] - 1), 0xFF];
+        return (await system.ReadAsync(before, BackupFormat.PageBytes, token).ConfigureAwait(false)).Any(IsInSync);
+    }
+
+    private static bool IsInSync(ShardItem item) => item.Key.Span.SequenceEqual(LevelKey);
+
+    /// <summary>Takes a snapshot and reads it; begins anew when it is lost on the way.</summary>
+    private static async ValueTask<T> ReadAsync<T>(
+        BackupShardOpener open,
+        int shard,
+        Func<IShardSnapshot, ValueTask<T>> read,
+        ILogger logger,
+        CancellationToken token)
+    {
+        for (int restarts = 0; ; restarts++)
+        {
+            try
+            {
+                await using var snapshot = await open(shard, token).ConfigureAwait(false);
+                return await read(snapshot).ConfigureAwait(false);
+            }
+            catch (Exception lost) when (IsLost(lost) && restarts < RestartsMax)
+            {
+                SnapshotLog.BackupShardAgain(logger, shard, lost);
+            }
+            catch (ObjectDisposedException closed)
+            {
+                throw new IOException($"Shard {shard} was closed while it was backed up.", closed);
+            }
+        }
+    }
+
+    /// <summary>A member went away, or the state was replaced by another member's.</summary>
+    private static bool IsLost(Exception fault) => fault is SnapshotLostException or ObjectDisposedException;
+
+    private static async ValueTask<long> WriteShardAsync(
+        BackupWriter writer, BackupHeader header, int shard, IShardSnapshot snapshot, CancellationToken token)
+    {
+        await writer.BeginShardAsync(shard, snapshot.Index, token).ConfigureAwait(false);
+        long items = 0;
+        ReadOnlyMemory<byte> after = default;
+        while (await snapshot.ReadAsync(after, BackupFormat.PageBytes, token).ConfigureAwait(false)
+            is { Count: > 0 } page)
+        {
+            if (shard == 0 && !header.HasManySettings && page.Any(IsInSync))
+            {
+                throw new IOException("The number of settings passed 10,000 during the backup. Run the backup again.");
+            }
+
+            await writer.ItemsAsync(page, token).ConfigureAwait(false);
+            items += page.Count;
+            after = page[^1].Key;
+        }
+
+        await writer.EndShardAsync(shard, items, token).ConfigureAwait(false);
+        return items;
+    }
+
+    /// <summary>Where the sets live comes before who is in them: so what a lost snapshot leaves half told does no
+    /// harm.</summary>
+    private static async ValueTask<long> WriteReferencesAsync(
+        BackupWriter writer, int shard, IShardSnapshot snapshot, CancellationToken token)
+    {
+        long items = 0;
+        foreach (byte table in ReferenceRepair.Tables)
+        {
+            ReadOnlyMemory<byte> after = StateKeys.Table(table);
+            bool isMore = true;
+            while (isMore)
+            {
+                var page = await snapshot.ReadAsync(after, BackupFormat.PageBytes, token).ConfigureAwait(false);
+                List<ShardItem> wanted = [.. page.TakeWhile(item => item.Key.Span[0] == table)];
+                isMore = page.Count > 0 && wanted.Count == page.Count;
+                if (wanted.Count > 0)
+                {
+                    await writer.ReferencesAsync(shard, wanted, token).ConfigureAwait(false);
+                    after = wanted[^1].Key;
+                    items += wanted.Count;
+                }
+            }
+        }
+
+        return items;
+    }
+}

@@ -1,0 +1,290 @@
+using Ambry.Metadata;
+using Ambry.Protocol;
+using Ambry.Router;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Objects.Consistency;
+
+/// <summary>
+/// Makes the mapping anew when all of it is lost, out of what is stored with the blobs. It changes no blob, fills an
+/// empty mapping only, and never puts one name over another, which would queue a blob for deletion. All replicas are
+/// walked, for a name must not be lost again because one replica lacks its blob. Memory is bounded by <see
+/// cref="RebuildOptions.KeysPerPass"/>. One run at a time, and nobody else writes.
+/// </summary>
+public sealed class MetadataRebuilder
+{
+    private const int PageRecords = 2048;
+
+    private readonly IBlobCatalogue _catalogue;
+    private readonly IMetadataStore _metadata;
+    private readonly IBlobRouter _router;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+
+    public MetadataRebuilder(
+        IBlobCatalogue catalogue,
+        IMetadataStore metadata,
+        IBlobRouter router,
+        TimeProvider time,
+        ILogger<MetadataRebuilder> logger)
+    {
+        _catalogue = catalogue;
+        _metadata = metadata;
+        _router = router;
+        _time = time;
+        _logger = logger;
+    }
+
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
+    public async ValueTask<RebuildReport> RunAsync(RebuildOptions options, CancellationToken token)
+    {
+        options.Validate();
+        if ((await _metadata.ListBucketsAsync(token)).Count > 0)
+        {
+            return RebuildReport.Refused(RebuildError.NotEmpty, options.IsDryRun);
+        }
+
+        var run = new RebuildRun(options, new Pace(_time, options.BlobsPerSecond));
+        await WalkAsync(run, CountInStatistics, token);
+        var error = options.IsDryRun || await _metadata.MarkRebuiltAsync(token) == MetadataError.None
+            ? await CreateBucketsAsync(run, token)
+            : RebuildError.MappingUnavailable;
+        int passes = (int)Math.Max(1, (run.Statistics.Roots + options.KeysPerPass - 1) / options.KeysPerPass);
+        for (int pass = 0; pass < passes && error == RebuildError.None; pass++)
+        {
+            var winners = new RebuildWinners(pass, passes);
+            run.BeginPass(isFirst: false);
+            await WalkAsync(run, (root, blob) => Compete(run, winners, root, blob), token);
+            error = await InstallAsync(run, winners, token);
+        }
+
+        if (run.HasSharedParts && !options.IsDryRun && error == RebuildError.None)
+        {
+            run.BeginSharedParts();
+            await WalkAsync(run, (_, _) => { }, token);
+        }
+
+        var report = run.ToReport(error);
+        Log.MetadataRebuilt(
+            _logger, report.Buckets.Sum(b => b.Objects), report.Buckets.Count, report.IsComplete, report.Error);
+        return report;
+
+        void CountInStatistics(ObjectBlobMetadata root, CatalogueBlob blob) => run.Statistics.Add(root, blob.CreatedAt);
+    }
+
+    private static void Compete(
+        RebuildRun run, RebuildWinners winners, ObjectBlobMetadata root, CatalogueBlob blob)
+    {
+        if (run.Statistics.IsCurrent(root) && winners.Add(root, blob.CreatedAt, blob.Id) is { } lost)
+        {
+            run.CountUnused(
+                blob.Id, lost == VersionMode.On ? UnusedBlob.OlderVersion : UnusedBlob.Older, root.BucketName);
+        }
+    }
+
+    private async ValueTask WalkAsync(
+        RebuildRun run, Action<ObjectBlobMetadata, CatalogueBlob> found, CancellationToken token)
+    {
+        foreach (var partition in _catalogue.Partitions)
+        {
+            var replicas = _catalogue.ReplicasOf(partition);
+            int walked = 0;
+            run.BeginPartition();
+            foreach (var node in replicas)
+            {
+                walked += await TryWalkAsync(run, CataloguePosition.Start(partition, node), found, token) ? 1 : 0;
+            }
+
+            run.EndPartition(partition, walked, replicas.Count);
+            await RestoreReferencesAsync(run, token);
+        }
+    }
+
+    /// <summary>
+    /// What lends its bytes must not take them along when its name goes. A lender without a name needs nothing: its
+    /// blob is older than the mapping, and no orphan scan deletes it.
+    /// </summary>
+    private async ValueTask RestoreReferencesAsync(RebuildRun run, CancellationToken token)
+    {
+        foreach (var sharedPart in run.SharedParts)
+        {
+            if (!run.Records.TryGetValue(sharedPart.OwningKey.Bucket.Name, out var bucket))
+            {
+                continue;
+            }
+
+            var lender = await _metadata.FindObjectAsync(bucket, sharedPart.OwningKey.Key, token);
+            var error = lender.Entry?.Handle.Id == sharedPart.Blob
+                ? await _metadata.AddReferenceAsync(
+                    bucket, sharedPart.OwningKey.Key, lender.Entry, sharedPart.ReferenceId, token)
+                : MetadataError.None;
+            if (error != MetadataError.None)
+            {
+                throw new IOException($"A lent blob could not get its holder back: {error}.");
+            }
+        }
+
+        run.SharedParts.Clear();
+    }
+
+    private async ValueTask<bool> TryWalkAsync(
+        RebuildRun run, CataloguePosition position, Action<ObjectBlobMetadata, CatalogueBlob> found,
+        CancellationToken token)
+    {
+        while (true)
+        {
+            var page = await _catalogue.ReadAsync(position, PageRecords, token);
+            if (page.Error != RouterError.None)
+            {
+                return false;
+            }
+
+            foreach (var blob in page.Blobs)
+            {
+                await ExamineAsync(run, blob, found, token);
+            }
+
+            if (page.Next.Token.Lsn >= page.LastLsn || page.Next == position)
+            {
+                return page.Next.Token.Lsn >= page.LastLsn;
+            }
+
+            position = page.Next;
+        }
+    }
+
+    private async ValueTask ExamineAsync(
+        RebuildRun run, CatalogueBlob blob, Action<ObjectBlobMetadata, CatalogueBlob> found, CancellationToken token)
+    {
+        // Chunks are reached through their composite.
+        bool isOfUse = run.IsOfSharedParts ? blob.Id.Kind == BlobKind.Loan : blob.Id.Kind != BlobKind.Chunk;
+        if (!isOfUse || !run.IsNew(blob.Id))
+        {
+            return;
+        }
+
+        if (blob.Id.Account != ObjectStore.Account || blob.Id.Container != ObjectStore.Container)
+        {
+            run.CountUnused(blob.Id, UnusedBlob.Foreign, "");
+            return;
+        }
+
+        await run.Pace.SpendAsync(1, token);
+        var read = await _router.GetPropertiesAsync(blob.Id, token);
+        if (read.Error != RouterError.None)
+        {
+            if (read.Error != RouterError.NotFound)
+            {
+                run.CountUnused(blob.Id, UnusedBlob.Unreadable, "");
+            }
+
+            return;
+        }
+
+        if (!ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) || blobMetadata is null)
+        {
+            run.CountUnused(blob.Id, UnusedBlob.Unannotated, "");
+            return;
+        }
+
+        if (blobMetadata.Loan is { } sharedPart)
+        {
+            run.AddSharedPart(sharedPart);
+        }
+
+        if (blobMetadata.PartNumber > 0 || blobMetadata.IsChunk)
+        {
+            run.CountUnused(blob.Id, UnusedBlob.Part, blobMetadata.BucketName);
+            return;
+        }
+
+        found(blobMetadata, blob);
+        if (!run.IsCounting && !run.Statistics.IsCurrent(blobMetadata))
+        {
+            run.CountUnused(blob.Id, UnusedBlob.EarlierBucket, blobMetadata.BucketName);
+        }
+    }
+
+    private async ValueTask<RebuildError> CreateBucketsAsync(RebuildRun run, CancellationToken token)
+    {
+        foreach (var facts in run.Statistics.Buckets)
+        {
+            run.AddBucket(facts.Name, facts.Owner);
+            if (run.Options.IsDryRun)
+            {
+                continue;
+            }
+
+            var created = await _metadata.CreateBucketAsync(
+                facts.Name, facts.Owner, facts.Region, width: 0, facts.CreatedAt, token);
+            if (created.Error != MetadataError.None || created.Bucket is null)
+            {
+                return RebuildError.MappingUnavailable;
+            }
+
+            run.Records[facts.Name] = created.Bucket;
+        }
+
+        return RebuildError.None;
+    }
+
+    private async ValueTask<RebuildError> InstallAsync(RebuildRun run, RebuildWinners winners, CancellationToken token)
+    {
+        var maker = new RebuildEntry(_router, run.Options.ETagBytesMax);
+        foreach (var blob in winners.Blobs)
+        {
+            await run.Pace.SpendAsync(1, token);
+            var read = await _router.GetPropertiesAsync(blob, token);
+            var made = default(RebuiltEntry);
+            if (read.Properties is { } properties
+                && ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) && blobMetadata is not null)
+            {
+                made = await maker.MakeAsync(blob, blobMetadata, properties, token);
+                var error = made.Entry is null ? MetadataError.None : await CommitAsync(run, blobMetadata, made.Entry);
+                if (error is not (MetadataError.None or MetadataError.PreconditionFailed))
+                {
+                    return RebuildError.MappingUnavailable;
+                }
+
+                Count(run, blob, blobMetadata, made, error);
+            }
+            else
+            {
+                run.CountUnused(blob, UnusedBlob.Unreadable, "");
+            }
+        }
+
+        return RebuildError.None;
+    }
+
+    private static void Count(
+        RebuildRun run, BlobId blob, ObjectBlobMetadata blobMetadata, RebuiltEntry made, MetadataError error)
+    {
+        if (made.Entry is null || error != MetadataError.None)
+        {
+            run.CountUnused(
+                blob, made.Entry is null ? UnusedBlob.Unreadable : UnusedBlob.Refused, blobMetadata.BucketName);
+            return;
+        }
+
+        run.CountObject(blobMetadata.BucketName, made.Entry, made.ETag);
+    }
+
+    /// <summary>Only where nothing is: a name put over another one would cost the other's blob.</summary>
+    private async ValueTask<MetadataError> CommitAsync(
+        RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectVersion entry)
+    {
+        if (run.Options.IsDryRun)
+        {
+            return MetadataError.None;
+        }
+
+        var result = await _metadata.CommitObjectAsync(
+            run.Records[blobMetadata.BucketName],
+            new ObjectKey(blobMetadata.Key),
+            entry,
+            new WriteCondition(IfNoneMatch: "*"),
+            CancellationToken.None);
+        return result.Error;
+    }
+}

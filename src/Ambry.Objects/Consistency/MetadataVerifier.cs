@@ -1,0 +1,271 @@
+using Ambry.Metadata;
+using Ambry.Router;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Objects.Consistency;
+
+/// <summary>
+/// Compares every name with its blob while both are served: versions, parts of uploads under way, and whether the blob
+/// of a copy knows that it has copies. What seems wrong is looked up once more: a name that was changed meanwhile is no
+/// fault. Changes nothing. One run at a time.
+/// </summary>
+public sealed class MetadataVerifier
+{
+    private const int PageItems = 500;
+
+    private readonly IMetadataStore _metadata;
+    private readonly IBlobRouter _router;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly ObjectsMetrics _metrics;
+
+    /// <param name="metrics">Null for none.</param>
+    public MetadataVerifier(
+        IMetadataStore metadata,
+        IBlobRouter router,
+        TimeProvider time,
+        ILogger<MetadataVerifier> logger,
+        ObjectsMetrics? metrics = null)
+    {
+        _metadata = metadata;
+        _router = router;
+        _time = time;
+        _logger = logger;
+        _metrics = metrics ?? ObjectsMetrics.None;
+    }
+
+    /// <param name="seen">Told of each bucket that is done.</param>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
+    public async ValueTask<VerifyReport> RunAsync(
+        VerifyOptions options, Action<VerifiedBucket>? seen, CancellationToken token)
+    {
+        options.Validate();
+        var check = new BlobCheck(
+            _router, options, new Pace(_time, options.BlobsPerSecond), new Pace(_time, options.BytesPerSecond));
+        var faults = new VerifyFaults(options.FaultsMax);
+        var done = new List<VerifiedBucket>();
+        foreach (var bucket in await _metadata.ListBucketsAsync(token))
+        {
+            if (options.Bucket is not null && options.Bucket != bucket.Name)
+            {
+                continue;
+            }
+
+            var walk = new BucketWalk(bucket, check, faults);
+            bool isComplete = await WalkNamesAsync(walk, token) && await WalkUploadsAsync(walk, token);
+            done.Add(walk.ToResult(isComplete));
+            seen?.Invoke(done[^1]);
+        }
+
+        var report = new VerifyReport(
+            done, check.BlobsAsked, check.BytesRead, faults.Count, faults.Listed, done.All(b => b.IsComplete));
+        Log.MetadataVerified(_logger, done.Sum(b => b.Names), report.FaultCount, report.IsComplete);
+        return report;
+    }
+
+    private async ValueTask<bool> WalkNamesAsync(BucketWalk walk, CancellationToken token)
+    {
+        var query = new VersionListQuery(default, default, default, null, PageItems);
+        while (true)
+        {
+            var page = await _metadata.ListVersionsAsync(walk.Bucket, query, token);
+            if (page.Error != MetadataError.None)
+            {
+                // A bucket that was deleted meanwhile has no names.
+                return page.Error == MetadataError.NoSuchBucket;
+            }
+
+            foreach (var item in page.Items)
+            {
+                if (item.Entry is { Kind: EntryKind.Object } entry)
+                {
+                    await VerifyAsync(walk, new ObjectKey(item.Key), entry, token);
+                }
+            }
+
+            if (!page.IsTruncated || page.Items.Count == 0)
+            {
+                return true;
+            }
+
+            var last = page.Items[^1];
+            query = query with
+            {
+                KeyMarker = last.Key,
+                VersionMarker = last.Entry is null ? null : VersionRef.Of(last.Entry),
+            };
+        }
+    }
+
+    private async ValueTask VerifyAsync(BucketWalk walk, ObjectKey key, ObjectVersion entry, CancellationToken token)
+    {
+        walk.Count(entry);
+        var found = await walk.Check.CheckAsync(entry.Handle.Id, entry.SizeBytes, token);
+        if (found.Fault is null && entry.Handle.OwningKey is { } owningKey)
+        {
+            found = await CheckReferenceAsync(entry, owningKey, token);
+        }
+
+        bool isFault = found.Fault is not null && await IsStillAsync(walk, key, entry, token);
+        if (isFault)
+        {
+            walk.Add(new MetadataFault(
+                found.Fault!.Value, walk.Bucket.Name, key.Bytes, entry.Version, null, found.Blob));
+        }
+
+        _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
+    }
+
+    private async ValueTask<CheckedBlob> CheckReferenceAsync(
+        ObjectVersion entry, OwningKey owningKey, CancellationToken token)
+    {
+        var hold = await _metadata.FindHoldsAsync(owningKey.Bucket.Id, owningKey.Key, entry.Handle.Id, token);
+        return hold.Error != MetadataError.None ? new CheckedBlob(MetadataFaultKind.Unavailable, entry.Handle.Id)
+            : hold.Kind is HoldKind.Free or HoldKind.Queued
+                ? new CheckedBlob(MetadataFaultKind.HolderMissing, entry.Handle.Id)
+                : CheckedBlob.Sound;
+    }
+
+    private async ValueTask<bool> IsStillAsync(
+        BucketWalk walk, ObjectKey key, ObjectVersion entry, CancellationToken token)
+    {
+        var now = await _metadata.FindVersionAsync(walk.Bucket, key, VersionRef.Of(entry), token);
+        return now.Error is not (MetadataError.None or MetadataError.NoSuchKey or MetadataError.NoSuchVersion
+                or MetadataError.NoSuchBucket)
+            || now.Entry?.ReferenceId == entry.ReferenceId;
+    }
+
+    private async ValueTask<bool> WalkUploadsAsync(BucketWalk walk, CancellationToken token)
+    {
+        var query = new UploadListQuery(default, default, default, null, PageItems);
+        while (true)
+        {
+            var page = await _metadata.ListUploadsAsync(walk.Bucket, query, token);
+            if (page.Error != MetadataError.None)
+            {
+                return page.Error == MetadataError.NoSuchBucket;
+            }
+
+            foreach (var item in page.Items)
+            {
+                if (item.Upload is { } upload && !await WalkPartsAsync(walk, upload, token))
+                {
+                    return false;
+                }
+            }
+
+            if (!page.IsTruncated || page.Items.Count == 0)
+            {
+                return true;
+            }
+
+            query = query with { KeyMarker = page.Items[^1].Key, UploadIdMarker = page.Items[^1].Upload?.Id };
+        }
+    }
+
+    private async ValueTask<bool> WalkPartsAsync(BucketWalk walk, UploadRecord upload, CancellationToken token)
+    {
+        walk.CountUpload();
+        int after = 0;
+        while (true)
+        {
+            var page = await _metadata.ListPartsAsync(walk.Bucket, upload.Key, upload.Id, after, PageItems, token);
+            if (page.Error is MetadataError.NoSuchUpload or MetadataError.NoSuchBucket)
+            {
+                return true;
+            }
+
+            if (page.Error != MetadataError.None)
+            {
+                return false;
+            }
+
+            foreach (var part in page.Parts)
+            {
+                await VerifyAsync(walk, upload, part, token);
+            }
+
+            if (!page.IsTruncated || page.Parts.Count == 0)
+            {
+                return true;
+            }
+
+            after = page.Parts[^1].Number;
+        }
+    }
+
+    private async ValueTask VerifyAsync(
+        BucketWalk walk, UploadRecord upload, PartRecord part, CancellationToken token)
+    {
+        walk.CountPart();
+        var found = await walk.Check.CheckAsync(part.Blob, part.SizeBytes, token);
+        bool isFault = false;
+        if (found.Fault is not null)
+        {
+            var now = await _metadata.ListPartsAsync(walk.Bucket, upload.Key, upload.Id, part.Number - 1, 1, token);
+            isFault = now.Error is not (MetadataError.None or MetadataError.NoSuchUpload or MetadataError.NoSuchBucket)
+                || now.Parts.Any(current => current.Blob == part.Blob);
+        }
+
+        if (isFault)
+        {
+            walk.Add(new MetadataFault(
+                found.Fault!.Value, walk.Bucket.Name, upload.Key.Bytes, 0, UploadIds.Format(upload.Id), found.Blob));
+        }
+
+        _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
+    }
+
+    /// <summary>What was found in one bucket.</summary>
+    private sealed class BucketWalk(BucketRecord bucket, BlobCheck check, VerifyFaults faults)
+    {
+        private long _names;
+        private long _bytes;
+        private long _copies;
+        private long _uploads;
+        private long _parts;
+        private long _faults;
+
+        public BucketRecord Bucket => bucket;
+
+        public BlobCheck Check => check;
+
+        public void Count(ObjectVersion entry)
+        {
+            _names++;
+            _bytes += entry.SizeBytes;
+            _copies += entry.Handle.OwningKey is null ? 0 : 1;
+        }
+
+        public void CountUpload() => _uploads++;
+
+        public void CountPart() => _parts++;
+
+        public void Add(MetadataFault fault)
+        {
+            _faults++;
+            faults.Add(fault);
+        }
+
+        public VerifiedBucket ToResult(bool isComplete) =>
+            new(bucket.Name, _names, _bytes, _copies, _uploads, _parts, _faults, isComplete);
+    }
+
+    private sealed class VerifyFaults(int max)
+    {
+        private readonly List<MetadataFault> _listed = [];
+
+        public long Count { get; private set; }
+
+        public IReadOnlyList<MetadataFault> Listed => _listed;
+
+        public void Add(MetadataFault fault)
+        {
+            Count++;
+            if (_listed.Count < max)
+            {
+                _listed.Add(fault);
+            }
+        }
+    }
+}

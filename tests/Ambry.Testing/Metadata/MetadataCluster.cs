@@ -1,0 +1,240 @@
+using System.Collections.Concurrent;
+using Ambry.Disks;
+using Ambry.Metadata;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Raft;
+using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
+using Ambry.Metadata.Storage.Snapshots;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Ambry.Testing.Metadata;
+
+/// <summary>
+/// Members of a mapping in one process, each on a disk of its own, over a <see cref="MemoryMetadataNetwork"/>; real
+/// time,
+/// with time-outs short enough for tests.
+/// </summary>
+internal sealed class MetadataCluster(int shards = 1) : IAsyncDisposable
+{
+    /// <summary>Long enough for a busy machine: what should come in seconds.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly ConcurrentDictionary<DataNodeId, IDisk> _disks = new();
+    private readonly ConcurrentDictionary<DataNodeId, MetadataNode> _nodes = new();
+
+    public MemoryMetadataNetwork Network { get; } = new();
+
+    public ILoggerFactory Logs { get; init; } = NullLoggerFactory.Instance;
+
+    public MetadataOptions Options { get; init; } = new()
+    {
+        ShardCount = shards,
+        LogSegmentBytes = 1 << 20,
+        MaintenancePeriod = TimeSpan.FromHours(1),
+    };
+
+    /// <summary>Longer than in earnest: tests run beside each other, and a leader that gets no processor for a second
+    /// is not what they are about.</summary>
+    public RaftTiming Timing { get; init; } =
+        RaftTiming.For(TimeSpan.FromSeconds(2)) with { SupervisionPeriod = TimeSpan.FromSeconds(1) };
+
+    public RaftLogOptions LogOptions { get; init; } = new();
+
+    public Func<MetadataNode, IGroupSnapshots>? Snapshots { get; init; }
+
+    public Func<DataNodeId, ShardStateOpener>? OpenState { get; init; }
+
+    /// <summary>Bounds of the engines, where those of earnest are too large to be met in a test.</summary>
+    public ShardEngineOptions? Engine { get; init; }
+
+    public IReadOnlyDictionary<DataNodeId, MetadataNode> Nodes => _nodes;
+
+    public static DataNodeId Name(int number) => new($"member-{number}", 7000);
+
+    public async ValueTask<MetadataNode> OpenAsync(DataNodeId node, params DataNodeId[] firstMembers)
+    {
+        var opened = await MetadataNode.OpenAsync(
+            new MetadataNodeSetup
+            {
+                Disk = DiskOf(node),
+                Folder = "mapping",
+                Options = Options,
+                Self = node,
+                FirstMembers = firstMembers,
+                Client = Network.ClientOf(node),
+                Ids = new RandomIdSource(),
+                Time = TimeProvider.System,
+                Logs = Logs,
+                Timing = Timing,
+                LogOptions = LogOptions,
+                Snapshots = Snapshots,
+                OpenState = OpenState?.Invoke(node) ?? OpenerOf(node),
+            },
+            CancellationToken.None);
+        _nodes[node] = opened;
+        Network.Attach(node, opened);
+        return opened;
+    }
+
+    /// <summary>All start together, each with the same list.</summary>
+    public async ValueTask OpenAllAsync(int count)
+    {
+        var names = Enumerable.Range(1, count).Select(Name).ToArray();
+        foreach (var name in names)
+        {
+            await OpenAsync(name, names);
+        }
+    }
+
+    /// <summary>The process is gone, without a word to anybody, and of what it wrote the disk keeps what was synced
+    /// and a part of the rest.</summary>
+    public async ValueTask KillAsync(DataNodeId node, int seed)
+    {
+        Network.Detach(node);
+        var crashed = ((SimDisk)_disks[node]).Crash(seed);
+        await RemoveAsync(node);
+        _disks[node] = crashed;
+    }
+
+    /// <summary>The process is gone, and with it all that it had on its disk.</summary>
+    public async ValueTask WipeAsync(DataNodeId node)
+    {
+        Network.Detach(node);
+        await RemoveAsync(node);
+        _disks.TryRemove(node, out _);
+    }
+
+    /// <summary>A clean stop.</summary>
+    public async ValueTask StopAsync(DataNodeId node)
+    {
+        await _nodes[node].DrainAsync(CancellationToken.None);
+        Network.Detach(node);
+        await RemoveAsync(node);
+    }
+
+    private ShardStateOpener? OpenerOf(DataNodeId node) => Engine is { } engine
+        ? async (folder, log) => await SwappableShardState.OpenAsync(
+            DiskOf(node), folder, engine, log, TimeProvider.System, NullLogger.Instance, CancellationToken.None)
+        : null;
+
+    private async ValueTask RemoveAsync(DataNodeId node)
+    {
+        if (_nodes.TryRemove(node, out var opened))
+        {
+            await opened.DisposeAsync();
+        }
+    }
+
+    /// <summary>What every member says of every shard.</summary>
+    public string Describe() => string.Join(
+        Environment.NewLine,
+        _nodes.Values.SelectMany(node => node.Status().Shards.Select(
+            shard => $"{node.Self}: {shard} [{string.Join(' ', shard.Members)}]")));
+
+    /// <summary>Of a node that is, or is to be.</summary>
+    public IDisk DiskOf(DataNodeId node)
+    {
+        if (!_disks.TryGetValue(node, out var disk))
+        {
+            _disks[node] = disk = new SimDisk();
+        }
+
+        return disk;
+    }
+
+    /// <summary>The member that leads a shard and says so itself, the given ones excepted.</summary>
+    public async ValueTask<MetadataNode> LeaderAsync(int shard, params DataNodeId[] except)
+    {
+        MetadataNode? found = null;
+        await UntilAsync(
+            () => (found = _nodes.Values.FirstOrDefault(
+                node => !except.Contains(node.Self) && node.Shards[shard].IsLeader)) is not null,
+            "a leader");
+        return found!;
+    }
+
+    /// <param name="meanwhile">What is done between looks, given how many there were; a short pause if
+    /// nothing.</param>
+    public async ValueTask UntilAsync(
+        Func<bool> holds, string what, Func<int, ValueTask<CommandOutcome>>? meanwhile = null)
+    {
+        long began = TimeProvider.System.GetTimestamp();
+        for (int looks = 1; !holds(); looks++)
+        {
+            if (TimeProvider.System.GetElapsedTime(began) > Patience)
+            {
+                // A starved process looks like a stuck election: pre-votes time out, and the term stays the same.
+                throw new TimeoutException(
+                    $"Waited {Patience} for {what} ({looks} polls, {ThreadPool.PendingWorkItemCount} work items "
+                    + $"queued): {Describe()}");
+            }
+
+            if (meanwhile is not null)
+            {
+                await meanwhile(looks);
+                continue;
+            }
+
+            await Pauses.ForAsync(10);
+        }
+    }
+
+    /// <summary>Tries the members in turn until one takes it; only what certainly had no effect is tried
+    /// again.</summary>
+    public async ValueTask<CommandOutcome> SubmitAsync(int shard, Command command)
+    {
+        var encoded = CommandCodec.Encode(command);
+        long began = TimeProvider.System.GetTimestamp();
+        while (TimeProvider.System.GetElapsedTime(began) < Patience)
+        {
+            foreach (var node in _nodes.Values.ToArray())
+            {
+                var outcome = await node.Shards[shard].SubmitAsync(encoded, CancellationToken.None);
+                if (outcome.Error is not (MetadataError.NoLeader or MetadataError.Busy))
+                {
+                    return outcome;
+                }
+            }
+
+            await Pauses.ForAsync(20);
+        }
+
+        throw new TimeoutException("Nobody took the command.");
+    }
+
+    /// <summary>Asks the members in turn until one answers.</summary>
+    public async ValueTask<ShardPage> ReadAsync(int shard, ShardQuery query)
+    {
+        long began = TimeProvider.System.GetTimestamp();
+        while (TimeProvider.System.GetElapsedTime(began) < Patience)
+        {
+            foreach (var node in _nodes.Values.ToArray())
+            {
+                var page = await node.Shards[shard].ReadAsync(query, CancellationToken.None);
+                if (page.Error != MetadataError.NoLeader)
+                {
+                    return page;
+                }
+            }
+
+            await Pauses.ForAsync(20);
+        }
+
+        throw new TimeoutException("Nobody answered.");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var node in _nodes.Values.ToArray())
+        {
+            Network.Resume(node.Self);
+        }
+
+        await Task.WhenAll(_nodes.Values.Select(node => node.DisposeAsync().AsTask()));
+    }
+}

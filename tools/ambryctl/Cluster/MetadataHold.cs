@@ -1,0 +1,66 @@
+using System.Net;
+using Ambry.ClusterMap;
+using Ambry.Control.MetadataStore;
+using Ambry.Protocol;
+
+namespace Ambry.Control.Cluster;
+
+/// <summary>What a data node has of the mapping from names to blobs beside its replicas.</summary>
+internal enum MetadataHold
+{
+    None,
+
+    /// <summary>One of several copies.</summary>
+    Member,
+
+    /// <summary>The only copy.</summary>
+    Alone,
+
+    /// <summary>Nobody says.</summary>
+    Unknown,
+}
+
+/// <summary>Finds out whether the mapping needs a data node, and says what to do about it.</summary>
+internal static class MetadataHolds
+{
+    /// <summary>From the node itself, or else from the first process of the map that knows the mapping.</summary>
+    public static async Task<MetadataHold> FindAsync(
+        ClusterNodes nodes, ClusterLayout layout, DataNodeId node, CancellationToken token)
+    {
+        bool isNowhere = false;
+        IEnumerable<KeyValuePair<DataNodeId, DataNodeId>> admins = ClusterNodes.AdminsOf(layout)
+            .OrderBy(pair => pair.Key == node ? 0 : 1);
+        foreach ((DataNodeId asked, DataNodeId admin) in admins)
+        {
+            AdminAnswer answer = await nodes.Client.GetAsync(
+                admin, "/mapping/status", TimeSpan.FromSeconds(10), token);
+            if (answer.IsSuccess && MetadataReport.TryParse(answer.Body) is { } report)
+            {
+                string name = node.ToString();
+                return report.Place == "local" ? (asked == node ? MetadataHold.Alone : MetadataHold.None)
+                    : report.Shards.Any(shard => shard.Members.Any(member => member.Node == name)) ? MetadataHold.Member
+                    : MetadataHold.None;
+            }
+
+            isNowhere |= answer.Status == HttpStatusCode.NotFound;
+        }
+
+        return isNowhere ? MetadataHold.None : MetadataHold.Unknown;
+    }
+
+    /// <summary>What to do before the node is stopped; null for nothing.</summary>
+    public static string? NextStep(DataNodeId node, MetadataHold hold) => hold switch
+    {
+        MetadataHold.Member =>
+            $"{node} is also a member of the mapping, and must not be stopped as one: add another member first "
+            + "('ambryctl mapping add-member'), so that there are as many as before, then run "
+            + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
+        MetadataHold.Alone =>
+            $"{node} also holds the mapping, and nobody else does: give it more members first "
+            + $"(docs/operations/metadata.md), then run 'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
+        MetadataHold.Unknown =>
+            $"no node says whether {node} is also a member of the mapping: before it is stopped, look with "
+            + "'ambryctl mapping status', through a gateway",
+        _ => null,
+    };
+}

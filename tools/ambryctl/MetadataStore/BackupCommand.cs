@@ -1,0 +1,83 @@
+using System.CommandLine;
+using Ambry.Control.Cluster;
+
+namespace Ambry.Control.MetadataStore;
+
+/// <summary>`ambryctl mapping backup`: the whole mapping into one file, while it goes on working.</summary>
+internal static class BackupCommand
+{
+    private static readonly Argument<string> Out = new("FILE")
+    {
+        Description = "Where to write it; a file that is there is left alone.",
+    };
+
+    public static Command Create(ControlStreams io)
+    {
+        var command = new Command(
+            "backup",
+            "Write buckets, names and settings to a file, while clients go on. The blobs are not in it: it fits the "
+            + "data nodes for as long as they keep what was deleted since. 'ambry restore' reads it.")
+        {
+            AdminTarget.Admin, ClusterOptions.Token, Out,
+        };
+        command.SetAction((parsed, token) => RunAsync(parsed, io, token));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
+    {
+        using AdminTarget target = AdminTarget.Of(parsed, io);
+        string path = Path.GetFullPath(parsed.GetValue(Out)!);
+        if (File.Exists(path))
+        {
+            throw new UsageException($"{path} is there already.");
+        }
+
+        string part = path + ".part";
+        long bytes = 0;
+        try
+        {
+            AdminAnswer answer;
+
+            await using (FileStream file = Create(part))
+            {
+                answer = await target.Client.DownloadAsync(
+                    target.Address, "/mapping/backup", file, total => io.Show(Words.Bytes(bytes = total)), token);
+                file.Flush(flushToDisk: true);
+            }
+
+            io.Show("");
+            if (await target.TakeAsync(answer) is null)
+            {
+                return ControlLine.Failed;
+            }
+
+            File.Move(part, path, overwrite: false);
+        }
+        finally
+        {
+            File.Delete(part);
+        }
+
+        io.Result.Set("file", path);
+        io.Result.Set("bytes", bytes);
+        await io.Output.WriteLineAsync($"{path}: {Words.Bytes(bytes)}");
+        await io.Error.WriteLineAsync(
+            "ambryctl: a restore elsewhere needs the key ring too, which opens the access keys in it: the file 'keys' "
+            + "of the data folder, or what 'keyRing' names. Keep a copy apart from the backup.");
+        return 0;
+    }
+
+    /// <summary>It will hold every name, and, of an older release, the secrets of access keys: for its owner alone.
+    /// </summary>
+    private static FileStream Create(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new FileStream(path, options);
+    }
+}

@@ -1,0 +1,149 @@
+using System.CommandLine;
+using Ambry.Control.Cluster;
+
+namespace Ambry.Control.MetadataStore;
+
+/// <summary>The verbs of `ambryctl mapping` that begin a job in a process and wait for its end.</summary>
+internal static class JobVerbs
+{
+    private static readonly Option<bool> Detach = new("--detach")
+    {
+        Description = "Do not wait for the end; 'ambryctl mapping job' looks at it.",
+    };
+
+    private static readonly Option<bool> Json = new("--json")
+    {
+        Description = "Print the result as one JSON object.",
+    };
+
+    private static readonly Option<bool> Delete = new("--delete")
+    {
+        Description = "Delete the orphans that are old enough; without it they are only told.",
+    };
+
+    private static readonly Option<string> Age = new("--min-age")
+    {
+        Description = "Only what was written longer ago: what is being written now has no name yet.",
+        HelpName = "DURATION",
+    };
+
+    private static readonly Option<string[]> GiveUp = new("--give-up")
+    {
+        Description = "Take for orphans too what a generation wrote before the mapping was restored, and no name has: "
+            + "it may be all that is left of newer objects. Without it the verb names the generations.",
+        HelpName = "GENERATION",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<bool> Yes = new("--yes")
+    {
+        Description = "Needed, as it cannot be undone.",
+    };
+
+    private static readonly Argument<string> Node = new("NODE")
+    {
+        Description = "HOST:PORT of the member, as its node.host and node.port.",
+    };
+
+    public static IEnumerable<Command> Create(ControlStreams io)
+    {
+        yield return Verb(
+            io,
+            "add-member",
+            "Make a process that waits to be added a member of every shard. It gets what the others have first; the "
+            + "verb ends when it is level and counts.",
+            (parsed, faults) => $"/mapping/members/{NodeOf(parsed, faults)}/add",
+            Node);
+        yield return Verb(
+            io,
+            "remove-member",
+            "Take a member out of every shard, whether it runs or not. Its process may be stopped afterwards; its "
+            + "folder is of no more use.",
+            (parsed, faults) => $"/mapping/members/{NodeOf(parsed, faults)}/remove",
+            Node);
+        yield return Verb(
+            io,
+            "balance",
+            "Spread the leaders of the shards evenly over the members.",
+            (_, _) => "/mapping/balance");
+        yield return Verb(
+            io,
+            "verify",
+            "Look up the blobs of every name in the data nodes. Exit 1 when a name has none.",
+            (_, _) => "/mapping/verify");
+        yield return Verb(
+            io,
+            "orphans",
+            "Look for blobs that no name leads to, and with --delete delete them. Exit 1 when there are some left.",
+            (parsed, _) => $"/mapping/orphans?delete={(parsed.GetValue(Delete) ? "true" : "false")}{AgeOf(parsed)}"
+                + GivenUpOf(parsed),
+            Delete,
+            Age,
+            GiveUp);
+        yield return Verb(
+            io,
+            "rebuild",
+            "Make names anew from what the blobs say of themselves, into a mapping that begins empty; "
+            + "one that has buckets is left alone.",
+            RebuildPath,
+            Yes);
+    }
+
+    private static string RebuildPath(ParseResult parsed, Faults faults)
+    {
+        if (!parsed.GetValue(Yes))
+        {
+            faults.Add("rebuild writes names into the mapping; say --yes if that is meant.");
+        }
+
+        return "/mapping/rebuild";
+    }
+
+    private static string NodeOf(ParseResult parsed, Faults faults) =>
+        ClusterArguments.Node(parsed.GetValue(Node)!, "NODE", faults) is { } node
+            ? Uri.EscapeDataString(node.ToString())
+            : "";
+
+    private static string AgeOf(ParseResult parsed) =>
+        parsed.GetValue(Age) is { } age ? $"&minAge={Uri.EscapeDataString(age)}" : "";
+
+    private static string GivenUpOf(ParseResult parsed) =>
+        parsed.GetValue(GiveUp) is { Length: > 0 } generations
+            ? $"&giveUp={Uri.EscapeDataString(string.Join(',', generations))}"
+            : "";
+
+    private static Command Verb(
+        ControlStreams io,
+        string name,
+        string description,
+        Func<ParseResult, Faults, string> path,
+        params ReadOnlySpan<Symbol> words)
+    {
+        var command = new Command(name, description)
+        {
+            AdminTarget.Admin, ClusterOptions.Token, Json, Detach,
+        };
+        foreach (Symbol word in words)
+        {
+            if (word is Argument argument)
+            {
+                command.Arguments.Add(argument);
+            }
+            else
+            {
+                command.Options.Add((Option)word);
+            }
+        }
+
+        command.SetAction(async (parsed, token) =>
+        {
+            var faults = new Faults();
+            string where = path(parsed, faults);
+            faults.ThrowIfAny();
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            var watch = new JobWatch(target, io, parsed.GetValue(Json));
+            return await watch.RunAsync(where, parsed.GetValue(Detach), token);
+        });
+        return command;
+    }
+}

@@ -1,0 +1,108 @@
+using System.CommandLine;
+using System.Text;
+using Ambry.Control.Cluster;
+
+namespace Ambry.Control.MetadataStore;
+
+/// <summary>`ambryctl mapping status`: leader, term and progress of every shard, and which member lags.</summary>
+internal static class StatusCommand
+{
+    /// <summary>What is under way between two members at any moment, and no sign of trouble.</summary>
+    private const long UsualLag = 1000;
+
+    private static readonly Option<bool> Json = new("--json")
+    {
+        Description = "As one JSON object.",
+    };
+
+    public static Command Create(ControlStreams io)
+    {
+        var command = new Command(
+            "status",
+            "Show the members, and of every shard its leader, its term, how far it is, and who lags. Exit 1 when a "
+            + "shard has no leader or a member does not answer.")
+        {
+            AdminTarget.Admin, ClusterOptions.Token, Json,
+        };
+        command.SetAction((parsed, token) => RunAsync(parsed, io, token));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
+    {
+        using AdminTarget target = AdminTarget.Of(parsed, io);
+        if (await target.TrySendAsync(HttpMethod.Get, "/mapping/status", token) is not { } body)
+        {
+            return ControlLine.Failed;
+        }
+
+        if (MetadataReport.TryParse(body) is not { } report)
+        {
+            await target.FailAsync("its answer is no status of a mapping");
+            return ControlLine.Failed;
+        }
+
+        if (parsed.GetValue(Json))
+        {
+            await io.Output.WriteAsync(Encoding.UTF8.GetString(body));
+        }
+        else
+        {
+            await PrintAsync(io.Output, report);
+        }
+
+        return report.Members.All(member => member.Fault is null)
+            && report.Shards.All(shard => shard.Leader is not null)
+            ? 0
+            : ControlLine.Failed;
+    }
+
+    private static async Task PrintAsync(TextWriter output, MetadataReport report)
+    {
+        if (report.Members.Count == 0)
+        {
+            await output.WriteLineAsync($"one process, {Words.Count(report.Shards.Count, "shard")}, not replicated");
+        }
+        else
+        {
+            var members = new TextTable("MEMBER", "LEADS", "LAGS", "STATE");
+            foreach (MemberReport member in report.Members)
+            {
+                int leads = report.Shards.Count(shard => shard.Leader == member.Node);
+                int lags = report.Shards.Count(shard => LagOf(shard, member.Node) is > UsualLag);
+                members.Add(
+                    member.Node, Words.Number(leads), Words.Number(lags), member.Fault ?? "well");
+            }
+
+            await members.PrintAsync(output);
+        }
+
+        await output.WriteLineAsync();
+        var shards = new TextTable("SHARD", "LEADER", "TERM", "COMMITTED", "BEHIND");
+        foreach (ShardReport shard in report.Shards)
+        {
+            shards.Add(
+                Words.Number(shard.Shard),
+                shard.Leader ?? "none",
+                Words.Number(shard.Term),
+                Words.Number(shard.Committed),
+                Behind(shard));
+        }
+
+        await shards.PrintAsync(output);
+    }
+
+    private static string Behind(ShardReport shard)
+    {
+        string[] behind = [.. shard.Members.Select(member => (member.Node, Lag: LagOf(shard, member.Node)))
+            .Where(member => member.Lag is null or > 0)
+            .Select(member => member.Lag is { } lag ? $"{member.Node} by {lag}" : $"{member.Node} unknown")];
+        return behind.Length == 0 ? "-" : string.Join(", ", behind);
+    }
+
+    /// <summary>Entries that a member has not applied; null when it does not say.</summary>
+    private static long? LagOf(ShardReport shard, string node) =>
+        shard.Members.FirstOrDefault(member => member.Node == node)?.Applied is { } applied
+            ? Math.Max(0, shard.Committed - applied)
+            : null;
+}

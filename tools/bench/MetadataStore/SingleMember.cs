@@ -1,0 +1,57 @@
+using Ambry.Disks;
+using Ambry.Metadata;
+using Ambry.Metadata.Storage;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Ambry.Bench.MetadataStore;
+
+/// <summary>The mapping of a process that is its only member.</summary>
+internal sealed class SingleMember : IMetadataHost
+{
+    public const string Folder = "mapping";
+
+    private readonly FileDisk _disk;
+
+    private SingleMember(FileDisk disk, LocalMetadataStore store)
+    {
+        _disk = disk;
+        Local = store;
+    }
+
+    public LocalMetadataStore Local { get; }
+
+    public IMetadataStore Store => Local;
+
+    public static async ValueTask<IMetadataHost> OpenHostAsync(
+        string folder, int shards, TimeProvider time, CancellationToken token) =>
+        await OpenAsync(folder, shards, time, token);
+
+    public static async ValueTask<SingleMember> OpenAsync(
+        string folder, int shards, TimeProvider time, CancellationToken token)
+    {
+        var disk = new FileDisk(folder);
+        try
+        {
+            var options = new MetadataOptions { ShardCount = shards };
+            var store = await LocalMetadataStore.OpenAsync(
+                disk, Folder, options, time, NullLoggerFactory.Instance, token);
+            return new SingleMember(disk, store);
+        }
+        catch
+        {
+            disk.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Bytes that the shards themselves take, without the log.</summary>
+    public static long ShardBytes(string folder) =>
+        Directory.EnumerateFiles(Path.Combine(folder, Folder), "shard.db", SearchOption.AllDirectories)
+            .Sum(path => new FileInfo(path).Length);
+
+    public async ValueTask DisposeAsync()
+    {
+        await Local.DisposeAsync();
+        _disk.Dispose();
+    }
+}
