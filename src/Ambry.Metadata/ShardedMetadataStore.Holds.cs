@@ -20,7 +20,7 @@ public abstract partial class ShardedMetadataStore
     public async ValueTask<HoldResult> FindHoldsAsync(
         BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token)
     {
-        foreach (var shard in OwningKeysOf(bucket, key))
+        foreach (var shard in OwningShardsOf(bucket, key))
         {
             var held = await ReadHoldsAsync(shard, bucket, key, blob, token);
             if (held.Error != MetadataError.None || held.Rows.Count > 0)
@@ -42,7 +42,7 @@ public abstract partial class ShardedMetadataStore
         BucketId bucket, ObjectKey key, CancellationToken token)
     {
         var blobs = new HashSet<BlobId>();
-        foreach (var shard in OwningKeysOf(bucket, key))
+        foreach (var shard in OwningShardsOf(bucket, key))
         {
             var held = await ReadHoldsAsync(shard, bucket, key, blob: null, token);
             if (held.Error != MetadataError.None)
@@ -104,9 +104,9 @@ public abstract partial class ShardedMetadataStore
 
     /// <summary>The shard of a name; when its bucket is gone, and with it how many shards it had, all that it may
     /// have been.</summary>
-    private IEnumerable<IShard> OwningKeysOf(BucketId bucket, ObjectKey key) =>
-        SlotMap.OwningKeysOf(
-            bucket, key, _bucketCache.Find(bucket)?.Width, ShardCount).Select(number => _shards[number]);
+    private IEnumerable<IShard> OwningShardsOf(BucketId bucket, ObjectKey key) =>
+        SlotMap.OwningShardsOf(bucket, key, _bucketCache.Find(bucket)?.Width, ShardCount)
+            .Select(number => _shards[number]);
 
     private static async ValueTask<Holds> ReadHoldsAsync(
         IShard shard, BucketId bucket, ObjectKey key, BlobId? blob, CancellationToken token)

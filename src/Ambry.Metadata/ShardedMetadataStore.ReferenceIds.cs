@@ -27,9 +27,9 @@ public abstract partial class ShardedMetadataStore
 
     public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
         ChangeAsync(
-        ShardOf(release.OwningKey.Bucket, release.OwningKey.Key),
-        new ReleaseReferenceCommand(release.Blob, release.ReferenceId),
-        token);
+            ShardOf(release.OwningKey.Bucket, release.OwningKey.Key),
+            new ReleaseReferenceCommand(release.Blob, release.ReferenceId),
+            token);
 
     public async ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token)

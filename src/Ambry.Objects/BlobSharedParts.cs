@@ -17,7 +17,7 @@ internal sealed class BlobSharedParts(
 
     /// <summary>Conflict when the source has let go of its blob, or that is made of more than a list has room
     /// for.</summary>
-    public async ValueTask<Lent> LendAsync(
+    public async ValueTask<Lent> ShareAsync(
         StoredObject source, ObjectBlobMetadata blobMetadata, CancellationToken token)
     {
         var entry = source.Entry;

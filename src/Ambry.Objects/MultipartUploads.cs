@@ -108,7 +108,7 @@ internal sealed class MultipartUploads(
             LastModified = clock.Now(),
             Checksums = [.. digest.Checksums.Select(sum => VersionTranslation.ToRecord(sum)!)],
         };
-        var lent = await sharedParts.LendAsync(source, blobMetadata, token);
+        var lent = await sharedParts.ShareAsync(source, blobMetadata, token);
         if (lent.Release is not { } release)
         {
             return lent.Error;

@@ -93,7 +93,7 @@ internal sealed class ObjectAppends(
     /// <summary>Lists the old content, which belongs to others too, as one part that is lent.</summary>
     private async ValueTask<Appended> BorrowAsync(Appending appending, CancellationToken token)
     {
-        var lent = await sharedParts.LendAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
+        var lent = await sharedParts.ShareAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
         if (lent.Release is not { } release)
         {
             return new Appended(lent.Error);

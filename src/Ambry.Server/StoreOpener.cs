@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using Ambry.ClusterMap;
 using Ambry.Disks;
-using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Replication;
 using Ambry.Store;

@@ -1,5 +1,4 @@
 using Ambry.Disks;
-using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Index;
 using BenchmarkDotNet.Attributes;

@@ -297,7 +297,8 @@ public static class ClusterPlanner
             faults.Add($"replicas: must be 1 to {ClusterLayoutRules.MaxReplicasPerPartition}");
         }
 
-        if (request.ReplicaCapacityBytes is < ClusterLayoutRules.MinReplicaBytes or > ClusterLayoutRules.MaxReplicaBytes)
+        if (request.ReplicaCapacityBytes
+            is < ClusterLayoutRules.MinReplicaBytes or > ClusterLayoutRules.MaxReplicaBytes)
         {
             faults.Add($"partition capacity: must be {ClusterLayoutRules.MinReplicaBytes} to "
                 + $"{ClusterLayoutRules.MaxReplicaBytes} bytes");

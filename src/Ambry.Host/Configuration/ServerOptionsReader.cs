@@ -1,5 +1,4 @@
 using System.Net;
-using Ambry.Handles;
 using Ambry.Host.Admin;
 using Ambry.Host.Handles;
 using Ambry.Host.Parts;

@@ -7,7 +7,6 @@ using Ambry.Host.Jobs;
 using Ambry.Host.MetadataStore;
 using Ambry.Host.Parts;
 using Ambry.Host.Settings;
-using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Protocol;

@@ -8,7 +8,6 @@ using Ambry.Host.Credentials;
 using Ambry.Host.Jobs;
 using Ambry.Host.MetadataStore;
 using Ambry.Host.Parts;
-using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Network;
@@ -267,7 +266,7 @@ internal sealed class ServerNode : IAsyncDisposable
             MetadataStore.Follow(CredentialRecord.Prefix, accounts.RefreshAsync);
         }
 
-        var consistency = new SecretMaintenance(Seal, ring, logger)
+        var maintenance = new SecretMaintenance(Seal, ring, logger)
         {
             RootKeys = rootKeys,
             Accounts = accounts,
@@ -284,7 +283,7 @@ internal sealed class ServerNode : IAsyncDisposable
         MetadataStore.Drive(_parts);
         _parts.Drive(
             "secrets",
-            consistency.RunOnceAsync,
+            maintenance.RunOnceAsync,
             SecretMaintenance.Pace,
             _time,
             _logs.CreateLogger("Ambry.Host.Workers"));

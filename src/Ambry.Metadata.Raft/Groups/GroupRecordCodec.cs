@@ -80,7 +80,10 @@ internal static class GroupRecordCodec
             _ => int.MaxValue,
         };
         Require(bytes.Length >= least && bytes[0] == Version, record, "is not of a known kind and version");
-        Require(bytes[1] == 0 || (bytes[1] == EmptyFlag && record.Header.Kind == NodeLogKind.Base), record, "has a false flag");
+        Require(
+            bytes[1] == 0 || (bytes[1] == EmptyFlag && record.Header.Kind == NodeLogKind.Base),
+            record,
+            "has a false flag");
         int shard = BinaryPrimitives.ReadUInt16LittleEndian(bytes[2..]);
         Require(shard < shardCount, record, $"is of shard {shard} of {shardCount}");
         return shard;

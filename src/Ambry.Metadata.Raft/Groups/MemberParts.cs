@@ -1,6 +1,5 @@
 using Ambry.Disks;
 using Ambry.Log;
-using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage;
 using Ambry.Metadata.Storage.Engine;

@@ -20,7 +20,7 @@ internal static class SlotMap
 
     /// <summary>The shard of a name in a bucket of a width; of every width there may be when that is not known.
     /// </summary>
-    public static IEnumerable<int> OwningKeysOf(BucketId bucket, ObjectKey key, int? width, int shardCount)
+    public static IEnumerable<int> OwningShardsOf(BucketId bucket, ObjectKey key, int? width, int shardCount)
     {
         int slot = SlotOf(bucket, key);
         var widths = width is { } known ? [Math.Clamp(known, 1, shardCount)] : Enumerable.Range(1, shardCount);

@@ -263,9 +263,9 @@ internal sealed partial class ServerConnection : IDisposable
             case PutHead put:
                 request = await ReceiveAsync(permit, put).ConfigureAwait(false);
                 break;
-            case MetadataHead metadataStore:
+            case MetadataHead metadata:
                 request = new MetadataBody(
-                    await ReceiveAsync(permit, metadataStore.ContentLength, metadataStore.Checksum)
+                    await ReceiveAsync(permit, metadata.ContentLength, metadata.Checksum)
                         .ConfigureAwait(false));
                 break;
             case StreamHead stream:

@@ -94,7 +94,8 @@ public sealed class GarbageScanProgress
                 CountFormerLocked(blob);
             }
 
-            if (blob.Verdict is GarbageScanResult.Gone or GarbageScanResult.Young or GarbageScanResult.Held or GarbageScanResult.Queued
+            if (blob.Verdict is GarbageScanResult.Gone or GarbageScanResult.Young or GarbageScanResult.Held
+                or GarbageScanResult.Queued
                 or GarbageScanResult.Foreign)
             {
                 return;

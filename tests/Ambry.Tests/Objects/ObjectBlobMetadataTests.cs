@@ -52,15 +52,15 @@ public sealed class ObjectBlobMetadataTests
     [Fact]
     public void What_was_encoded_is_decoded()
     {
-        foreach (var blobMetadata in new[] { Full, Bare, Full.ForChunk(), Bare with { Loan = Loan, IsAppended = true } })
+        foreach (var metadata in new[] { Full, Bare, Full.ForChunk(), Bare with { Loan = Loan, IsAppended = true } })
         {
-            ObjectBlobMetadata.TryDecode(blobMetadata.Encode(), out var decoded).ShouldBeTrue();
+            ObjectBlobMetadata.TryDecode(metadata.Encode(), out var decoded).ShouldBeTrue();
 
-            decoded!.Key.ToArray().ShouldBe(blobMetadata.Key.ToArray());
-            decoded.Headers.ShouldBe(blobMetadata.Headers);
-            decoded.UserMetadata.ShouldBe(blobMetadata.UserMetadata);
-            decoded.Checksums.ShouldBe(blobMetadata.Checksums);
-            var rest = blobMetadata with
+            decoded!.Key.ToArray().ShouldBe(metadata.Key.ToArray());
+            decoded.Headers.ShouldBe(metadata.Headers);
+            decoded.UserMetadata.ShouldBe(metadata.UserMetadata);
+            decoded.Checksums.ShouldBe(metadata.Checksums);
+            var rest = metadata with
             {
                 Key = decoded.Key,
                 Headers = decoded.Headers,

@@ -57,7 +57,8 @@ internal static class MetadataHolds
             + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
         MetadataHold.Alone =>
             $"{node} also holds the mapping, and nobody else does: give it more members first "
-            + $"(docs/operations/metadata.md), then run 'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
+            + "(docs/operations/metadata.md), then run "
+            + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
         MetadataHold.Unknown =>
             $"no node says whether {node} is also a member of the mapping: before it is stopped, look with "
             + "'ambryctl mapping status', through a gateway",

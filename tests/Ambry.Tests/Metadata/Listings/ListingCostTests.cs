@@ -4,7 +4,6 @@ using Ambry.Metadata.Listings;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Engine;
-using Ambry.Testing.Metadata;
 using Ambry.Tests.Metadata.Engine;
 using Shouldly;
 using Xunit;
