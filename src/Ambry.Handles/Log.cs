@@ -22,6 +22,6 @@ internal static partial class Log
     [LoggerMessage(8503, LogLevel.Debug, "{RequestId} {Operation}: the client went away.")]
     public static partial void HandleClientGone(ILogger logger, string requestId, string operation);
 
-    [LoggerMessage(8504, LogLevel.Error, "The {Length} bytes beside blob {Id} are no annotation of the handle API.")]
+    [LoggerMessage(8504, LogLevel.Error, "The {Length} bytes beside blob {Id} are no blob metadata of the handle API.")]
     public static partial void BadBlobMetadata(ILogger logger, BlobId id, int length);
 }

@@ -8,7 +8,7 @@ internal static partial class Log
     [LoggerMessage(
         8060,
         LogLevel.Warning,
-        "Whoever reaches {Address} can read, change and delete everything in this cluster: no proof is asked for "
+        "Anybody who reaches {Address} can read, change and delete everything in this cluster: no proof is asked for "
         + "there. Give every process a cluster secret ('ambryctl cluster secret'), or peerTls.")]
     public static partial void PeersUnproven(ILogger logger, string address);
 

@@ -47,17 +47,17 @@ internal static partial class Log
     [LoggerMessage(8017, LogLevel.Error, "Job {Kind} {Id} failed.")]
     public static partial void JobFailed(ILogger logger, string kind, string id, Exception fault);
 
-    [LoggerMessage(8018, LogLevel.Warning, "The settings of the mapping cannot be had: {Fault}")]
+    [LoggerMessage(8018, LogLevel.Warning, "The settings of the metadata store cannot be had: {Fault}")]
     public static partial void SettingsUnavailable(ILogger logger, string fault);
 
     [LoggerMessage(
         8019, LogLevel.Error, "The setting {Name} is neither an access key nor a user that this release reads.")]
     public static partial void CredentialUnreadable(ILogger logger, string name);
 
-    [LoggerMessage(8020, LogLevel.Information, "Cluster map {Version} put into the mapping.")]
+    [LoggerMessage(8020, LogLevel.Information, "Cluster map {Version} put into the metadata store.")]
     public static partial void MapPublished(ILogger logger, long version);
 
-    [LoggerMessage(8021, LogLevel.Warning, "The mapping does not open yet: {Fault}")]
+    [LoggerMessage(8021, LogLevel.Warning, "The metadata store does not open yet: {Fault}")]
     public static partial void MetadataNotOpen(ILogger logger, string fault);
 
     [LoggerMessage(8022, LogLevel.Warning, "Leadership of some shards was not given away in time.")]
@@ -85,8 +85,8 @@ internal static partial class Log
     [LoggerMessage(
         8042,
         LogLevel.Warning,
-        "The secret of access key {AccessKey} has fewer than {Least} characters: whoever sees one presigned URL can "
-        + "guess it. Give its clients another key.")]
+        "The secret of access key {AccessKey} has fewer than {Least} characters: anybody who sees one presigned URL "
+        + "can guess it. Give its clients another key.")]
     public static partial void SecretShort(ILogger logger, string accessKey, int least);
 
     [LoggerMessage(

@@ -21,7 +21,7 @@ internal static class RestoreCommand
 
     private static readonly Option<string> Data = new("--data")
     {
-        Description = "The data folder of the process that is to have the mapping; it must not have one.",
+        Description = "The data folder of the process that is to have the metadata store; it must not have one.",
         HelpName = "DIR",
         Required = true,
     };
@@ -48,7 +48,7 @@ internal static class RestoreCommand
     public static Command Create()
     {
         var command = new Command(
-            "restore", "Put a backup of the mapping into a data folder that has none, while nothing runs on it.")
+            "restore", "Put a backup of the metadata store into a data folder that has none, while nothing runs on it.")
         {
             Data, BackupFile, Keys, WithoutKeys,
         };

@@ -20,7 +20,7 @@ public sealed partial class ClusterMetadataStore
         var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
         return error == MetadataError.None
             ? _parts.View.Buckets.Find(name)
-            : throw new IOException($"The system shard of the mapping cannot answer: {error}.");
+            : throw new IOException($"The system shard of the metadata store cannot answer: {error}.");
     }
 
     /// <summary>Every bucket whose creation was answered before the call, by whichever process.</summary>
@@ -29,7 +29,7 @@ public sealed partial class ClusterMetadataStore
         var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
         return error == MetadataError.None
             ? _parts.View.Buckets.List()
-            : throw new IOException($"The system shard of the mapping cannot answer: {error}.");
+            : throw new IOException($"The system shard of the metadata store cannot answer: {error}.");
     }
 
     private protected override async ValueTask BucketsChangedAsync() =>

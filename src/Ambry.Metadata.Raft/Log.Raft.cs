@@ -5,43 +5,44 @@ namespace Ambry.Metadata.Raft;
 /// <content>Raft groups; ids 5100 to 5199.</content>
 internal static partial class Log
 {
-    [LoggerMessage(5100, LogLevel.Information, "Mapping shard {Shard} is led by {Leader} in term {Term}.")]
+    [LoggerMessage(5100, LogLevel.Information, "Metadata shard {Shard} is led by {Leader} in term {Term}.")]
     public static partial void LeaderChanged(ILogger logger, int shard, string leader, long term);
 
-    [LoggerMessage(5101, LogLevel.Information, "Mapping shard {Shard} has the members {Members}.")]
+    [LoggerMessage(5101, LogLevel.Information, "Metadata shard {Shard} has the members {Members}.")]
     public static partial void MembersChanged(ILogger logger, int shard, string members);
 
-    [LoggerMessage(5102, LogLevel.Information, "Mapping shard {Shard} took the state at index {Index} from {Source}.")]
+    [LoggerMessage(5102, LogLevel.Information, "Metadata shard {Shard} took the state at index {Index} from {Source}.")]
     public static partial void Installed(ILogger logger, int shard, long index, string source);
 
-    [LoggerMessage(5103, LogLevel.Warning, "Mapping shard {Shard}: its Raft group gave up and is started again.")]
+    [LoggerMessage(5103, LogLevel.Warning, "Metadata shard {Shard}: its Raft group gave up and is started again.")]
     public static partial void RaftRestarting(ILogger logger, int shard);
 
-    [LoggerMessage(5104, LogLevel.Debug, "Mapping shard {Shard}: stopping its Raft group failed.")]
+    [LoggerMessage(5104, LogLevel.Debug, "Metadata shard {Shard}: stopping its Raft group failed.")]
     public static partial void RaftStopFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5105, LogLevel.Debug, "Mapping shard {Shard}: a round of replication did not come about.")]
+    [LoggerMessage(5105, LogLevel.Debug, "Metadata shard {Shard}: a round of replication did not come about.")]
     public static partial void RoundFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5106, LogLevel.Debug, "Mapping shard {Shard}: could not make sure to lead; a read is refused.")]
+    [LoggerMessage(5106, LogLevel.Debug, "Metadata shard {Shard}: could not make sure to lead; a read is refused.")]
     public static partial void BarrierFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5107, LogLevel.Information, "Mapping shard {Shard}: giving leadership away failed.")]
+    [LoggerMessage(5107, LogLevel.Information, "Metadata shard {Shard}: giving leadership away failed.")]
     public static partial void ResignFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5108, LogLevel.Warning, "Mapping shard {Shard}: member {Member} could not be added or removed.")]
+    [LoggerMessage(5108, LogLevel.Warning, "Metadata shard {Shard}: member {Member} could not be added or removed.")]
     public static partial void MemberChangeFailed(ILogger logger, Exception cause, int shard, string member);
 
-    [LoggerMessage(5109, LogLevel.Debug, "Mapping shard {Shard}: a proposal did not come about.")]
+    [LoggerMessage(5109, LogLevel.Debug, "Metadata shard {Shard}: a proposal did not come about.")]
     public static partial void ProposalFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5110, LogLevel.Information, "Member {Self} of the mapping opened in {Folder}: {Shards} shards.")]
+    [LoggerMessage(
+        5110, LogLevel.Information, "Member {Self} of the metadata store opened in {Folder}: {Shards} shards.")]
     public static partial void MemberOpened(ILogger logger, string self, string folder, int shards);
 
-    [LoggerMessage(5111, LogLevel.Error, "Mapping shard {Shard} could not take part in its Raft group.")]
+    [LoggerMessage(5111, LogLevel.Error, "Metadata shard {Shard} could not take part in its Raft group.")]
     public static partial void RaftStartFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5112, LogLevel.Warning, "Care for the members of the mapping failed; it is tried again.")]
+    [LoggerMessage(5112, LogLevel.Warning, "Care for the members of the metadata store failed; it is tried again.")]
     public static partial void SupervisionFailed(ILogger logger, Exception cause);
 
     [LoggerMessage(5113, LogLevel.Information, "Leads {Leading} shards of {Shards}: gives up shard {Shard}.")]
@@ -50,25 +51,25 @@ internal static partial class Log
     [LoggerMessage(
         5114,
         LogLevel.Information,
-        "Member {Self} of the mapping is new: it begins when all the first members answer that they are too.")]
+        "Member {Self} of the metadata store is new: it begins when all the first members answer that they are too.")]
     public static partial void WaitingForFirstMembers(ILogger logger, string self);
 
     [LoggerMessage(
         5115,
         LogLevel.Warning,
-        "The other members of the mapping have data and {Self} has none: it votes again when it has caught up.")]
+        "The other members of the metadata store have data and {Self} has none: it votes again when it has caught up.")]
     public static partial void BecameLearner(ILogger logger, string self);
 
-    [LoggerMessage(5116, LogLevel.Information, "Mapping shard {Shard}: this member has caught up, and votes.")]
+    [LoggerMessage(5116, LogLevel.Information, "Metadata shard {Shard}: this member has caught up, and votes.")]
     public static partial void BecameVoter(ILogger logger, int shard);
 
     [LoggerMessage(
         5117,
         LogLevel.Warning,
-        "Mapping shard {Shard}: the copy on this disk cannot be used; it is fetched anew from another member, and "
+        "Metadata shard {Shard}: the copy on this disk cannot be used; it is fetched anew from another member, and "
         + "this one votes meanwhile.")]
     public static partial void Recovering(ILogger logger, int shard);
 
-    [LoggerMessage(5118, LogLevel.Information, "Mapping shard {Shard}: fetched anew, at index {Index}; all is well.")]
+    [LoggerMessage(5118, LogLevel.Information, "Metadata shard {Shard}: fetched anew, at index {Index}; all is well.")]
     public static partial void Recovered(ILogger logger, int shard, long index);
 }

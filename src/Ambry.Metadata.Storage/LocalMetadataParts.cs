@@ -45,7 +45,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
         }
 
         _lock = disk.TryLock($"{folder}/lock")
-            ?? throw new IOException($"The mapping in {folder} is in use by another process.");
+            ?? throw new IOException($"The metadata store in {folder} is in use by another process.");
         int shardCount = await MetadataManifest.ReadOrCreateAsync(disk, folder, options.ShardCount, token);
         var logOptions = new AppendLogOptions { SegmentBytes = options.LogSegmentBytes, Mode = options.Durability };
         _log = await AppendLog.OpenAsync(disk, $"{folder}/log", logOptions, time, logger, token);

@@ -40,7 +40,7 @@ internal static class MetadataManifest
         int read = await file.ReadAsync(0, bytes, token);
         return read == Bytes && TryDecode(bytes, out int stored)
             ? stored
-            : throw new CorruptRecordException($"{path} is not the manifest of a mapping.");
+            : throw new CorruptRecordException($"{path} is not the manifest of a metadata store.");
     }
 
     internal static bool TryDecode(ReadOnlySpan<byte> bytes, out int shardCount)

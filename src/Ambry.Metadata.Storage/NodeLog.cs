@@ -50,8 +50,8 @@ internal sealed class NodeLog(IAppendLog log, int shardCount)
             if (record.Header.Kind is >= NodeLogKind.Entries and <= NodeLogKind.Migration)
             {
                 throw new IOException(
-                    $"The mapping in {folder} belongs to a member of a metadata group now and cannot be opened by a "
-                    + "process alone: start it as that member.");
+                    $"The metadata store in {folder} belongs to a member of a metadata group now and cannot be opened "
+                    + "by a process alone: start it as that member.");
             }
         }
     }

@@ -8,28 +8,28 @@ internal static partial class Log
     [LoggerMessage(
         5500,
         LogLevel.Information,
-        "Mapping opened in {Folder}: {Shards} shards, replayed {Entries} log entries.")]
+        "Metadata store opened in {Folder}: {Shards} shards, replayed {Entries} log entries.")]
     public static partial void Opened(ILogger logger, string folder, int shards, long entries);
 
-    [LoggerMessage(5501, LogLevel.Information, "Mapping in {Folder} closed.")]
+    [LoggerMessage(5501, LogLevel.Information, "Metadata store in {Folder} closed.")]
     public static partial void Closed(ILogger logger, string folder);
 
     [LoggerMessage(
         5510,
         LogLevel.Error,
-        "Mapping shard {Shard} stopped; it answers Unavailable until the process is started again.")]
+        "Metadata shard {Shard} stopped; it answers Unavailable until the process is started again.")]
     public static partial void ShardFailed(ILogger logger, Exception cause, int shard);
 
     [LoggerMessage(
         5511,
         LogLevel.Error,
-        "Mapping shard {Shard}: the disk has no room for a log entry; changes are refused until it has. Reads go on.")]
+        "Metadata shard {Shard}: the disk has no room for a log entry; changes are refused until it has. Reads go on.")]
     public static partial void LogFull(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5512, LogLevel.Information, "Mapping shard {Shard}: changes are taken again.")]
+    [LoggerMessage(5512, LogLevel.Information, "Metadata shard {Shard}: changes are taken again.")]
     public static partial void LogHasRoom(ILogger logger, int shard);
 
-    [LoggerMessage(5520, LogLevel.Warning, "Maintenance of the mapping in {Folder} failed; it is tried again.")]
+    [LoggerMessage(5520, LogLevel.Warning, "Maintenance of the metadata store in {Folder} failed; it is tried again.")]
     public static partial void MaintenanceFailed(ILogger logger, Exception cause, string folder);
 
     [LoggerMessage(5530, LogLevel.Information, "Interrupted deletion of bucket number {Bucket} ended with {Outcome}.")]
@@ -38,8 +38,8 @@ internal static partial class Log
     [LoggerMessage(
         5119,
         LogLevel.Error,
-        "Mapping shard {Shard}: the copy on this disk cannot be used, and no other member has one. Its files and the "
+        "Metadata shard {Shard}: the copy on this disk cannot be used, and no other member has one. Its files and the "
         + "log are kept as they are. Look at the disk, copy the data folder, and start again; if that does not help, "
-        + "restore a backup of the mapping.")]
+        + "restore a backup of the metadata store.")]
     public static partial void OnlyCopyFailed(ILogger logger, int shard);
 }

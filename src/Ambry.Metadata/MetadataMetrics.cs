@@ -38,23 +38,25 @@ public sealed class MetadataMetrics
         _entryCommands = meter.CreateHistogram<long>(
             "ambry.metadata.entry.commands", "{command}", "Changes that went into the log as one entry");
         _flushDuration = meter.CreateHistogram<double>(
-            "ambry.metadata.fold.duration", "s", "Time of a fold of changes into a shard's file, until it was durable");
+            "ambry.metadata.fold.duration",
+            "s",
+            "Time of a flush of changes into a shard's file, until it was durable");
         _stallDuration = meter.CreateHistogram<double>(
-            "ambry.metadata.stall.duration", "s", "Time that changes waited because too many were not folded yet");
+            "ambry.metadata.stall.duration", "s", "Time that changes waited because too many were not flushed yet");
         _flushesDeferred = meter.CreateCounter<long>(
-            "ambry.metadata.fold.put_off", "{fold}", "Folds that found no room on the disk, or a damaged leaf");
+            "ambry.metadata.fold.put_off", "{fold}", "Flushes that found no room on the disk, or a damaged leaf");
         _leafReads = meter.CreateCounter<long>(
             "ambry.metadata.leaf.reads", "{leaf}", "Leaves that were not in memory and were read from a shard's file");
         _leaderChanges = meter.CreateCounter<long>(
             "ambry.metadata.leader.changes", "{change}", "Times that this member saw a shard get a leader");
         meter.CreateObservableUpDownCounter(
-            "ambry.metadata.memory", Memory, "By", "Changes that are not folded yet, and leaves kept in memory");
+            "ambry.metadata.memory", Memory, "By", "Changes that are not flushed yet, and leaves kept in memory");
         meter.CreateObservableUpDownCounter(
             "ambry.metadata.leading", () => Of(MetadataGauge.Leading).Sum(), "{shard}",
             "Shards that this member leads; over all members as many as there are shards");
         meter.CreateObservableUpDownCounter(
             "ambry.metadata.log.used", () => Of(MetadataGauge.LogBytes).Sum(), "By",
-            "Bytes of the node log; grows while a shard cannot fold");
+            "Bytes of the node log; grows while a shard cannot flush");
         meter.CreateObservableGauge(
             "ambry.metadata.replication.lag", () => Of(MetadataGauge.Lag).DefaultIfEmpty().Max(), "{entry}",
             "Decided entries that this member has not applied, in the shard where they are the most");

@@ -95,11 +95,11 @@ public abstract partial class ShardedMetadataStore
             // Another process may have been first: then this one comes behind it.
             if (put.Error is not (MetadataError.None or MetadataError.PreconditionFailed))
             {
-                throw new IOException($"The mapping's identity cannot be written: {put.Error}.");
+                throw new IOException($"The metadata store's identity cannot be written: {put.Error}.");
             }
         }
 
-        throw new IOException("Too many processes write the mapping's identity at once.");
+        throw new IOException("Too many processes write the metadata store's identity at once.");
     }
 
     /// <summary>The shard of a name; when its bucket is gone, and with it how many shards it had, all that it may

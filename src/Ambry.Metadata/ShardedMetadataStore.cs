@@ -79,7 +79,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
         var page = await shard.ReadAsync(query, token);
         return page.Error is MetadataError.None or MetadataError.NoSuchBucket
             ? page
-            : throw new IOException($"Shard {shard.Number} of the mapping cannot answer: {page.Error}.");
+            : throw new IOException($"Shard {shard.Number} of the metadata store cannot answer: {page.Error}.");
     }
 
     /// <summary>None when the bucket is there.</summary>

@@ -84,8 +84,8 @@ internal static partial class Log
     [LoggerMessage(
         4764,
         LogLevel.Warning,
-        "The certificate of {File} names no role: whoever has it may ask for everything. 'ambryctl cert node --role' "
-        + "makes one that does")]
+        "The certificate of {File} names no role: anybody who has it may ask for everything. 'ambryctl cert node "
+        + "--role' makes one that does")]
     public static partial void CertificateWithoutRole(ILogger logger, string file);
 
     [LoggerMessage(4757, LogLevel.Debug, "{Peer} took no stream")]

@@ -15,34 +15,34 @@ internal static partial class Log
     [LoggerMessage(
         6001,
         LogLevel.Warning,
-        "The blob {Blob} got no name and could not be deleted ({Error}); it is left for the orphan scan.")]
+        "The blob {Blob} got no name and could not be deleted ({Error}); it is left for the garbage scan.")]
     public static partial void BlobLeaked(ILogger logger, BlobId blob, RouterError error);
 
     [LoggerMessage(
         6002,
         LogLevel.Warning,
-        "A holder of the blob {Blob} could not be released ({Error}); it is left for the orphan scan.")]
+        "A reference of the blob {Blob} could not be released ({Error}); it is left for the garbage scan.")]
     public static partial void HolderLeaked(ILogger logger, BlobId blob, MetadataError error);
 
     [LoggerMessage(
         6003,
         LogLevel.Debug,
-        "The blob {Blob} could not be deleted yet ({Error}); it stays in the reclaim queue.")]
+        "The blob {Blob} could not be deleted yet ({Error}); it stays in the garbage queue.")]
     public static partial void CollectionDeferred(ILogger logger, BlobId blob, RouterError error);
 
     [LoggerMessage(
         6004,
         LogLevel.Error,
-        "The reclaim queue of the shard {Shard} is not worked off as it should; it is tried again.")]
+        "The garbage queue of the shard {Shard} is not worked off as it should; it is tried again.")]
     public static partial void CollectionFailed(ILogger logger, int shard, Exception fault);
 
-    [LoggerMessage(6005, LogLevel.Debug, "The reclaim queue of the shard {Shard} still fails.")]
+    [LoggerMessage(6005, LogLevel.Debug, "The garbage queue of the shard {Shard} still fails.")]
     public static partial void CollectionStillFails(ILogger logger, int shard, Exception fault);
 
     [LoggerMessage(
         6006,
         LogLevel.Warning,
-        "The blob {Blob} took longer than {Limit} to write; it is not named, for an orphan scan may take it.")]
+        "The blob {Blob} took longer than {Limit} to write; it is not named, for a garbage scan may take it.")]
     public static partial void PutTookTooLong(ILogger logger, BlobId blob, TimeSpan limit);
 
     [LoggerMessage(
@@ -61,15 +61,15 @@ internal static partial class Log
     [LoggerMessage(
         6101,
         LogLevel.Information,
-        "An orphan scan looked at {Examined} blobs: {Orphans} without a holder, {Deleted} deleted; complete: "
+        "A garbage scan looked at {Examined} blobs: {Orphans} without a reference, {Deleted} deleted; complete: "
         + "{Complete}.")]
     public static partial void GarbageScanned(
         ILogger logger, long examined, long orphans, long deleted, bool complete);
 
-    [LoggerMessage(6102, LogLevel.Debug, "The blob {Blob} of {CreatedAt} had no holder and is deleted.")]
+    [LoggerMessage(6102, LogLevel.Debug, "The blob {Blob} of {CreatedAt} had no reference and is deleted.")]
     public static partial void GarbageDeleted(ILogger logger, BlobId blob, DateTimeOffset createdAt);
 
-    [LoggerMessage(6103, LogLevel.Warning, "The blob {Blob} has no holder and could not be deleted: {Error}.")]
+    [LoggerMessage(6103, LogLevel.Warning, "The blob {Blob} has no reference and could not be deleted: {Error}.")]
     public static partial void GarbageNotDeleted(ILogger logger, BlobId blob, RouterError error);
 
     [LoggerMessage(6104, LogLevel.Information, "The blob {Blob} was held by a copy that never came to be; released.")]
@@ -91,7 +91,8 @@ internal static partial class Log
     [LoggerMessage(
         6110,
         LogLevel.Warning,
-        "The mapping was rebuilt from blobs: {Objects} objects in {Buckets} buckets; complete: {Complete}, {Error}.")]
+        "The metadata store was rebuilt from blobs: {Objects} objects in {Buckets} buckets; complete: {Complete}, "
+        + "{Error}.")]
     public static partial void MetadataRebuilt(
         ILogger logger, long objects, int buckets, bool complete, RebuildError error);
 
@@ -103,6 +104,6 @@ internal static partial class Log
     [LoggerMessage(
         6008,
         LogLevel.Debug,
-        "The mapping does not say which it is ({Reason}); what is written now is never taken for an orphan.")]
+        "The metadata store does not say which it is ({Reason}); what is written now is never taken for garbage.")]
     public static partial void MetadataUnknown(ILogger logger, string reason);
 }

@@ -28,13 +28,13 @@ public sealed class ObjectsMetrics
     {
         _meter = meter;
         _reclaimed = meter.CreateCounter<long>(
-            "ambry.objects.reclaim.items", "{item}", "Entries of the reclaim queues that were done, or put off");
+            "ambry.objects.reclaim.items", "{item}", "Entries of the garbage queues that were done, or deferred");
         _scanned = meter.CreateCounter<long>(
-            "ambry.objects.orphan_scan.blobs", "{blob}", "Blobs that orphan scans looked at, by what they are");
+            "ambry.objects.orphan_scan.blobs", "{blob}", "Blobs that garbage scans looked at, by what they are");
         _orphansDeleted = meter.CreateCounter<long>(
-            "ambry.objects.orphan_scan.deleted", "{blob}", "Blobs without a holder that orphan scans deleted");
+            "ambry.objects.orphan_scan.deleted", "{blob}", "Blobs without a reference that garbage scans deleted");
         _orphanBytes = meter.CreateCounter<long>(
-            "ambry.objects.orphan_scan.deleted.bytes", "By", "Content of blobs that orphan scans deleted");
+            "ambry.objects.orphan_scan.deleted.bytes", "By", "Content of blobs that garbage scans deleted");
         _verified = meter.CreateCounter<long>(
             "ambry.objects.verify.names", "{name}", "Names that were compared with their blobs, by what was found");
     }
@@ -56,7 +56,7 @@ public sealed class ObjectsMetrics
             () => queueLengths().Select((length, shard) => new Measurement<long>(
                 length, new KeyValuePair<string, object?>("shard", shard))),
             "{item}",
-            "Entries of a shard's reclaim queue that were seen and could not be done yet");
+            "Entries of a shard's garbage queue that were seen and could not be done yet");
     }
 
     internal void Reclaimed(bool isDone) => _reclaimed.Add(

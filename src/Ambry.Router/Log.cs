@@ -23,10 +23,12 @@ internal static partial class Log
     public static partial void WrongLength(
         ILogger logger, PartitionId partition, DataNodeId node, BlobId id, int actual, int expected);
 
-    [LoggerMessage(4010, LogLevel.Warning, "The queue of background deletes is full; {Id} is left to the orphan scan")]
+    [LoggerMessage(4010, LogLevel.Warning, "The queue of background deletes is full; {Id} is left to the garbage scan")]
     public static partial void BackgroundDeleteQueueFull(ILogger logger, BlobId id);
 
     [LoggerMessage(
-        4011, LogLevel.Warning, "Background delete of {Id} failed {Attempts} times ({Error}); left to the orphan scan")]
+        4011,
+        LogLevel.Warning,
+        "Background delete of {Id} failed {Attempts} times ({Error}); left to the garbage scan")]
     public static partial void BackgroundDeleteDropped(ILogger logger, BlobId id, int attempts, RouterError error);
 }

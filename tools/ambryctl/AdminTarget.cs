@@ -10,7 +10,7 @@ internal sealed class AdminTarget : IDisposable
 {
     public static readonly Option<string> Admin = new("--admin")
     {
-        Description = "The admin listener of any process that has, or asks, the mapping.",
+        Description = "The admin listener of any process that has, or asks, the metadata store.",
         HelpName = "HOST:PORT",
         DefaultValueFactory = _ => "127.0.0.1:9001",
     };

@@ -63,7 +63,7 @@ internal static class DumpCommand
     {
         var folder = new Argument<string>("FOLDER")
         {
-            Description = "A store, a log (the mapping's too), or the data folder of 'ambry dev'.",
+            Description = "A store, a log (the metadata store's too), or the data folder of 'ambry dev'.",
         };
         var command = new Command("log", "Print the records of a log in their order." + Beside)
         {

@@ -11,7 +11,7 @@ internal static class VerifyCommand
 {
     private static readonly Argument<string> Folder = new("FOLDER")
     {
-        Description = "A store, a log (the mapping's too), or the data folder of 'ambry dev'.",
+        Description = "A store, a log (the metadata store's too), or the data folder of 'ambry dev'.",
     };
 
     private static readonly Option<bool> Json = new("--json")

@@ -24,7 +24,7 @@ internal static class BackupRoute
             {
                 await call.LineAsync(
                     StatusCodes.Status503ServiceUnavailable,
-                    "the mapping has not answered yet, or there is none here");
+                    "the metadata store has not answered yet, or there is none here");
             }
             else if (Interlocked.Exchange(ref running, 1) != 0)
             {

@@ -24,7 +24,8 @@ internal static class BucketRoutes
     {
         if (metadataStore is null)
         {
-            await call.NotFoundAsync("no mapping here: it is starting, or this process neither has nor asks one");
+            await call.NotFoundAsync(
+                "no metadata store here: it is starting, or this process neither has nor asks one");
             return;
         }
 
@@ -79,7 +80,7 @@ internal static class BucketRoutes
                 StatusCodes.Status409Conflict, $"the settings of {name} are as long as they may be"),
             _ => call.LineAsync(
                 StatusCodes.Status503ServiceUnavailable,
-                $"the mapping cannot answer just now ({set.Error}); try again"),
+                $"the metadata store cannot answer just now ({set.Error}); try again"),
         });
     }
 

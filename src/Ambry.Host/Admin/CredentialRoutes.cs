@@ -37,7 +37,8 @@ internal static class CredentialRoutes
     {
         if (metadataStore() is not { } open)
         {
-            await call.NotFoundAsync("no mapping here: it is starting, or this process neither has nor asks one");
+            await call.NotFoundAsync(
+                "no metadata store here: it is starting, or this process neither has nor asks one");
             return;
         }
 

@@ -12,7 +12,7 @@ namespace Ambry.Host.Admin;
 /// </summary>
 internal static class MetadataRoutes
 {
-    private const string NotReplicated = "the mapping of this process has no members: it is not replicated";
+    private const string NotReplicated = "the metadata store of this process has no members: it is not replicated";
 
     /// <param name="store">Null until the mapping answers, and where there is none.</param>
     /// <param name="jobs">Null until the process is open.</param>
@@ -56,7 +56,8 @@ internal static class MetadataRoutes
         if (store is null)
         {
             await call.LineAsync(
-                StatusCodes.Status503ServiceUnavailable, "the mapping has not answered yet, or there is none here");
+                StatusCodes.Status503ServiceUnavailable,
+                "the metadata store has not answered yet, or there is none here");
         }
         else if (admin is not null)
         {

@@ -30,11 +30,11 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
 
         if (TryDecode(setting.Value) is not { } json)
         {
-            Log.MapRefused(logger, "The mapping", "it is not a map, or one of a newer release");
+            Log.MapRefused(logger, "The metadata store", "it is not a map, or one of a newer release");
             return;
         }
 
-        MapAnswer answer = await mapStore.OfferAsync(json, "The mapping", editedFrom: null, token);
+        MapAnswer answer = await mapStore.OfferAsync(json, "The metadata store", editedFrom: null, token);
         if (answer.Verdict == MapResult.Outdated)
         {
             await PublishAsync(setting.Version, token);
@@ -151,7 +151,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
                 Log.MapRefused(logger, "This process", "it is too long for a setting");
                 break;
             default:
-                throw new IOException($"the mapping does not take the cluster map: {put.Error}");
+                throw new IOException($"the metadata store does not take the cluster map: {put.Error}");
         }
     }
 
@@ -159,5 +159,5 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         MapResult.Unavailable,
         mapStore.Live.Current.Layout.Version,
         0,
-        [$"the mapping, where the map is kept, does not answer: {fault}"]);
+        [$"the metadata store, where the map is kept, does not answer: {fault}"]);
 }

@@ -291,7 +291,7 @@ internal sealed class ServerOptionsReader
         switch (metadataStore.Place)
         {
             case MetadataPlace.None when hasS3:
-                _file.AddFault(roles, $"the S3 gateway needs the mapping: add \"metadata\", or list {members}");
+                _file.AddFault(roles, $"the S3 gateway needs the metadata store: add \"metadata\", or list {members}");
                 break;
             case MetadataPlace.Local when !hasS3:
                 _file.AddFault(

@@ -13,15 +13,16 @@ internal static class ServerSettings
 {
     public static readonly SettingsKey<IReadOnlyList<NodeRole>> Roles = SettingsKeys.WordList<NodeRole>(
         "roles",
-        "What this process does: `data` holds replicas, `gateway` answers clients, `metadata` holds the mapping from "
-        + "names to blobs. A gateway with an S3 listener needs `metadata` beside it, or `metadata.members`.");
+        "What this process does: `data` holds replicas, `gateway` answers clients, `metadata` holds the metadata "
+        + "store from names to blobs. A gateway with an S3 listener needs `metadata` beside it, or "
+        + "`metadata.members`.");
 
     public static readonly SettingsKey<string> NodeHost = SettingsKeys.Text(
         "node.host",
         null,
         "as in the cluster map",
-        "Host that names this node: in the cluster map, and among the members of the mapping. Required for `data`, and "
-        + "for `metadata` with `metadata.members`.");
+        "Host that names this node: in the cluster map, and among the members of the metadata store. Required for "
+        + "`data`, and for `metadata` with `metadata.members`.");
 
     public static readonly SettingsKey<int> NodePort = SettingsKeys.Number(
         "node.port", null, 1, 65535, "Port that names this node, as `node.host` does. Required with it.");
@@ -38,7 +39,7 @@ internal static class ServerSettings
         "dataDir",
         null,
         "a folder; made when missing",
-        "Holds the kept cluster map, the mapping, and disks whose mount path is relative. Required.");
+        "Holds the kept cluster map, the metadata store, and disks whose mount path is relative. Required.");
 
     public static readonly SettingsKey<string> ClusterMap = SettingsKeys.Text(
         "clusterMap",
@@ -66,7 +67,7 @@ internal static class ServerSettings
         Range = $"`{AdminTokensReader.Form}` each",
         Meaning = "More tokens, each with what it may do: `metrics` reads `/metrics`, `read` all that holds no "
             + "secrets, `operate` does everything. A `file` has one a line, all of which are taken, and is read again "
-            + "when it changes. The log calls their holders by `name`.",
+            + "when it changes. The log calls their users by `name`.",
         Absent = [],
         Parse = AdminTokensReader.TryRead,
     };
@@ -85,7 +86,7 @@ internal static class ServerSettings
         "keyRing",
         null,
         "a file",
-        "Keys that seal the secrets of access keys in the mapping, the same for every process of a cluster: 64 "
+        "Keys that seal the secrets of access keys in the metadata store, the same for every process of a cluster: 64 "
         + "hexadecimal digits each, as `openssl rand -hex 32` makes; the first one seals, all open. A changed file is "
         + "taken over within seconds. The environment variable `AMBRY_KEY_RING` comes first, `keys` in `dataDir` "
         + "last.");
@@ -294,8 +295,9 @@ internal static class ServerSettings
         16,
         1,
         1024,
-        "Shards of the mapping; fixed when the mapping is made, the same in all its first members. More hold more "
-        + "objects, each costs a thread and some 13 MB of memory beside `metadata.cache`, once it was written to.");
+        "Shards of the metadata store; fixed when the metadata store is made, the same in all its first members. More "
+        + "hold more objects, each costs a thread and some 13 MB of memory beside `metadata.cache`, once it was "
+        + "written to.");
 
     public static readonly SettingsKey<int> MetadataBucketWidth = SettingsKeys.Number(
         "metadata.bucketWidth",
@@ -335,8 +337,8 @@ internal static class ServerSettings
         "1s",
         "1s",
         "30s",
-        "How long members of the mapping wait for a leader's word before they elect another one; the same in all of "
-        + "them and in gateways. Fail-over takes up to three times as long. More suits slow networks and busy "
+        "How long members of the metadata store wait for a leader's word before they elect another one; the same in "
+        + "all of them and in gateways. Fail-over takes up to three times as long. More suits slow networks and busy "
         + "machines.");
 
     public static readonly SettingsKey<IReadOnlyList<DataNodeId>> MetadataMembers = new()
@@ -344,11 +346,12 @@ internal static class ServerSettings
         Name = "metadata.members",
         Type = "list of nodes",
         Range = "`HOST:PORT` each, as `node.host` and `node.port` there",
-        Meaning = "Members of the replicated mapping. For a member that is new (`metadata` with `node`) these are the "
+        Meaning =
+            "Members of the replicated metadata store. For a member that is new (`metadata` with `node`) these are the "
             + "ones it begins with, itself among them, and an empty list makes it wait for `ambryctl mapping "
             + "add-member`; a member that has begun remembers. For other processes these are the members to ask first, "
             + "which name the others: a gateway without `metadata` needs some, a data node learns new cluster maps "
-            + "sooner. Left out beside `gateway` and `metadata`, the mapping has this process only.",
+            + "sooner. Left out beside `gateway` and `metadata`, the metadata store has this process only.",
         Parse = (JsonElement element, out IReadOnlyList<DataNodeId>? value, out string fault) =>
         {
             fault = "must be a list of different \"HOST:PORT\"";

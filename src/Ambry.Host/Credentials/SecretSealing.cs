@@ -48,7 +48,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
             }
         }
 
-        return SealReport.Refused("the mapping does not take every change just now; try again");
+        return SealReport.Refused("the metadata store does not take every change just now; try again");
     }
 
     /// <summary>Says that nothing of what was written before is left in files.</summary>

@@ -16,6 +16,7 @@ internal readonly record struct ServiceResult(string? Fault, bool IsTemporary = 
             MetadataError.None => Done,
             MetadataError.PreconditionFailed => new ServiceResult(taken),
             MetadataError.TooLarge => new ServiceResult("there are too many users and access keys"),
-            _ => new ServiceResult($"the mapping cannot answer just now ({error}); try again", IsTemporary: true),
+            _ =>
+                new ServiceResult($"the metadata store cannot answer just now ({error}); try again", IsTemporary: true),
         };
 }

@@ -54,7 +54,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
     public ConsistencyJobs Consistency { get; private set; } = null!;
 
     /// <summary>Why this store should not be sent requests, in one line; null when it should.</summary>
-    public string? Fault => _metadata.IsReady ? FaultOfReplicas() : "the mapping has stopped; the log says why";
+    public string? Fault => _metadata.IsReady ? FaultOfReplicas() : "the metadata store has stopped; the log says why";
 
     /// <summary>Why uploads are refused, in one line; null when they are not.</summary>
     public string? WriteFault => _router.WriteFault;

@@ -119,7 +119,7 @@ internal sealed class ConsistencyJobs(
         RebuildReport report = await rebuilder.RunAsync(options, token);
         if (report.Error == RebuildError.NotEmpty)
         {
-            throw new IOException("the mapping has buckets: it is not lost, and nothing was changed");
+            throw new IOException("the metadata store has buckets: it is not lost, and nothing was changed");
         }
 
         foreach (string line in RebuildText.Of(report))
@@ -137,10 +137,11 @@ internal sealed class ConsistencyJobs(
         return report switch
         {
             { Error: not RebuildError.None } => throw new IOException(
-                $"the mapping took no change ({report.Error}): empty it, and begin anew"),
+                $"the metadata store took no change ({report.Error}): empty it, and begin anew"),
             { IsComplete: false } => new JobResult(
-                IsClean: false, "not every replica was read: names may be missing; empty the mapping and begin anew"),
-            _ => new JobResult(IsClean: true, options.IsDryRun ? "a rehearsal" : "the mapping is made"),
+                IsClean: false,
+                "not every replica was read: names may be missing; empty the metadata store and begin anew"),
+            _ => new JobResult(IsClean: true, options.IsDryRun ? "a rehearsal" : "the metadata store is made"),
         };
     };
 

@@ -71,13 +71,14 @@ internal sealed class ProcessMetadata
         {
             if (Member is { IsReady: false })
             {
-                return "this member of the mapping has shards without a leader, or waits to be added; see "
+                return "this member of the metadata store has shards without a leader, or waits to be added; see "
                     + "'ambryctl mapping status'";
             }
 
             return _settings.Place switch
             {
-                MetadataPlace.Local when _local is { IsReady: false } => "the mapping has stopped; the log says why",
+                MetadataPlace.Local when _local is { IsReady: false } =>
+                    "the metadata store has stopped; the log says why",
                 MetadataPlace.Member or MetadataPlace.Client when _setup.NeedsStore => FaultOfCluster(),
                 _ => null,
             };
@@ -130,8 +131,8 @@ internal sealed class ProcessMetadata
 
     private string? FaultOfCluster() => _cluster switch
     {
-        null => "the mapping has not answered yet",
-        { IsReady: false } => "the mapping does not answer: shards have no leader, or no member can be reached",
+        null => "the metadata store has not answered yet",
+        { IsReady: false } => "the metadata store does not answer: shards have no leader, or no member can be reached",
         _ => null,
     };
 

@@ -29,7 +29,7 @@ internal static class RebuildText
             (bucket.ETagsComputed, "ETags were computed anew"),
             (bucket.ETagsUnknown, "ETags are made up, as the objects are too large to compute them"),
             (bucket.Unused.GetValueOrDefault(UnusedBlob.Unreadable), "blobs could not be read"),
-            (bucket.Unused.GetValueOrDefault(UnusedBlob.Refused), "names were refused by the mapping"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Refused), "names were refused by the metadata store"),
         ];
         foreach ((long count, string what) in losses)
         {

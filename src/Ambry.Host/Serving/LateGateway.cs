@@ -18,7 +18,7 @@ internal sealed class LateGateway : IAsyncDisposable
     private static readonly byte[] NotYet = Encoding.UTF8.GetBytes(
         """
         <?xml version="1.0" encoding="UTF-8"?>
-        <Error><Code>ServiceUnavailable</Code><Message>The mapping does not answer yet. Try again.</Message></Error>
+        <Error><Code>ServiceUnavailable</Code><Message>The metadata store is not ready. Try again.</Message></Error>
         """);
 
     private readonly CancellationTokenSource _stop = new();

@@ -20,7 +20,7 @@ internal static class PeerWarnings
         if (options.PeerListen is { IsLoopback: false } listen)
         {
             warnings.Add(
-                $"whoever reaches {listen.Host}:{listen.Port} can read and change everything: "
+                $"anybody who reaches {listen.Host}:{listen.Port} can read and change everything: "
                 + (options.ClusterSecret is null
                     ? "no cluster secret is set"
                     : $"{ServerSettings.ClusterSecretRequired.Name} is false"));

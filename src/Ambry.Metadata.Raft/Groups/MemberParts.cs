@@ -81,7 +81,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
         }
 
         _lock = _disk.TryLock($"{_folder}/lock")
-            ?? throw new IOException($"The mapping in {_folder} is in use by another process.");
+            ?? throw new IOException($"The metadata store in {_folder} is in use by another process.");
         int shardCount = await MetadataManifest.ReadOrCreateAsync(_disk, _folder, setup.Options.ShardCount, token)
             .ConfigureAwait(false);
         _log = await AppendLog.OpenAsync(
@@ -110,8 +110,8 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
         if (setup.FirstMembers.Count != 1 || setup.FirstMembers[0] != setup.Self)
         {
             throw new IOException(
-                $"The mapping in {_folder} is a single process's: it becomes the first member alone, with itself as "
-                    + "the "
+                $"The metadata store in {_folder} is a single process's: it becomes the first member alone, with "
+                    + "itself as the "
                 + "only one of the first members; the others are added to it then.");
         }
     }
@@ -136,7 +136,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
             if (ends[i] < Logs.LastBatches[i])
             {
                 throw new IOException(
-                    $"Shard {i} in {_folder} could not be folded up to index {Logs.LastBatches[i]}: it cannot become "
+                    $"Shard {i} in {_folder} could not be flushed up to index {Logs.LastBatches[i]}: it cannot become "
                     + "one of several until there is room for that.");
             }
         }

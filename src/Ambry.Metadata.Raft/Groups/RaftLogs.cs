@@ -92,7 +92,7 @@ internal sealed partial class RaftLogs
 
     /// <exception cref="InvalidOperationException">The log is a single member's as yet.</exception>
     public IRaftLog For(int shard) => _needsMigration
-        ? throw new InvalidOperationException("The node log is a single member's and has to be adopted first.")
+        ? throw new InvalidOperationException("The node log is a single member's and has to be migrated to Raft first.")
         : _groups[shard];
 
     /// <summary>

@@ -21,7 +21,7 @@ internal static class ClusterOpening
             if (elapsed >= setup.OpenTimeout)
             {
                 throw new IOException(
-                    $"The mapping could not be opened within {setup.OpenTimeout.TotalSeconds:0} s: {reason}. "
+                    $"The metadata store could not be opened within {setup.OpenTimeout.TotalSeconds:0} s: {reason}. "
                     + $"Asked: {members}.");
             }
 

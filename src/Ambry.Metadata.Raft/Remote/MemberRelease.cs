@@ -36,7 +36,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
         var page = await system.ReadAsync(query, token).ConfigureAwait(false);
         if (page.Error != MetadataError.None)
         {
-            return $"The mapping cannot say just now whether {newcomer} knows its commands: try again.";
+            return $"The metadata store cannot say just now whether {newcomer} knows its commands: try again.";
         }
 
         return page.Rows.Count > 0 && await LevelOfAsync(newcomer, token).ConfigureAwait(false) < CommandLevel.Newest
@@ -45,7 +45,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
     }
 
     public static string TooOld(DataNodeId newcomer) =>
-        $"{newcomer} does not answer, or runs a release that is too old for this mapping: upgrade it first.";
+        $"{newcomer} does not answer, or runs a release that is too old for this metadata store: upgrade it first.";
 
     /// <summary>A removed member may still be configured, and believe that it has a part.</summary>
     private IEnumerable<MetadataShardStatus> ShardsByTheirLeaders() => caller.Directory.Members

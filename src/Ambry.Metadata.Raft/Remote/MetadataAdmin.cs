@@ -168,7 +168,7 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
             {
                 return isThere
                     ? $"Shard {request.Shard}: {error}."
-                    : $"{request.Member} does not answer as a member of a mapping.";
+                    : $"{request.Member} does not answer as a member of a metadata store.";
             }
 
             await Task.Delay(caller.Limits.PauseMax, caller.Time, token).ConfigureAwait(false);

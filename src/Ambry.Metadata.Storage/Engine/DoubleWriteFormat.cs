@@ -87,7 +87,7 @@ internal static class DoubleWriteFormat
         var count = BinaryPrimitives.ReadInt64LittleEndian(header.AsSpan(8));
         if (count is < 0 or > int.MaxValue / TableRowBytes)
         {
-            throw new CorruptRecordException($"The redo file claims {count} pages.");
+            throw new CorruptRecordException($"The double-write journal claims {count} pages.");
         }
 
         var tableChecksum = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(16));
@@ -107,7 +107,7 @@ internal static class DoubleWriteFormat
         var read = await journal.ReadAsync(SlotOffset(slot), destination, token).ConfigureAwait(false);
         if (read != PageBytes || ChecksumOf(expected.Page, destination.Span) != expected.Checksum)
         {
-            throw new CorruptRecordException($"Slot {slot} of the redo file fails its checksum.");
+            throw new CorruptRecordException($"Slot {slot} of the double-write journal fails its checksum.");
         }
     }
 
@@ -148,7 +148,7 @@ internal static class DoubleWriteFormat
         var read = await journal.ReadAsync(SlotOffset(count), table, token).ConfigureAwait(false);
         if (read != table.Length || Crc32C.Compute(table) != checksum)
         {
-            throw new CorruptRecordException("The table of the redo file fails its checksum.");
+            throw new CorruptRecordException("The table of the double-write journal fails its checksum.");
         }
 
         var slots = new List<JournalSlot>(count);

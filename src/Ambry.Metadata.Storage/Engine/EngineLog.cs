@@ -17,7 +17,7 @@ internal static partial class EngineLog
     [LoggerMessage(5003, LogLevel.Error, "Shard {Shard}: stopped by a fault that reopening does not cure.")]
     public static partial void Failed(ILogger logger, string shard, Exception fault);
 
-    [LoggerMessage(5004, LogLevel.Debug, "Shard {Shard}: folded to index {Index}, {Changes} changes.")]
+    [LoggerMessage(5004, LogLevel.Debug, "Shard {Shard}: flushed to index {Index}, {Changes} changes.")]
     public static partial void Flushed(ILogger logger, string shard, long index, int changes);
 
     [LoggerMessage(5005, LogLevel.Warning, "Shard {Shard}: closing LiteDB reported a fault.")]
@@ -26,10 +26,10 @@ internal static partial class EngineLog
     [LoggerMessage(
         5007,
         LogLevel.Error,
-        "Shard {Shard}: cannot fold for now; changes stay in memory and in the log, and it is tried again.")]
+        "Shard {Shard}: cannot flush for now; changes stay in memory and in the log, and it is tried again.")]
     public static partial void FlushDeferred(ILogger logger, string shard, Exception fault);
 
-    [LoggerMessage(5008, LogLevel.Information, "Shard {Shard}: folding again, up to index {Index}.")]
+    [LoggerMessage(5008, LogLevel.Information, "Shard {Shard}: flushing again, up to index {Index}.")]
     public static partial void FlushResumed(ILogger logger, string shard, long index);
 
     [LoggerMessage(
@@ -39,6 +39,6 @@ internal static partial class EngineLog
         + "no changes, and reads of the damaged part fail. Restore the shard from a snapshot or a peer.")]
     public static partial void OpenedDamaged(ILogger logger, string shard, long oldestIndex);
 
-    [LoggerMessage(5006, LogLevel.Warning, "Shard {Shard}: could not fold before closing; the log will be replayed.")]
+    [LoggerMessage(5006, LogLevel.Warning, "Shard {Shard}: could not flush before closing; the log will be replayed.")]
     public static partial void CloseWithoutFlushing(ILogger logger, string shard, Exception fault);
 }

@@ -222,7 +222,7 @@ internal sealed class ShardFlusher(
         catch (Exception fault)
         {
             // As an IOException, the fault makes Recover fail the shard instead of reopening LiteDB.
-            throw new IOException("The commit of a fold failed.", fault);
+            throw new IOException("The commit of a flush failed.", fault);
         }
     }
 
@@ -233,7 +233,7 @@ internal sealed class ShardFlusher(
     private void BackOff(Exception fault)
     {
         bool isFull = IsFull(fault);
-        string message = $"Shard {files.Name} cannot fold: {fault.Message}";
+        string message = $"Shard {files.Name} cannot flush: {fault.Message}";
         Exception answer = isFull ? new DiskFullException(message, fault) : new CorruptRecordException(message);
         memtables.BackOff(answer, onPaused: isNew =>
         {

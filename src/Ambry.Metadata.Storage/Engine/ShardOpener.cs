@@ -106,7 +106,7 @@ internal static class ShardOpener
 
         string message = $"{files.Name} is damaged or lost: it holds index {flushedIndex}, and the log begins at "
             + $"{oldestReplayableIndex}, too late to make up for that. Nothing was removed. Copy the folder, then "
-            + "restore a backup of the mapping, or make it anew (docs/operations/backup.md).";
+            + "restore a backup of the metadata store, or make it anew (docs/operations/backup.md).";
         throw damage is null ? new MetadataLostException(message) : new MetadataLostException(message, damage);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
         await FillAsync(magic, token).ConfigureAwait(false);
         if (!magic.AsSpan().SequenceEqual(BackupFormat.Magic))
         {
-            throw new CorruptRecordException("It is not a backup of a mapping.");
+            throw new CorruptRecordException("It is not a backup of a metadata store.");
         }
 
         _digest.AppendData(magic);
@@ -97,7 +97,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
         var reader = new RecordReader(payload);
         int shard = reader.Count(ushort.MaxValue);
         var items = SnapshotItems.Read(ref reader);
-        Require(reader.AtEnd, "has a frame of holders that does not decode");
+        Require(reader.AtEnd, "has a frame of references that does not decode");
         return (shard, items);
     }
 

@@ -44,7 +44,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
             if (item.Key.Length <= BlobId.EncodedLength || !BlobId.TryRead(item.Key.Span[1..], out var blob)
                 || !Tables.Contains(item.Key.Span[0]))
             {
-                throw new CorruptRecordException("The backup has a holder that does not decode.");
+                throw new CorruptRecordException("The backup has a reference that does not decode.");
             }
 
             if (await context.Writes.GetAsync(item.Key, token).ConfigureAwait(false) is not null)
@@ -94,7 +94,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         var outcome = await SettingCommands.ApplyAsync(context, put, token).ConfigureAwait(false);
         if (outcome.Error != MetadataError.None)
         {
-            throw new IOException($"That the backup lacks holders cannot be noted: {outcome.Error}.");
+            throw new IOException($"That the backup lacks references cannot be noted: {outcome.Error}.");
         }
 
         await ApplyAsync(shards[0], context, token).ConfigureAwait(false);
@@ -133,7 +133,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         var refusal = await shard.WaitForRoomAsync(token).ConfigureAwait(false);
         if (refusal != MetadataError.None)
         {
-            throw new IOException($"The holders of blobs cannot be written: {refusal}.");
+            throw new IOException($"The references of blobs cannot be written: {refusal}.");
         }
 
         shard.Apply(++Index, context.Writes.Changes);

@@ -29,8 +29,8 @@ internal sealed class RestoreRun(
         if (options.ShardCount is { } wanted && wanted != header.ShardCount)
         {
             throw new MetadataRestoreException(
-                $"The backup has {header.ShardCount} shards and the mapping {wanted}: keys were placed by that number, "
-                + "restore it into a mapping with as many.");
+                $"The backup has {header.ShardCount} shards and the metadata store {wanted}: keys were placed by that "
+                + "number, restore it into a metadata store with as many.");
         }
 
         try
@@ -96,7 +96,7 @@ internal sealed class RestoreRun(
         var (shard, index) = BackupReader.DecodeShard(payload);
         Require(shard < shardCount && !_indexes.ContainsKey(shard), "has a shard that it should not have");
         Require(_import is null || shard == _shard, "has its shards in each other");
-        Require(_restored is null, "has a shard behind its holders");
+        Require(_restored is null, "has a shard behind its references");
         await DropImportAsync().ConfigureAwait(false);
         (_shard, _index, _itemsOfShard) = (shard, index, 0);
         _import = await ShardImport.BeginAsync(
@@ -142,7 +142,7 @@ internal sealed class RestoreRun(
     private async ValueTask AddReferencesAsync(byte[] payload, int shardCount, CancellationToken token)
     {
         var (shard, items) = BackupReader.DecodeReferences(payload);
-        Require(shard < shardCount, "has holders of a shard that it should not have");
+        Require(shard < shardCount, "has references of a shard that it should not have");
         var restored = await OpenRestoredAsync(shardCount, token).ConfigureAwait(false);
         await restored.ReferenceIds.AddAsync(shard, items, token).ConfigureAwait(false);
     }

@@ -88,7 +88,7 @@ internal static class HoldQueries
     private static BlobId? ReadOwningKey(ShardItem item) =>
         BlobId.TryRead(item.Key.Span[^BlobId.EncodedLength..], out var blob)
             ? blob
-            : throw new CorruptRecordException("A key of a holder set's home holds no blob.");
+            : throw new CorruptRecordException("A key of a reference set's owning key holds no blob.");
 
     private sealed record Phase(
         HoldKind Kind, ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> To, Func<ShardItem, BlobId?> Read);

@@ -58,7 +58,7 @@ internal static class MetadataIdentityRecord
 
         return reader.AtEnd
             ? new KnownIds(bornAt, ids)
-            : throw new CorruptRecordException("The mapping's identity does not decode.");
+            : throw new CorruptRecordException("The metadata store's identity does not decode.");
     }
 
     /// <summary>The same item, but for the identity: that becomes empty, of the version it had.</summary>

@@ -123,7 +123,7 @@ internal static class StateKeys
     public static ReferenceKey ReadReference(ReadOnlySpan<byte> stateKey) =>
         stateKey.Length == 1 + BlobId.EncodedLength + 16 && BlobId.TryRead(stateKey[1..^16], out var blob)
             ? new ReferenceKey(blob, new Guid(stateKey[^16..], bigEndian: true))
-            : throw new Ambry.Log.CorruptRecordException("A key of a holder does not decode.");
+            : throw new Ambry.Log.CorruptRecordException("A key of a reference does not decode.");
 
     public static byte[] ReferencePrefix(BlobId blob) => ReferenceId(blob, Guid.Empty)[..^16];
 

@@ -27,7 +27,7 @@ internal static class StoredValues
     public static GarbageItem Garbage(ShardRow row, int shard) =>
         GarbageCodec.TryDecode(row.Value!.Value.Span, shard, StateKeys.GarbageSequence(row.Key.Span), out var garbage)
             ? garbage
-            : throw Corrupt("reclaim item");
+            : throw Corrupt("garbage item");
 
     public static ulong Counter(ReadOnlyMemory<byte> bytes) =>
         bytes.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(bytes.Span) : throw Corrupt("counter");

@@ -95,7 +95,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
 
         return Crc32C.Compute(content) == head.Checksum
             ? new PeerAnswer(PeerError.None, new MetadataBody(content))
-            : throw new ProtocolException("An answer of the mapping was damaged on its way.");
+            : throw new ProtocolException("An answer of the metadata store was damaged on its way.");
     }
 
     private async ValueTask<PeerAnswer> ReadFetchAsync(

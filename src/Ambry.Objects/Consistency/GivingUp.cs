@@ -30,14 +30,14 @@ internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity iden
         if (isRebuilt)
         {
             throw new IOException(
-                "the mapping was made anew out of blobs, or restored from a backup of the first format: what has no "
-                + "name may still be needed, and nothing is given up");
+                "the metadata store was made anew out of blobs, or restored from a backup of the first format: what "
+                + "has no name may still be needed, and nothing is given up");
         }
 
         if (now - identity.BornAt < _ageMin)
         {
             throw new IOException(FormattableString.Invariant(
-                $"the mapping was restored at {identity.BornAt:u}: what was written before can be given up ")
+                $"the metadata store was restored at {identity.BornAt:u}: what was written before can be given up ")
                 + FormattableString.Invariant($"from {identity.BornAt + _ageMin:u} on"));
         }
     }
@@ -64,8 +64,8 @@ internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity iden
             if (generation.LastAt - options.ClockSkewMax >= identity.BornAt)
             {
                 throw new IOException(FormattableString.Invariant(
-                    $"generation {id} wrote at {generation.LastAt:u}, after this mapping was restored: it is another ")
-                    + "mapping's, or a gateway's that ran on meanwhile; restart that one");
+                    $"generation {id} wrote at {generation.LastAt:u}, after this metadata store was restored: it is ")
+                    + "another metadata store's, or a gateway's that ran on meanwhile; restart that one");
             }
         }
     }

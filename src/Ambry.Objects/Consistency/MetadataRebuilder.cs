@@ -120,7 +120,7 @@ public sealed class MetadataRebuilder
                 : MetadataError.None;
             if (error != MetadataError.None)
             {
-                throw new IOException($"A lent blob could not get its holder back: {error}.");
+                throw new IOException($"A shared blob could not get its reference back: {error}.");
             }
         }
 

@@ -46,7 +46,7 @@ public sealed class ConsistencyJobsTests
 
         (await RunAsync(ambry, "rebuild?dryRun=true")).ShouldBe(("done", "a rehearsal"));
         (await client.SendAsync("HEAD", "/first/small")).Status.ShouldBe(404);
-        (await RunAsync(ambry, "rebuild")).ShouldBe(("done", "the mapping is made"));
+        (await RunAsync(ambry, "rebuild")).ShouldBe(("done", "the metadata store is made"));
 
         (await HeadsAsync(client, own)).ShouldBe(before);
         (await client.SendAsync("GET", "/first/large")).Body.ShouldBe(Large);

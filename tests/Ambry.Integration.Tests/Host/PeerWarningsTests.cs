@@ -22,7 +22,7 @@ public sealed class PeerWarningsTests
 
         warnings.ShouldBe(told is null
             ? []
-            : [$"whoever reaches {told} can read and change everything: no cluster secret is set"]);
+            : [$"anybody who reaches {told} can read and change everything: no cluster secret is set"]);
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class PeerWarningsTests
 
         PeerWarnings.Of(Read(node, Offered), Others).ShouldBe(
         [
-            "whoever reaches 10.0.0.1:6001 can read and change everything: clusterSecret.required is false",
+            "anybody who reaches 10.0.0.1:6001 can read and change everything: clusterSecret.required is false",
             "processes at 10.0.0.2, 10.0.0.9 do not prove to have the cluster secret",
         ]);
         PeerWarnings.Of(Read(node, """ "clusterSecret": {"file": "/s"}"""), []).ShouldBeEmpty();

@@ -59,7 +59,7 @@ public sealed class ControlMetadataTests : IAsyncDisposable
         ControlRun run = await RunAsync(_ => ("200 OK", body), "status");
 
         run.ExitCode.ShouldBe(1);
-        run.Error.ShouldContain("its answer is no status of a mapping");
+        run.Error.ShouldContain("its answer is no status of a metadata store");
     }
 
     [Theory]

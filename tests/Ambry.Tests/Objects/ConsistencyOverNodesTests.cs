@@ -74,7 +74,7 @@ public sealed class ConsistencyOverNodesTests
 
         (await second.VerifyAsync()).FaultCount.ShouldBe(0);
         (await second.Store.FindObjectAsync(Path("gone"), default)).Error.ShouldBe(ObjectError.NoSuchKey);
-        (await second.ScanAsync()).Deleted.Blobs.ShouldBe(0, "all of it is of another mapping");
+        (await second.ScanAsync()).Deleted.Blobs.ShouldBe(0, "all of it is of another metadata store");
     }
 
     private static ObjectPath Path(string key) => new(Bucket, Encoding.UTF8.GetBytes(key));

@@ -52,7 +52,7 @@ public sealed class GivingUpTests
         await world.PutWellAsync("late", Small);
         world.Age();
 
-        (await RefusalAsync(world, former)).ShouldContain("after this mapping was restored");
+        (await RefusalAsync(world, former)).ShouldContain("after this metadata store was restored");
         world.LiveBlobs.Count.ShouldBe(2);
     }
 

@@ -140,7 +140,7 @@ public sealed class MetadataVerifierTests
     private static BlobId BlobOf(ObjectsWorld world, string key)
     {
         var found = world.Store.FindObjectAsync(Path(key), default);
-        found.IsCompleted.ShouldBeTrue("the mapping in memory does not wait");
+        found.IsCompleted.ShouldBeTrue("the metadata store in memory does not wait");
         return found.AsTask().GetAwaiter().GetResult().Value!.Entry.Handle.Id;
     }
 

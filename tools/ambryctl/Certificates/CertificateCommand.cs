@@ -44,7 +44,7 @@ internal static class CertificateCommand
     private static readonly Option<string[]> Roles = new("--role")
     {
         Description = $"What the node is: {string.Join(", ", PeerRoleNames.Words)}; may be given more than once. "
-            + "Whoever has the certificate may ask for what its roles need; without any, for everything.",
+            + "Anybody who has the certificate may ask for what its roles need; without any, for everything.",
         HelpName = "ROLE",
         AllowMultipleArgumentsPerToken = true,
     };

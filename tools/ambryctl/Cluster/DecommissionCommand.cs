@@ -32,8 +32,8 @@ internal static class DecommissionCommand
             "decommission",
             "Move every replica of a node to others and take it out of the map. In stages: new replicas are added and "
             + "catch up, the old ones stop taking writes, are drained, and go. It waits for each, says how far it is, "
-            + "and may be interrupted and run again. A node that is a member of the mapping is refused until another "
-            + "has taken its place there.")
+            + "and may be interrupted and run again. A node that is a member of the metadata store is refused until "
+            + "another has taken its place there.")
         {
             ClusterOptions.Node, ClusterOptions.Map, ClusterOptions.Admin, ClusterOptions.Token, Plan, Gone, Keep,
         };

@@ -52,15 +52,15 @@ internal static class MetadataHolds
     public static string? NextStep(DataNodeId node, MetadataHold hold) => hold switch
     {
         MetadataHold.Member =>
-            $"{node} is also a member of the mapping, and must not be stopped as one: add another member first "
+            $"{node} is also a member of the metadata store, and must not be stopped as one: add another member first "
             + "('ambryctl mapping add-member'), so that there are as many as before, then run "
             + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
         MetadataHold.Alone =>
-            $"{node} also holds the mapping, and nobody else does: give it more members first "
+            $"{node} also holds the metadata store, and nobody else does: give it more members first "
             + "(docs/operations/metadata.md), then run "
             + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
         MetadataHold.Unknown =>
-            $"no node says whether {node} is also a member of the mapping: before it is stopped, look with "
+            $"no node says whether {node} is also a member of the metadata store: before it is stopped, look with "
             + "'ambryctl mapping status', through a gateway",
         _ => null,
     };

@@ -18,7 +18,7 @@ internal static class JobVerbs
 
     private static readonly Option<bool> Delete = new("--delete")
     {
-        Description = "Delete the orphans that are old enough; without it they are only told.",
+        Description = "Delete unreferenced blobs that are old enough; without it they are only reported.",
     };
 
     private static readonly Option<string> Age = new("--min-age")
@@ -29,7 +29,8 @@ internal static class JobVerbs
 
     private static readonly Option<string[]> GiveUp = new("--give-up")
     {
-        Description = "Take for orphans too what a generation wrote before the mapping was restored, and no name has: "
+        Description =
+            "Treat as garbage also what a generation wrote before the metadata store was restored, and no name has: "
             + "it may be all that is left of newer objects. Without it the verb names the generations.",
         HelpName = "GENERATION",
         AllowMultipleArgumentsPerToken = true,
@@ -51,7 +52,7 @@ internal static class JobVerbs
             io,
             "add-member",
             "Make a process that waits to be added a member of every shard. It gets what the others have first; the "
-            + "verb ends when it is level and counts.",
+            + "verb ends when it is in sync and counts.",
             (parsed, faults) => $"/mapping/members/{NodeOf(parsed, faults)}/add",
             Node);
         yield return Verb(
@@ -83,7 +84,7 @@ internal static class JobVerbs
         yield return Verb(
             io,
             "rebuild",
-            "Make names anew from what the blobs say of themselves, into a mapping that begins empty; "
+            "Make names anew from what the blobs say of themselves, into a metadata store that begins empty; "
             + "one that has buckets is left alone.",
             RebuildPath,
             Yes);
@@ -93,7 +94,7 @@ internal static class JobVerbs
     {
         if (!parsed.GetValue(Yes))
         {
-            faults.Add("rebuild writes names into the mapping; say --yes if that is meant.");
+            faults.Add("rebuild writes names into the metadata store; say --yes if that is meant.");
         }
 
         return "/mapping/rebuild";

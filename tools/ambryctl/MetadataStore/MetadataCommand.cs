@@ -9,9 +9,9 @@ internal static class MetadataCommand
     {
         var command = new Command(
             "mapping",
-            "The mapping from names to blobs: how its members are, who they are, its backups, and whether it fits what "
-            + "the data nodes hold. Long ones run in the process that is asked and are looked at from here; Ctrl-C "
-            + "leaves them running.")
+            "The metadata store from names to blobs: how its members are, who they are, its backups, and whether it "
+            + "fits what the data nodes hold. Long ones run in the process that is asked and are looked at from here; "
+            + "Ctrl-C leaves them running.")
         {
             StatusCommand.Create(io), BackupCommand.Create(io), JobCommand.Create(io),
         };

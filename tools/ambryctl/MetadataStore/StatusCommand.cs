@@ -38,7 +38,7 @@ internal static class StatusCommand
 
         if (MetadataReport.TryParse(body) is not { } report)
         {
-            await target.FailAsync("its answer is no status of a mapping");
+            await target.FailAsync("its answer is no status of a metadata store");
             return ControlLine.Failed;
         }
 

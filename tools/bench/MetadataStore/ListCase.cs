@@ -25,7 +25,7 @@ internal sealed class ListCase(string name, Func<MetadataContext, long[]> sizes)
                 long start = context.Time.GetTimestamp();
                 await MetadataLoad.BulkAsync(member, bucket, keys, token);
                 double seconds = context.Time.GetElapsedTime(start).TotalSeconds;
-                context.Report.Add(Name, $"{keys:N0} names loaded in order, folded", "/s", [keys / seconds]);
+                context.Report.Add(Name, $"{keys:N0} names loaded in order, flushed", "/s", [keys / seconds]);
                 context.Report.Add(
                     Name, $"{keys:N0} names, on disk a name", "B", [SingleMember.ShardBytes(folder) / (double)keys]);
                 await MeasureAsync(context, member.Store, bucket, keys, token);

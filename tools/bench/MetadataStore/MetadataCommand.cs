@@ -24,13 +24,13 @@ internal static class MetadataCommand
 
     private static readonly Option<int> Keys = new("--keys")
     {
-        Description = "Names in the mapping; list-large has ten times as many.",
+        Description = "Names in the metadata store; list-large has ten times as many.",
         DefaultValueFactory = _ => 1_000_000,
     };
 
     private static readonly Option<int> Shards = new("--shards")
     {
-        Description = "Shards of the mapping.",
+        Description = "Shards of the metadata store.",
         DefaultValueFactory = _ => 4,
     };
 
@@ -41,7 +41,7 @@ internal static class MetadataCommand
 
     public static Command Create()
     {
-        var command = new Command("mapping", "The mapping of names alone: figures, targets, met or not.")
+        var command = new Command("mapping", "The metadata store of names alone: figures, targets, met or not.")
         {
             Dir, Quick, Only, Rounds, Keys, Shards, Json,
         };

@@ -93,7 +93,7 @@ internal sealed class SteadyCase : IS3Case
         report.Add(Name, "requests that failed", "", [result.Errors], Target.Below(1));
         report.Add(Name, "compactions meanwhile", "", [watch.Count(c => c.Compactions)], Target.Above(1));
         report.Add(Name, "given back by them", "MiB", [watch.Count(c => c.ReclaimedMebibytes)]);
-        report.Add(Name, "folds of the mapping meanwhile", "", [watch.Count(c => c.Flushes)], Target.Above(1));
+        report.Add(Name, "flushes of the metadata store meanwhile", "", [watch.Count(c => c.Flushes)], Target.Above(1));
 
         // The first quarter still fills caches; from the second on nothing may grow.
         for (int quarter = 0; quarter < SteadyWatch.Quarters; quarter++)

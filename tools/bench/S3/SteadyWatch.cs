@@ -94,6 +94,6 @@ internal sealed class SteadyWatch(SingleNode node, string folder, TimeSpan lengt
     {
         public override string ToString() =>
             $"{At.TotalSeconds:F0} s: {Counters.Requests:N0} requests, {Resident:N0} MiB resident, {Disk:N0} MiB on "
-            + $"disk, {Counters.Compactions:N0} compactions, {Counters.Flushes:N0} folds";
+            + $"disk, {Counters.Compactions:N0} compactions, {Counters.Flushes:N0} flushes";
     }
 }

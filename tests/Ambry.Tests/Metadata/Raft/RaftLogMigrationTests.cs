@@ -133,8 +133,8 @@ public sealed class RaftLogMigrationTests
         var refused = await Should.ThrowAsync<IOException>(() => OpenStoreAsync(options));
 
         refused.Message.ShouldBe(
-            "The mapping in meta belongs to a member of a metadata group now and cannot be opened by a process alone: "
-            + "start it as that member.");
+            "The metadata store in meta belongs to a member of a metadata group now and cannot be opened by a process "
+            + "alone: start it as that member.");
         await using var again = await RaftLogNode.OpenAsync(_disk);
         again.Groups.NeedsMigration.ShouldBeFalse();
     }

@@ -44,7 +44,8 @@ public sealed class MetadataRestoreTests(ITestOutputHelper output)
     public async Task Other_files_other_formats_and_what_goes_on_behind_the_end_are_refused()
     {
         byte[] backup = await SmallAsync();
-        (await ShouldRefuseAsync([.. new byte[100]], "zeros")).ShouldStartWith("It is not a backup of a mapping.");
+        (await ShouldRefuseAsync([.. new byte[100]], "zeros"))
+            .ShouldStartWith("It is not a backup of a metadata store.");
         (await ShouldRefuseAsync([], "empty")).ShouldStartWith("The backup is cut off.");
         (await ShouldRefuseAsync([.. backup, 0], "longer")).ShouldStartWith("The backup goes on behind its end.");
 
@@ -96,7 +97,7 @@ public sealed class MetadataRestoreTests(ITestOutputHelper output)
         var disk = new SimDisk();
         var refused = await Should.ThrowAsync<MetadataRestoreException>(
             async () => await BackupTesting.RestoreAsync(disk, backup, shards: 3));
-        refused.Message.ShouldContain("The backup has 2 shards and the mapping 3");
+        refused.Message.ShouldContain("The backup has 2 shards and the metadata store 3");
 
         List<string> rows;
         await using (var store = await BackupTesting.OpenAsync(disk, 2))
