@@ -1,29 +1,29 @@
 namespace Ambry.Access;
 
-/// <summary>Which rule decided.</summary>
+/// <summary>The rule that decided an access request.</summary>
 public enum AccessReason
 {
     /// <summary>No rule allows it.</summary>
     None,
 
-    /// <summary>The root account may do everything with what is stored.</summary>
+    /// <summary>The root account has full access to all stored data.</summary>
     Root,
 
-    /// <summary>The bucket is the principal's own.</summary>
+    /// <summary>The principal owns the bucket.</summary>
     Owner,
 
     /// <summary>
-    /// Nobody's: a bucket that is to be made, the list of one's own, or a name behind which there is nothing.
+    /// The resource has no owner: a bucket to be created, the caller's bucket list, or a nonexistent bucket.
     /// </summary>
     Unowned,
 
-    /// <summary>Operators run the store.</summary>
+    /// <summary>The operator's right covers the action.</summary>
     Operator,
 
-    /// <summary>Everybody may: it tells nothing of what is stored.</summary>
+    /// <summary>The action is public: it reveals nothing about stored data.</summary>
     Public,
 
-    /// <summary>A service reaches all blobs of the handle API.</summary>
+    /// <summary>A service has access to all blobs of the handle API.</summary>
     Service,
 
     /// <summary>A service signed a URL for it.</summary>

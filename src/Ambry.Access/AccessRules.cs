@@ -1,10 +1,10 @@
 namespace Ambry.Access;
 
 /// <summary>
-/// The one place that decides who may do what: each account everything in the buckets of its own and nothing in
-/// others', the root account everything everywhere, operators what their right says and nothing of what is stored,
-/// services everything with the blobs of the handle API, and strangers nothing but to ask for health. Anybody who has
-/// proved an account may make buckets and list those of its own. Pure: equal questions have equal answers. Stateless.
+/// Makes every authorization decision. An account has full access to its own buckets and none to others; it may also
+/// create buckets and list its own. The root account has full access to all buckets. Operators get the actions of their
+/// right and no access to stored data. Services have full access to the blobs of the handle API. Anonymous callers may
+/// only check health. Pure and stateless.
 /// </summary>
 public static class AccessRules
 {

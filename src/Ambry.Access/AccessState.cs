@@ -1,9 +1,9 @@
 namespace Ambry.Access;
 
-/// <summary>What decides besides the request: the same for all, and replaced as a whole. Immutable.</summary>
-/// <param name="RootAccount">Who reaches every bucket; null where there are none.</param>
+/// <summary>Authorization state shared by all requests and replaced as a whole. Immutable.</summary>
+/// <param name="RootAccount">The account with access to every bucket; null where there are no buckets.</param>
 public sealed record AccessState(string? RootAccount)
 {
-    /// <summary>For whoever has no buckets.</summary>
+    /// <summary>The state for components that have no buckets.</summary>
     public static readonly AccessState Empty = new(RootAccount: null);
 }

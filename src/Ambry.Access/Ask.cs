@@ -1,5 +1,5 @@
 namespace Ambry.Access;
 
-/// <summary>What somebody wants to do.</summary>
-/// <param name="Action">As policies name it: "s3:GetObject", or "ambry:" and what operators do.</param>
+/// <summary>A request to perform an action on a resource.</summary>
+/// <param name="Action">The policy action name: "s3:GetObject", or an operator action with the prefix "ambry:".</param>
 public readonly record struct Ask(string Action, Resource Resource);

@@ -1,7 +1,6 @@
 namespace Ambry.Access;
 
-/// <summary>What is known of the resource and the request, and what rules may look at.</summary>
-/// <param name="BucketOwner">
-/// The account whose the bucket is; null when there is no such bucket, or none is meant.
-/// </param>
+/// <summary>The attributes of the resource and the request that rules may use.</summary>
+/// <param name="BucketOwner">The account that owns the bucket; null when the bucket does not exist or the request names
+/// none.</param>
 public readonly record struct Facts(string? BucketOwner);

@@ -1,8 +1,8 @@
 namespace Ambry.Access;
 
 /// <summary>
-/// That something may be done. Only <see cref="AccessRules.Decide"/> makes one, and the store wants one before it lets
-/// somebody at an object: a forgotten check does not compile. Immutable.
+/// Proof that an action is authorized. Only <see cref="AccessRules.Decide"/> creates a grant, and the store requires
+/// one for object access, so a forgotten check does not compile. Immutable.
 /// </summary>
 public sealed class Grant
 {

@@ -2,17 +2,17 @@ using System.Collections.Frozen;
 
 namespace Ambry.Access;
 
-/// <summary>What can be done with blobs by their ids, without S3's names. Immutable.</summary>
+/// <summary>The actions of the handle API, which addresses blobs by id instead of by S3 key. Immutable.</summary>
 public static class HandleActions
 {
-    /// <summary>Begins the name of each.</summary>
+    /// <summary>The prefix of every action name.</summary>
     public const string Prefix = "blob:";
 
-    /// <summary>Tells nothing of what is stored.</summary>
+    /// <summary>Actions that reveal nothing about stored data.</summary>
     private static readonly FrozenSet<string> Public = FrozenSet.Create(
         StringComparer.Ordinal, "blob:HealthCheck", "blob:Preflight");
 
-    /// <summary>What a signed URL can be made for.</summary>
+    /// <summary>Actions that a signed URL can authorize.</summary>
     private static readonly FrozenSet<string> Signable = FrozenSet.Create(
         StringComparer.Ordinal,
         "blob:PostBlob",

@@ -2,13 +2,13 @@ using System.Collections.Frozen;
 
 namespace Ambry.Access;
 
-/// <summary>What operators can do with the store, and which right each of it takes. Immutable.</summary>
+/// <summary>The operator actions and the right that each requires. Immutable.</summary>
 public static class OperatorActions
 {
-    /// <summary>Begins the name of each.</summary>
+    /// <summary>The prefix of every action name.</summary>
     public const string Prefix = "ambry:";
 
-    /// <summary>Why a process is not ready: that names disks and nodes.</summary>
+    /// <summary>Reads why a process is not ready. The reason names disks and nodes.</summary>
     public const string GetHealthReason = "ambry:GetHealthReason";
 
     public static readonly FrozenDictionary<string, OperatorRight> All = new Dictionary<string, OperatorRight>
@@ -26,12 +26,12 @@ public static class OperatorActions
         ["ambry:ListUsers"] = OperatorRight.Read,
         ["ambry:AddMappingMember"] = OperatorRight.Operate,
 
-        // A backup has the access keys.
+        // A backup contains the access keys.
         ["ambry:BackUpMapping"] = OperatorRight.Operate,
         ["ambry:BalanceMapping"] = OperatorRight.Operate,
         ["ambry:CancelJob"] = OperatorRight.Operate,
 
-        // It tells whether a folder exists, anywhere on the node.
+        // Reveals whether a folder exists, anywhere on the node.
         ["ambry:CheckDisk"] = OperatorRight.Operate,
         ["ambry:Compact"] = OperatorRight.Operate,
         ["ambry:CreateAccessKey"] = OperatorRight.Operate,
@@ -52,6 +52,6 @@ public static class OperatorActions
         ["ambry:VerifyMapping"] = OperatorRight.Operate,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Whoever may not do everything may not do what has no row.</summary>
+    /// <summary>An action missing from the table requires the highest right.</summary>
     public static OperatorRight RightFor(string action) => All.GetValueOrDefault(action, OperatorRight.Operate);
 }

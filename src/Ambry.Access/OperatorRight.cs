@@ -1,17 +1,17 @@
 namespace Ambry.Access;
 
-/// <summary>What an operator may do. Each includes what stands before it.</summary>
+/// <summary>An operator's permission level. Each level includes the previous ones.</summary>
 public enum OperatorRight
 {
-    /// <summary>What everybody may: probes ask for a word of health.</summary>
+    /// <summary>Public actions only: the health status for probes.</summary>
     None,
 
     /// <summary>The metrics.</summary>
     Metrics,
 
-    /// <summary>All that changes nothing and names no secret.</summary>
+    /// <summary>All read-only actions that expose no secret.</summary>
     Read,
 
-    /// <summary>Everything: changes, and what holds secrets.</summary>
+    /// <summary>All actions, including changes and access to secrets.</summary>
     Operate,
 }

@@ -1,15 +1,15 @@
 namespace Ambry.Access;
 
-/// <summary>Who asks, as proven. Immutable: made once with what proves it, and not for each request.</summary>
-/// <param name="Account">Whose buckets are its own, as buckets name their owners; empty for who can have none.</param>
+/// <summary>An authenticated caller. Immutable: created once per credential, not per request.</summary>
+/// <param name="Account">The id that its buckets record as their owner; empty if it cannot own buckets.</param>
 /// <param name="Name">For logs and audits.</param>
 public sealed record Principal(PrincipalKind Kind, string Account, string Name)
 {
     public static readonly Principal Anonymous = new(PrincipalKind.Anonymous, "", "anonymous");
 
-    /// <summary>What an operator may do; nobody else has one.</summary>
+    /// <summary>The permission level. Only operators have one.</summary>
     public OperatorRight Right { get; init; }
 
-    /// <summary>When it ends to be; null for never. Whoever proves it looks at the clock.</summary>
+    /// <summary>The expiry time; null for never. The authenticating code checks it.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 }

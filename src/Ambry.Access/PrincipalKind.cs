@@ -1,20 +1,20 @@
 namespace Ambry.Access;
 
-/// <summary>What somebody is who asks.</summary>
+/// <summary>The kind of a caller.</summary>
 public enum PrincipalKind
 {
-    /// <summary>Nobody is known: there was no proof at all.</summary>
+    /// <summary>The request carried no credentials.</summary>
     Anonymous,
 
-    /// <summary>Who proved to have an access key.</summary>
+    /// <summary>Authenticated by an access key.</summary>
     User,
 
-    /// <summary>Who proved to run the store, which gives no right to what is stored.</summary>
+    /// <summary>Authenticated as an operator, which gives no access to stored data.</summary>
     Operator,
 
-    /// <summary>Who proved to have the key of the handle API: a service with blobs of its own.</summary>
+    /// <summary>A service with its own blobs, authenticated by the handle API key.</summary>
     Service,
 
-    /// <summary>Who has a URL that a service signed.</summary>
+    /// <summary>The bearer of a URL that a service signed.</summary>
     SignedUrl,
 }
