@@ -15,9 +15,7 @@ internal static class AmzDate
     public static bool TryParseBasic(string? text, out DateTimeOffset time) =>
         DateTimeOffset.TryParseExact(text, Basic, CultureInfo.InvariantCulture, Utc, out time);
 
-    /// <summary>
-    /// The Date header: RFC 1123, with the zone also as mail has it, or what X-Amz-Date would hold.
-    /// </summary>
+    /// <summary>Parses the Date header: RFC 1123, also with an email-style zone, or the X-Amz-Date format.</summary>
     public static bool TryParseDateHeader(string? text, out DateTimeOffset time) =>
         DateTimeOffset.TryParseExact(text, MailFormats, CultureInfo.InvariantCulture, Utc, out time)
         || TryParseBasic(text, out time);
@@ -25,7 +23,7 @@ internal static class AmzDate
     public static string ToBasic(DateTimeOffset time) =>
         time.UtcDateTime.ToString(Basic, CultureInfo.InvariantCulture);
 
-    /// <summary>As in the documents of errors.</summary>
+    /// <summary>Formats a time for error documents.</summary>
     public static string ToIso(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

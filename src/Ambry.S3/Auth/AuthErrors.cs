@@ -4,7 +4,7 @@ using Ambry.S3.Errors;
 
 namespace Ambry.S3.Auth;
 
-/// <summary>The refusals of a signature, worded as clients know them.</summary>
+/// <summary>Signature errors, with the messages that clients expect.</summary>
 internal static class AuthErrors
 {
     public const string CredentialForm = "expecting \"<YOUR-AKID>/YYYYMMDD/REGION/SERVICE/aws4_request\".";
@@ -42,11 +42,11 @@ internal static class AuthErrors
         "x-amz-content-sha256",
         value);
 
-    /// <summary>A control character could pass one line of what is signed off as two.</summary>
+    /// <summary>A control character could make one signed line look like two.</summary>
     public static S3Exception ControlCharacter(string name, string value) =>
         Argument("Header values must not contain control characters", name, value);
 
-    /// <summary>A fault of the Authorization header or, presigned, of the parameters that stand for it.</summary>
+    /// <summary>An error in the Authorization header or in the equivalent parameters of a presigned URL.</summary>
     public static S3Exception Malformed(bool isPresigned, string fault, params KeyValuePair<string, string>[] extras) =>
         isPresigned
             ? new S3Exception(S3Errors.AuthorizationQueryParametersError, fault) { Extras = extras }
@@ -86,7 +86,7 @@ internal static class AuthErrors
             Extras = [new("Expires", AmzDate.ToIso(expiry)), new("ServerTime", AmzDate.ToIso(now))],
         };
 
-    /// <summary>Not one of AWS's, which knows no limit here.</summary>
+    /// <summary>AWS has no such limit, and so no such error.</summary>
     public static S3Exception TooLongOld(DateTimeOffset expiry, TimeSpan lifeMax, DateTimeOffset now) => new(
         S3Errors.AccessDenied,
         "A URL signed with version 2 must expire within "
@@ -95,7 +95,7 @@ internal static class AuthErrors
         Extras = [new("Expires", AmzDate.ToIso(expiry)), new("ServerTime", AmzDate.ToIso(now))],
     };
 
-    /// <summary>For what is signed as it is: a form's policy, and all of version 2.</summary>
+    /// <summary>For signatures without a canonical request: form policies and version 2.</summary>
     public static S3Exception SignatureMismatch(string accessKey, string provided, string stringToSign) =>
         new(S3Errors.SignatureDoesNotMatch)
         {

@@ -3,14 +3,14 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// The parameters of a URL that concern signatures, decoded. Names compare without case; a repeated one is a fault.
+/// The decoded signature parameters of a URL. Names are case-insensitive; a repeated name is an error.
 /// </summary>
 internal sealed class AuthParameters
 {
-    // Those of version 4, with a token.
+    // The version 4 parameters plus a session token.
     private const int UsualParameters = 7;
 
-    // None for who signs in a header.
+    // Null for a request signed in a header.
     private Dictionary<string, string>? _values;
 
     public AuthParameters(S3Request request)
@@ -31,12 +31,12 @@ internal sealed class AuthParameters
 
     public bool IsPresigned => Has("X-Amz-Algorithm") || Has("X-Amz-Credential") || Has("X-Amz-Signature");
 
-    /// <summary>Whether the URL is signed as before version 4.</summary>
+    /// <summary>Whether the URL is signed with Signature Version 2.</summary>
     public bool IsOldSigned => Has(OldSignature.AccessKeyName) && Has(OldSignature.SignatureName);
 
     public string? RepeatedName { get; private set; }
 
-    /// <summary>The same answers for a query that has been read already.</summary>
+    /// <summary>Detects the signature kind of an already parsed query.</summary>
     public static (bool IsPresigned, bool IsOldSigned) KindOf(S3Query query)
     {
         var (isPresigned, hasAccessKey, hasSignature) = (false, false, false);

@@ -87,7 +87,7 @@ internal static class AuthorizationHeader
     {
         if (headers["x-amz-date"]?.Trim() is { } amzDate)
         {
-            // The form allows one spelling of a time alone, so that it is the one that was signed.
+            // The format has only one spelling per time, so this text is the signed one.
             return AmzDate.TryParseBasic(amzDate, out var time) ? (time, amzDate) : throw AuthErrors.MissingDate();
         }
 

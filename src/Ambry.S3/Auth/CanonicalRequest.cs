@@ -3,15 +3,15 @@ using Ambry.S3.Requests;
 
 namespace Ambry.S3.Auth;
 
-/// <summary>The text that a signature is over, in UTF-8 and pooled memory. Immutable until it is disposed.</summary>
+/// <summary>The canonical request, as UTF-8 in pooled memory. Immutable until disposed.</summary>
 internal sealed class CanonicalRequest : IDisposable
 {
-    // Most requests; those with long queries grow it.
+    // Fits most requests; grows for long queries.
     private readonly PooledText _text = new(1_024);
 
     private readonly bool _keepsTabs;
 
-    /// <param name="keepsTabs">Some signers take a tab for a space, others leave it as it is.</param>
+    /// <param name="keepsTabs">Some signers treat a tab as a space, others preserve it.</param>
     public CanonicalRequest(S3Request request, SignedRequest signed, bool keepsTabs = false)
     {
         _keepsTabs = keepsTabs;
@@ -47,8 +47,7 @@ internal sealed class CanonicalRequest : IDisposable
 
     public void Dispose() => _text.Dispose();
 
-    // A header that was signed but did not arrive counts as empty: proxies drop empty headers, and the length of no
-    // body.
+    // A signed header that is missing counts as empty: proxies drop empty headers and a zero Content-Length.
     private void WriteHeader(S3Request request, string name)
     {
         Write(name.ToLowerInvariant());
@@ -76,12 +75,12 @@ internal sealed class CanonicalRequest : IDisposable
         Write("\n");
     }
 
-    // Of methods without a body: of others it would speak of bytes that may come.
+    // Only for methods without a body: with other methods, body bytes may still arrive.
     private static bool IsLengthOfNothing(S3Request request, string header) =>
         request.Method is "GET" or "HEAD" or "DELETE"
         && string.Equals(header, "content-length", StringComparison.OrdinalIgnoreCase);
 
-    // Trimmed, and each run of white space as one space.
+    // Trims the value and collapses each run of white space to one space.
     private void WriteCollapsed(ReadOnlySpan<char> value)
     {
         value = value.Trim(" \t");

@@ -4,15 +4,14 @@ using System.Text;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Writes the canonical forms of path and query. What came in is decoded once and encoded again by the rules of S3, so
-/// that a client that escapes more or less than the rules ask for still agrees on the signature. Nothing is
-/// normalised: neither dots nor repeated slashes.
+/// Writes the canonical path and query. The input is decoded once and re-encoded by S3's rules, so the signature also
+/// matches when a client escapes more or less than required. Dots and repeated slashes are not normalised.
 /// </summary>
 internal static class CanonicalUri
 {
     private const string SignatureParameter = "X-Amz-Signature";
 
-    // Those of a presigned URL, and two of its own.
+    // The parameters of a presigned URL plus two for the operation.
     private const int UsualParameters = 8;
 
     private static readonly SearchValues<char> Unreserved =
@@ -63,7 +62,7 @@ internal static class CanonicalUri
         }
     }
 
-    // Nearly every signer sends them as it signed them.
+    // Nearly every client sends the parameters in the order it signed them.
     private static bool AreSorted(ReadOnlySpan<byte> bytes, List<Parameter> parameters)
     {
         for (var i = 1; i < parameters.Count; i++)
@@ -103,7 +102,7 @@ internal static class CanonicalUri
         return byName != 0 ? byName : bytes[a.Value].SequenceCompareTo(bytes[b.Value]);
     }
 
-    // A percent sign that begins no escape stands for itself. In a query a plus is a space, as in forms.
+    // A percent sign that begins no escape is literal. In a query a plus is a space, as in forms.
     private static void WriteReencoded(PooledText output, ReadOnlySpan<char> raw, bool isQuery)
     {
         while (!raw.IsEmpty)

@@ -4,18 +4,18 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Whose a request says that it is, before or without a proof; for logs alone. What comes out is short, and may hold
-/// any character. Stateless.
+/// Extracts the unverified access key of a request, for logs only. The result is short and may contain any character.
+/// Stateless.
 /// </summary>
 public static class ClaimedKey
 {
-    /// <summary>Stands for a proof that names no key.</summary>
+    /// <summary>The placeholder for credentials that name no key.</summary>
     public const string Unreadable = "-";
 
     private const int LengthMax = 128;
     private const string CredentialField = "Credential=";
 
-    /// <summary>Null when the request carries no proof of any kind.</summary>
+    /// <summary>Null when the request carries no credentials.</summary>
     public static string? Of(S3Request request)
     {
         ArgumentNullException.ThrowIfNull(request);
@@ -26,7 +26,7 @@ public static class ClaimedKey
             : null;
     }
 
-    /// <summary>Null when the form carries no proof of any kind.</summary>
+    /// <summary>Null when the form carries no credentials.</summary>
     public static string? Of(PostForm form)
     {
         ArgumentNullException.ThrowIfNull(form);
@@ -44,7 +44,7 @@ public static class ClaimedKey
             return OfScope(authorization[(at + CredentialField.Length)..].Split(',')[0]);
         }
 
-        // "AWS key:signature", as version 2 has it.
+        // Version 2 format: "AWS key:signature".
         return authorization.StartsWith("AWS ", StringComparison.Ordinal)
             ? Cut(authorization["AWS ".Length..].Split(':')[0])
             : Unreadable;

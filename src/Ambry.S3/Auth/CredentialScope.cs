@@ -35,7 +35,7 @@ internal readonly record struct CredentialScope(
     /// <summary>The scope as in the string to sign, without the access key.</summary>
     public override string ToString() => $"{Date}/{Region}/{Service}/{Terminator}";
 
-    /// <summary>The same, without a string.</summary>
+    /// <summary>Writes the scope without allocating a string.</summary>
     public void Write(PooledText output)
     {
         output.Write(Date);
@@ -47,7 +47,7 @@ internal readonly record struct CredentialScope(
         output.Write(Terminator);
     }
 
-    /// <summary>Cuts off what stands behind the last slash; false when that is nothing.</summary>
+    /// <summary>Removes the segment after the last slash; false when it is missing or empty.</summary>
     private static bool TryTakeLast(ref ReadOnlySpan<char> text, out ReadOnlySpan<char> last)
     {
         var slash = text.LastIndexOf('/');

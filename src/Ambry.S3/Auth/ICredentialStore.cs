@@ -1,17 +1,16 @@
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Finds access keys and whom they belong to. Called for every request, from any thread: answers from memory whenever
-/// it can.
+/// Looks up access keys and their owners. Called for every request, from any thread, so implementations serve from
+/// memory whenever possible.
 /// </summary>
 public interface ICredentialStore
 {
     /// <summary>Null when there is no such key, or it is disabled.</summary>
-    /// <param name="sessionToken">
-    /// As sent, and not proven yet: of a session it may be what tells the secret. Null when none came.
-    /// </param>
+    /// <param name="sessionToken">As sent, not yet verified; a session's secret may be derived from it. Null when
+    /// absent.</param>
     ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token);
 
-    /// <summary>Null when nobody has this canonical id, or nobody has it any more.</summary>
+    /// <summary>Null when no current owner has this canonical id.</summary>
     S3Owner? FindOwner(string id);
 }

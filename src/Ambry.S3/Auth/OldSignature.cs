@@ -8,9 +8,9 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Signature Version 2, in a URL (AWSAccessKeyId, Expires, Signature), as `aws s3 presign` of the first generation and
-/// boto3 make it unless they are told otherwise, or in the Authorization header. The rules are in the S3 guide's
-/// section on signing REST requests with version 2.
+/// Signature Version 2, in the Authorization header or in a URL (AWSAccessKeyId, Expires, Signature). boto3 and `aws s3
+/// presign` of CLI version 1 create such URLs by default. The rules are in the S3 guide's section on signing REST
+/// requests with version 2.
 /// </summary>
 internal static class OldSignature
 {
@@ -20,7 +20,7 @@ internal static class OldSignature
 
     private const string HeaderType = "AWS ";
 
-    // What clients sign, by the guide and as boto3 has it. Whatever selects an operation is signed besides.
+    // The signed parameters according to the guide and boto3. Operation selectors are signed as well.
     private static readonly HashSet<string> SignedParameters = new(StringComparer.Ordinal)
     {
         "accelerate", "acl", "analytics", "cors", "defaultObjectAcl", "delete", "inventory", "lifecycle",
@@ -45,7 +45,7 @@ internal static class OldSignature
             : throw AuthErrors.MalformedOld(authorization);
     }
 
-    /// <summary>When the URL ends to hold.</summary>
+    /// <summary>Reads the expiry time of the URL.</summary>
     /// <exception cref="S3Exception">A parameter is missing or malformed.</exception>
     public static DateTimeOffset ReadExpiry(AuthParameters parameters)
     {
@@ -57,23 +57,20 @@ internal static class OldSignature
                 "Query-string authentication requires the Signature, Expires and AWSAccessKeyId parameters");
         }
 
-        // The year 9999 bounds what a date can say.
+        // Dates cannot exceed the year 9999.
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
             && seconds <= 253_402_300_799
             ? DateTimeOffset.FromUnixTimeSeconds(seconds)
             : throw new S3Exception(S3Errors.AccessDenied, $"Invalid date (should be seconds since epoch): {text}");
     }
 
-    /// <param name="time">
-    /// The expiry as <see cref="ReadExpiry"/> read it, or the date of a signature in a header. Whatever else calls
-    /// itself so, a header that sets caching or a parameter in other letters, must not stand in for it: an expired URL
-    /// would live on.
-    /// </param>
+    /// <param name="time">The expiry from <see cref="ReadExpiry"/>, or the date of a header signature. Neither the
+    /// Expires caching header nor a parameter in different case may replace it: an expired URL would stay
+    /// valid.</param>
     /// <param name="virtualHostBucket">The bucket that the Host header names; null in path style.</param>
-    /// <param name="closesBucket">Whether the path gets a slash at its end; see <see cref="IsBareBucket"/>.</param>
-    /// <exception cref="S3Exception">
-    /// Something that is signed holds a line end, which could pass for a field, or a header contradicts a parameter.
-    /// </exception>
+    /// <param name="closesBucket">Whether the path gets a trailing slash; see <see cref="IsBareBucket"/>.</param>
+    /// <exception cref="S3Exception">A signed value contains a line break, which could forge a field, or a header
+    /// contradicts a parameter.</exception>
     public static string StringToSign(
         S3Request request, string time, string? virtualHostBucket, bool closesBucket = false)
     {
@@ -82,7 +79,7 @@ internal static class OldSignature
         int pathLength = question < 0 ? target.Length : question;
         var query = Parse(target[Math.Min(pathLength + 1, target.Length)..]);
 
-        // Who signs in a header has nothing in the query that stands for one.
+        // Query parameters replace headers only in presigned URLs.
         bool isPresigned = request.Headers["Authorization"] is null;
         var fields = Fields(request, isPresigned ? query : []);
         string type = fields.GetValueOrDefault("content-type", "");
@@ -109,8 +106,8 @@ internal static class OldSignature
     }
 
     /// <summary>
-    /// Whether the path names a bucket and ends there, in path style. Clients sign "/bucket" or, as boto3 does,
-    /// "/bucket/" for it, and AWS takes both: they name the same.
+    /// Whether a path-style path ends at the bucket name. Clients sign either "/bucket" or, like boto3, "/bucket/".
+    /// Both name the same resource, and AWS accepts both.
     /// </summary>
     public static bool IsBareBucket(S3Request request)
     {
@@ -124,17 +121,15 @@ internal static class OldSignature
         Convert.ToBase64String(HMACSHA1.HashData(credential.Secret, Encoding.UTF8.GetBytes(stringToSign)));
 
     /// <summary>
-    /// The table of operations decides, and no list of the day when version 2 ended: whoever holds a URL for an object
-    /// or a bucket must not make one of it for a sub-resource that came later.
+    /// Uses the operation table instead of version 2's frozen list, so that a URL for an object or a bucket cannot be
+    /// turned into one for a newer sub-resource.
     /// </summary>
     private static bool IsSigned(string parameter, bool hasSelector) =>
         SignedParameters.Contains(parameter)
         || S3OperationTable.IsSelector(parameter)
         || (hasSelector && S3OperationTable.IsIdentifier(parameter));
 
-    /// <summary>
-    /// The signed fields by their names in lower case, from headers or from the parameters that stand for them.
-    /// </summary>
+    /// <summary>The signed fields by lower-case name, from headers or the equivalent query parameters.</summary>
     private static SortedDictionary<string, string> Fields(
         S3Request request, List<(string Name, string? Value)> query)
     {
@@ -150,7 +145,7 @@ internal static class OldSignature
 
         foreach (var parameter in query.Where(parameter => IsField(parameter.Name)))
         {
-            // A colon in a name would move the border between name and value.
+            // A colon in a name would shift the boundary between name and value.
             string name = HeaderNames.IsToken(parameter.Name)
                 ? parameter.Name.ToLowerInvariant()
                 : throw new S3Exception(S3Errors.InvalidURI);
@@ -171,7 +166,7 @@ internal static class OldSignature
     private static string Plain(string value) =>
         value.Any(char.IsControl) ? throw new S3Exception(S3Errors.InvalidURI) : value;
 
-    // Decoded as the operations decode it, so that what is signed and what is obeyed are the same.
+    // Decodes as the operations do, so that the signed request and the executed request are the same.
     private static List<(string Name, string? Value)> Parse(string query)
     {
         var pairs = new List<(string, string?)>();

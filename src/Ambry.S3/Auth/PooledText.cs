@@ -3,9 +3,7 @@ using System.Text;
 
 namespace Ambry.S3.Auth;
 
-/// <summary>
-/// A text in UTF-8 that grows in memory of the shared pool, which gets it back on dispose. Not thread safe.
-/// </summary>
+/// <summary>A growable UTF-8 buffer, rented from the shared pool and returned on dispose. Not thread safe.</summary>
 internal sealed class PooledText(int capacity) : IDisposable
 {
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(capacity);
@@ -14,7 +12,9 @@ internal sealed class PooledText(int capacity) : IDisposable
 
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, Length);
 
-    /// <summary>Room for so many bytes at the end, of which <see cref="Advance"/> says how many were written.</summary>
+    /// <summary>
+    /// Returns writable space at the end. Call <see cref="Advance"/> with the number of bytes written.
+    /// </summary>
     public Span<byte> GetSpan(int length)
     {
         if (_bytes.Length - Length < length)

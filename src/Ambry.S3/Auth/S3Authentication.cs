@@ -3,7 +3,8 @@ using Ambry.Access;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Who sent a request, proven by its signature, and what the body's check needs; nobody when there was none. Immutable.
+/// The verified sender of a request and the state needed to verify its body. Anonymous for an unsigned request.
+/// Immutable.
 /// </summary>
 public sealed class S3Authentication
 {
@@ -22,10 +23,10 @@ public sealed class S3Authentication
     }
 
     /// <summary>
-    /// For a URL signed with version 2, which covers every x-amz header by rule, and so what they say about the body;
+    /// For a version 2 URL, whose signature always covers all x-amz headers, including those that describe the body;
     /// and for a form, whose policy covers its fields.
     /// </summary>
-    /// <param name="credential">Null for who proved nothing.</param>
+    /// <param name="credential">Null for an anonymous request.</param>
     internal S3Authentication(
         S3Credential? credential, PayloadKind payloadKind, string payloadHash, bool isPresigned)
     {
@@ -36,7 +37,7 @@ public sealed class S3Authentication
         SigningKey = [];
     }
 
-    /// <summary>What was proven to be had; null when there was no proof.</summary>
+    /// <summary>The verified credential; null for an anonymous request.</summary>
     public S3Credential? Credential { get; }
 
     public Principal Principal => Credential?.Principal ?? Principal.Anonymous;
@@ -52,13 +53,13 @@ public sealed class S3Authentication
     /// <summary>Whether the signature came in the URL.</summary>
     public bool IsPresigned { get; }
 
-    /// <summary>The headers that the signature covers; compares without case.</summary>
+    /// <summary>The headers that the signature covers; case-insensitive.</summary>
     public IReadOnlySet<string> SignedHeaders => _signed?.Names ?? NoHeaders;
 
-    /// <summary>The key of the day, for the chunks' signatures.</summary>
+    /// <summary>The derived daily signing key, for chunk signatures.</summary>
     internal byte[] SigningKey { get; }
 
-    /// <summary>The head's signature, with which the chain of chunk signatures begins.</summary>
+    /// <summary>The request signature, which seeds the chain of chunk signatures.</summary>
     internal string SeedSignature => _signed?.Signature ?? "";
 
     /// <summary>The request time as in the string to sign.</summary>

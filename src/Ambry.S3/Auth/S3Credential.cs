@@ -2,7 +2,7 @@ using Ambry.Access;
 
 namespace Ambry.S3.Auth;
 
-/// <summary>An access key with its secret and whom it proves. Immutable; the secret never shows in text.</summary>
+/// <summary>An access key with its secret and principal. Immutable; the secret is never printed.</summary>
 public sealed class S3Credential
 {
     private readonly byte[] _secret;
@@ -19,7 +19,7 @@ public sealed class S3Credential
 
     public string AccessKey { get; }
 
-    /// <summary>Who has the secret; its account is the canonical user id, as in Owner elements.</summary>
+    /// <summary>The key's principal; its account is the canonical user id, as in Owner elements.</summary>
     public Principal Principal { get; private init; }
 
     /// <summary>When a session ends; null for a long-lived key.</summary>

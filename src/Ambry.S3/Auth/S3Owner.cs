@@ -1,10 +1,10 @@
 namespace Ambry.S3.Auth;
 
-/// <summary>Who owns buckets, as S3 shows it. Immutable.</summary>
+/// <summary>A bucket owner as S3 reports it. Immutable.</summary>
 /// <param name="Id">The canonical user id, as in Owner elements.</param>
-/// <param name="AccountId">12 digits, by which clients say whose bucket they expect.</param>
+/// <param name="AccountId">The 12 digits that clients send as the expected bucket owner.</param>
 public sealed record S3Owner(string Id, string DisplayName, string AccountId)
 {
-    /// <summary>Whether <c>x-amz-expected-bucket-owner</c> and its kin mean this one.</summary>
+    /// <summary>Whether <c>x-amz-expected-bucket-owner</c> or a related header names this owner.</summary>
     public bool IsNamed(string expected) => expected == AccountId || expected == Id;
 }

@@ -6,15 +6,15 @@ public sealed record SignatureOptions
     /// <summary>How far the client's clock may be off.</summary>
     public TimeSpan ClockSkewMax { get; init; } = TimeSpan.FromMinutes(15);
 
-    /// <summary>The longest life of a presigned URL.</summary>
+    /// <summary>The maximum lifetime of a presigned URL.</summary>
     public TimeSpan PresignedLifeMax { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// How far ahead the end of a URL signed with version 2 may lie, for which AWS has no limit; zero takes no
-    /// signature of version 2, in forms neither. A leap year, so that links of a year hold.
+    /// The maximum remaining lifetime of a version 2 URL; AWS has no limit. Zero rejects all version 2 signatures,
+    /// including in forms. The default is a leap year, so that one-year links work.
     /// </summary>
     public TimeSpan OldUrlLifeMax { get; init; } = TimeSpan.FromDays(366);
 
-    /// <summary>Derived signing keys kept in memory; a day's work of as many access keys.</summary>
+    /// <summary>The number of cached signing keys; an access key needs one per day.</summary>
     public int SigningKeyCacheSize { get; init; } = 4_096;
 }

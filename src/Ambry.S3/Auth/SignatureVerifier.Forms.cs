@@ -2,20 +2,20 @@ using Ambry.S3.Forms;
 
 namespace Ambry.S3.Auth;
 
-/// <summary>Forms that browsers send: what is signed is their policy, in Base64 as it came.</summary>
+/// <summary>Browser form uploads. The signature covers the Base64 policy as received.</summary>
 public sealed partial class SignatureVerifier
 {
     private const string PolicyField = "Policy";
     private const string CredentialField = "X-Amz-Credential";
 
-    // In the order in which a missing one is told.
+    // In the order in which missing fields are reported.
     private static readonly string[] FormFields =
         ["X-Amz-Algorithm", CredentialField, "X-Amz-Date", "X-Amz-Signature"];
 
     private static readonly string[] OldFormFields = ["AWSAccessKeyId", "Signature"];
 
-    /// <summary>Proves who signed a form's policy, with version 4 or 2; does not look at what it says.</summary>
-    /// <returns>Nobody when the form has neither a policy nor any part of a signature.</returns>
+    /// <summary>Verifies the version 4 or 2 signature of a form's policy. Does not evaluate the policy.</summary>
+    /// <returns>Anonymous when the form has neither a policy nor any signature field.</returns>
     /// <exception cref="Errors.S3Exception">The signature is absent, incomplete or wrong.</exception>
     public async ValueTask<S3Authentication> AuthenticateFormAsync(PostForm form, CancellationToken token)
     {
@@ -64,7 +64,7 @@ public sealed partial class SignatureVerifier
                 CredentialField, text, $"the Credential is mal-formed; {AuthErrors.CredentialForm}");
         }
 
-        // How long the form is good for is the policy's to say: the day is that of the key and no more.
+        // The policy sets the form's expiry; the scope date only selects the signing key.
         return FindFault(scope, timestamp: scope.Date) is { } fault
             ? throw FormErrors.BadField(CredentialField, text, fault.Text, fault.Extras)
             : scope;

@@ -2,7 +2,7 @@ using Ambry.S3.Requests;
 
 namespace Ambry.S3.Auth;
 
-/// <content>Signature Version 2, for clients that know no other and for URLs made with it by default.</content>
+/// <content>Signature Version 2, for clients that support no other or presign with it by default.</content>
 public sealed partial class SignatureVerifier
 {
     private async ValueTask<S3Authentication> VerifyOldUrlAsync(
@@ -39,7 +39,7 @@ public sealed partial class SignatureVerifier
         CheckTakesOldSignatures();
         var (accessKey, provided) = OldSignature.ReadHeader(authorization);
 
-        // A header of Amazon's is signed as such, and the place of the date stays empty.
+        // x-amz-date is signed as an x-amz header, and the date line stays empty.
         var amzDate = request.Headers["x-amz-date"];
         var date = (amzDate ?? request.Headers["Date"])?.Trim() ?? "";
         if (!AmzDate.TryParseDateHeader(date, out var time))

@@ -4,9 +4,9 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Proves who sent a request: Signature Version 4 or 2, in the Authorization header or in a presigned URL. It is given
-/// the request as it came in, and not as operations see it. Everything about the head is checked here; what the
-/// signature says about the body is checked as the body is read. Thread safe.
+/// Authenticates a request by Signature Version 4 or 2, in the Authorization header or a presigned URL. Takes the
+/// request as received, not as operations see it. Verifies the request head; the body is verified as it is read. Thread
+/// safe.
 /// </summary>
 public sealed partial class SignatureVerifier
 {
@@ -19,7 +19,7 @@ public sealed partial class SignatureVerifier
     private readonly SignatureOptions _options;
     private readonly SigningKeys _keys;
 
-    /// <param name="region">The one region that signatures may be made for.</param>
+    /// <param name="region">The only region accepted in signatures.</param>
     public SignatureVerifier(
         ICredentialStore credentials, TimeProvider clock, string region, SignatureOptions? options = null)
     {
@@ -31,7 +31,7 @@ public sealed partial class SignatureVerifier
     }
 
     /// <param name="virtualHostBucket">The bucket that the Host header names; null in path style.</param>
-    /// <returns>Nobody when the request carries no signature of any kind.</returns>
+    /// <returns>Anonymous when the request carries no signature.</returns>
     /// <exception cref="S3Exception">The signature is incomplete, malformed, stale or wrong.</exception>
     public async ValueTask<S3Authentication> AuthenticateAsync(
         S3Request request, string? virtualHostBucket, CancellationToken token)
@@ -79,7 +79,7 @@ public sealed partial class SignatureVerifier
         }
     }
 
-    /// <summary>A part of a proof is none, and whoever sends one does not mean to be a stranger.</summary>
+    /// <summary>Partial credentials are an error: the client did not intend an anonymous request.</summary>
     private static S3Authentication ReadAnonymous(S3Request request, AuthParameters parameters) =>
         parameters[OldSignature.AccessKeyName] is null && parameters[OldSignature.SignatureName] is null
         && request.Headers[SessionToken] is null && FindUnsignedPayload(request.Headers[ContentHash]) is { } payload
@@ -90,8 +90,8 @@ public sealed partial class SignatureVerifier
         await _credentials.FindAsync(accessKey, session, token) ?? throw AuthErrors.UnknownAccessKey(accessKey);
 
     /// <summary>
-    /// Of a request without a signature that chunks could go on from; null for any other kind. No header says nothing
-    /// about the body; but framing must not be stored as data.
+    /// Finds the payload kind of a request without a seed signature for chunks; null for any other kind. A missing
+    /// header leaves the body unchecked, but framing must never be stored as data.
     /// </summary>
     private static (PayloadKind Kind, string Hash)? FindUnsignedPayload(string? header) => header?.Trim() switch
     {
@@ -152,7 +152,7 @@ public sealed partial class SignatureVerifier
         }
     }
 
-    /// <summary>Null when a signature of this scope may be made for this endpoint.</summary>
+    /// <summary>Null when the scope is valid for this endpoint.</summary>
     private ScopeFault? FindFault(CredentialScope scope, string timestamp) => scope switch
     {
         { HasWellFormedDate: false } => new ScopeFault(
@@ -180,7 +180,7 @@ public sealed partial class SignatureVerifier
             throw AuthErrors.AsymmetricSignature(),
         { Length: 64 } when IsHex(payloadHash) => PayloadKind.SignedHash,
 
-        // AWS checks the form only beside an Authorization header. Elsewhere the value just matches no body.
+        // AWS checks the format only with an Authorization header. Otherwise the value just matches no body.
         _ when isPresigned => PayloadKind.SignedHash,
         _ => throw AuthErrors.BadContentHash(payloadHash),
     };
@@ -198,8 +198,8 @@ public sealed partial class SignatureVerifier
         return true;
     }
 
-    // An unsigned x-amz header would let whoever holds a URL add an ACL, tags or another encryption. The CDN's own
-    // request id is added after signing and means nothing here.
+    // An unsigned x-amz header would let the bearer of a URL add an ACL, tags or different encryption. The CDN's
+    // request id is added after signing and is ignored.
     private static void CheckSignedHeaders(S3Request request, SignedRequest signed)
     {
         List<string>? missing = null;
@@ -283,6 +283,6 @@ public sealed partial class SignatureVerifier
         }
     }
 
-    /// <summary>What is wrong with a scope, worded as clients know it.</summary>
+    /// <summary>A scope error, with the message that clients expect.</summary>
     private sealed record ScopeFault(string Text, params KeyValuePair<string, string>[] Extras);
 }

@@ -2,10 +2,8 @@ using Ambry.S3.Requests;
 
 namespace Ambry.S3.Auth;
 
-/// <summary>
-/// What a signature says about itself, from the header or from the URL; not yet checked against a secret.
-/// </summary>
-/// <param name="SignedHeaderList">Names with semicolons, as sent.</param>
+/// <summary>The fields of a signature, parsed from the header or the URL and not yet verified.</summary>
+/// <param name="SignedHeaderList">Semicolon-separated names, as sent.</param>
 /// <param name="Time">The request time.</param>
 /// <param name="Timestamp">The request time as in the string to sign.</param>
 /// <param name="PayloadHash">The last line of the canonical request.</param>
@@ -18,10 +16,10 @@ internal sealed record SignedRequest(
     string PayloadHash,
     bool IsPresigned)
 {
-    /// <summary>A header for every item of 2 KB of metadata, and some; bounds what a hostile list costs.</summary>
+    /// <summary>One header per item of 2 KB of metadata, plus a margin. Bounds the cost of a hostile list.</summary>
     private const int SignedHeadersMax = 1_100;
 
-    // Up to here walking the list is quicker than making a set, and no list of a client's choice costs much.
+    // Up to this count a linear search is faster than building a set, and cheap for any list.
     private const int WalkedNamesMax = 16;
 
     private HashSet<string>? _names;
@@ -29,22 +27,22 @@ internal sealed record SignedRequest(
     /// <summary>In the order sent.</summary>
     public string[] SignedHeaders { get; } = SignedHeaderList.Split(';');
 
-    /// <summary>The same names as a set, compared without case.</summary>
+    /// <summary>The signed header names as a case-insensitive set.</summary>
     public IReadOnlySet<string> Names => _names ??= new HashSet<string>(
         SignedHeaders, StringComparer.OrdinalIgnoreCase);
 
     public string? SessionToken { get; init; }
 
     /// <summary>
-    /// Whether the list is of names, each once: a repeated one would make the canonical request as long as one likes,
-    /// and a line break or colon would let one list of headers pass for another.
+    /// Whether the list holds only valid, distinct names. Repeated names would allow an arbitrarily long canonical
+    /// request, and a line break or colon would make the list ambiguous.
     /// </summary>
     public bool HasWellFormedHeaderList =>
         SignedHeaders.Length <= SignedHeadersMax
         && Array.TrueForAll(SignedHeaders, name => HeaderNames.IsToken(name))
         && HasNoneTwice();
 
-    /// <summary>Whether the signature covers a header; names compare without case.</summary>
+    /// <summary>Whether the signature covers a header; case-insensitive.</summary>
     public bool Covers(string name) => SignedHeaders.Length > WalkedNamesMax
         ? Names.Contains(name)
         : IndexOf(name, SignedHeaders.Length) >= 0;

@@ -4,8 +4,8 @@ using System.Text;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Derives the key of an access key's day, and keeps the recent ones: four HMACs less a request. Thread safe, guarded
-/// by <c>_gate</c>; holds at most as many keys as it was told, and forgets all when full.
+/// Derives and caches daily signing keys, which saves four HMACs per request. The cache is cleared when it reaches its
+/// capacity. Thread safe, guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class SigningKeys(string region, int capacity)
 {
@@ -58,17 +58,17 @@ internal sealed class SigningKeys(string region, int capacity)
         Span<byte> expected = stackalloc byte[2 * HMACSHA256.HashSizeInBytes];
         Convert.TryToHexStringLower(signature, expected, out _);
 
-        // What is longer does not fit, and is no signature.
+        // A longer value does not fit and cannot be a signature.
         Span<byte> given = stackalloc byte[2 * HMACSHA256.HashSizeInBytes];
         return Encoding.UTF8.TryGetBytes(provided, given, out var length)
             && CryptographicOperations.FixedTimeEquals(expected, given[..length]);
     }
 
-    /// <summary>In constant time; a text of another length is no match.</summary>
+    /// <summary>Compares in constant time; strings of different length do not match.</summary>
     public static bool AreEqual(string expected, string provided) => CryptographicOperations.FixedTimeEquals(
         Encoding.UTF8.GetBytes(expected), Encoding.UTF8.GetBytes(provided));
 
-    // A changed secret under the same access key must not be answered from the cache.
+    // A cached signing key is invalid once the access key's secret changes.
     private static bool HasSameSecret(S3Credential a, S3Credential b) =>
         ReferenceEquals(a, b) || CryptographicOperations.FixedTimeEquals(a.Secret, b.Secret);
 }

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 
 namespace Ambry.S3.Checksums;
 
-/// <summary>How the wire spells the algorithms: names in XML and headers, header names, digest sizes.</summary>
+/// <summary>The wire representation of the algorithms: names in XML and headers, header names, digest sizes.</summary>
 public static class ChecksumAlgorithms
 {
     /// <summary>The longest digest, for stack buffers.</summary>
@@ -16,14 +16,14 @@ public static class ChecksumAlgorithms
         "CRC32", "CRC32C", "CRC64NVME", "SHA1", "SHA256", "SHA512", "MD5", "XXHASH64", "XXHASH3", "XXHASH128",
     ];
 
-    // These begin like a value's header and are none.
+    // These headers have the checksum prefix but carry no checksum.
     private static readonly string[] NotValues =
         [HeaderPrefix + "algorithm", HeaderPrefix + "mode", HeaderPrefix + "type"];
 
     private static readonly string[] Headers =
         Array.ConvertAll(Names, name => HeaderPrefix + name.ToLowerInvariant());
 
-    /// <summary>All of them, in the order of the enum.</summary>
+    /// <summary>All algorithms, in the order of the enum.</summary>
     public static IReadOnlyList<ChecksumAlgorithm> All { get; } = Enum.GetValues<ChecksumAlgorithm>();
 
     /// <summary>As in <c>x-amz-checksum-algorithm</c> and in XML: CRC64NVME, SHA256.</summary>
@@ -56,14 +56,14 @@ public static class ChecksumAlgorithms
     /// <summary>All names as error messages list them.</summary>
     public static string NameList { get; } = string.Join(", ", Names);
 
-    /// <summary>Compares without case: SDKs differ in it.</summary>
+    /// <summary>Case-insensitive, because SDKs differ in case.</summary>
     public static bool TryParse(string? name, out ChecksumAlgorithm algorithm) => TryFind(Names, name, out algorithm);
 
-    /// <summary>Compares without case, as header names do.</summary>
+    /// <summary>Case-insensitive, like all header names.</summary>
     public static bool TryParseHeader(string? headerName, out ChecksumAlgorithm algorithm) =>
         TryFind(Headers, headerName, out algorithm);
 
-    /// <summary>Whether a header is named like one that carries a value, of a known algorithm or not.</summary>
+    /// <summary>Whether the name is that of a checksum header, even for an unknown algorithm.</summary>
     public static bool IsValueHeader(string headerName) =>
         headerName.StartsWith(HeaderPrefix, StringComparison.OrdinalIgnoreCase)
         && !NotValues.Contains(headerName, StringComparer.OrdinalIgnoreCase);

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Ambry.S3.Checksums;
 
 /// <summary>
-/// A multipart object's checksum from its parts' checksums, without reading a byte of it: FULL_OBJECT by carrying each
-/// CRC over the length of what follows, COMPOSITE as the checksum of the parts' digests.
+/// Computes a multipart object's checksum from its parts' checksums without reading data. FULL_OBJECT shifts each CRC
+/// by the length of the following parts; COMPOSITE is the checksum of the parts' digests.
 /// </summary>
 public static class ChecksumCombiner
 {
@@ -69,7 +69,7 @@ public static class ChecksumCombiner
         return Multiply(first, PowerOfX8(secondSizeBytes, polynomial, width), polynomial, width) ^ second;
     }
 
-    // x^(8n) by repeated squaring: one step a bit of n.
+    // x^(8n) by repeated squaring: one step per bit of n.
     private static ulong PowerOfX8(long n, ulong polynomial, int width)
     {
         var one = 1UL << (width - 1);

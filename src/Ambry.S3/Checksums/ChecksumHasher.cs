@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace Ambry.S3.Checksums;
 
-/// <summary>Computes one checksum over bytes as they pass. Not thread safe; allocates nothing per block.</summary>
+/// <summary>Computes one checksum incrementally. Not thread safe; allocates nothing per block.</summary>
 public sealed class ChecksumHasher : IDisposable
 {
     private readonly NonCryptographicHashAlgorithm? _plain;
@@ -50,7 +50,7 @@ public sealed class ChecksumHasher : IDisposable
             case null:
                 return _hash!.GetCurrentHash(digest);
 
-            // Left to themselves, these write the least significant byte first.
+            // By default these write the least significant byte first.
             case Crc32 crc:
                 BinaryPrimitives.WriteUInt32BigEndian(digest, crc.GetCurrentHashAsUInt32());
                 return sizeof(uint);
@@ -62,7 +62,7 @@ public sealed class ChecksumHasher : IDisposable
         }
     }
 
-    /// <summary>As <see cref="GetCurrent"/>, and begins again with nothing.</summary>
+    /// <summary>Like <see cref="GetCurrent"/>, then resets the state.</summary>
     public int GetCurrentAndReset(Span<byte> digest)
     {
         if (_hash is not null)

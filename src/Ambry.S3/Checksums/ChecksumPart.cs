@@ -1,4 +1,4 @@
 namespace Ambry.S3.Checksums;
 
-/// <summary>What combining needs of a part.</summary>
+/// <summary>A part's checksum and size, the inputs for combining.</summary>
 public readonly record struct ChecksumPart(string Base64, long SizeBytes);

@@ -49,8 +49,8 @@ public static class MultipartETag
     }
 
     /// <summary>
-    /// The ETag of an object that something was appended to: of the same form, and made of the two ETags, because the
-    /// bytes that were there are not read again.
+    /// The ETag of an object after an append. It has the multipart format and is derived from the two ETags, because
+    /// the existing bytes are not read again.
     /// </summary>
     public static string Append(string etag, string partETag, int partCount)
     {

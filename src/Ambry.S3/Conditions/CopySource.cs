@@ -5,8 +5,8 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Conditions;
 
 /// <summary>
-/// x-amz-copy-source: "bucket/key" with or without a leading slash, escaped once as a form's values are, and a version.
-/// A '+' is a space, as AWS has it: many clients escape with what their language has for queries. Immutable.
+/// x-amz-copy-source: "bucket/key", form-encoded once, with an optional leading slash and version. A '+' is a space, as
+/// at AWS, because many clients use a query encoder. Immutable.
 /// </summary>
 /// <param name="Key">Valid UTF-8, 1 to 1,024 bytes, not normalised.</param>
 /// <param name="VersionId">Null for the current version.</param>
@@ -53,8 +53,8 @@ public sealed record CopySource(string Bucket, ReadOnlyMemory<byte> Key, string?
     }
 
     /// <summary>
-    /// Many clients leave characters unescaped that a URI would not allow, and AWS takes them as they are. Null when an
-    /// escape is none.
+    /// Many clients leave characters unescaped that a URI does not allow, and AWS accepts them literally. Returns null
+    /// for a malformed escape.
     /// </summary>
     internal static byte[]? TryDecode(string raw, bool plusIsSpace)
     {

@@ -15,8 +15,8 @@ public static class CopySourceRange
         $"The {HeaderName} value must be of the form bytes=first-last where first and last are the zero-based offsets "
         + "of the first and last bytes to copy";
 
-    /// <summary>The range of the source, or all of it when the header did not come.</summary>
-    /// <exception cref="S3Exception">InvalidArgument when it is malformed or reaches behind the end.</exception>
+    /// <summary>The requested range, or the whole source when the header is absent.</summary>
+    /// <exception cref="S3Exception">InvalidArgument when it is malformed or extends past the end.</exception>
     public static (long Offset, long Length) Parse(string? value, long sourceSizeBytes)
     {
         if (string.IsNullOrEmpty(value))

@@ -6,20 +6,18 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Conditions;
 
 /// <summary>
-/// The conditions of DeleteObject: the entity tag, and time and size, which AWS has for directory buckets; whoever
-/// deletes decides whether they hold. Immutable.
+/// The conditions of DeleteObject: the ETag, plus the time and size conditions that AWS has for directory buckets. The
+/// delete itself evaluates them. Immutable.
 /// </summary>
-/// <param name="IfMatch">A tag without quotes, or "*"; null for no condition.</param>
-/// <param name="IfLastModified">To the second.</param>
+/// <param name="IfMatch">An ETag without quotes, or "*"; null for no condition.</param>
+/// <param name="IfLastModified">In whole seconds.</param>
 public readonly record struct DeleteConditions(string? IfMatch, DateTimeOffset? IfLastModified, long? IfSizeBytes)
 {
     private const string TimeHeader = "x-amz-if-match-last-modified-time";
     private const string SizeHeader = "x-amz-if-match-size";
 
-    /// <exception cref="S3Exception">
-    /// NotImplemented for a list or a weak tag; InvalidArgument for what is no time or size: passed over, it would
-    /// delete what it was to protect.
-    /// </exception>
+    /// <exception cref="S3Exception">NotImplemented for a list or a weak ETag. InvalidArgument for a malformed time or
+    /// size: ignoring the condition would delete the object that it protects.</exception>
     public static DeleteConditions Parse(S3Headers headers) => new(
         WriteConditions.Parse(headers).IfMatch,
         Value(headers, TimeHeader) is { } time

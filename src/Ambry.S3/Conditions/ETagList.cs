@@ -1,8 +1,8 @@
 namespace Ambry.S3.Conditions;
 
 /// <summary>
-/// The value of If-Match and its kin: "*", or entity tags with commas between. Quotes may be missing, as AWS tolerates.
-/// Stored tags are always strong and compared without their quotes.
+/// The value of If-Match and related headers: "*" or comma-separated ETags. Quotes are optional, as at AWS. Stored
+/// ETags are always strong and are compared without quotes.
 /// </summary>
 internal static class ETagList
 {
@@ -31,9 +31,7 @@ internal static class ETagList
         }
     }
 
-    /// <summary>
-    /// The one tag of a value that may hold only one, without quotes; null when it is weak or there are several.
-    /// </summary>
+    /// <summary>Returns the value's single ETag without quotes; null when it is weak or there are several.</summary>
     public static string? Single(string value)
     {
         var rest = value.AsSpan().Trim(" \t");

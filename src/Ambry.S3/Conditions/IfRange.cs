@@ -3,12 +3,12 @@ using Ambry.S3.Names;
 namespace Ambry.S3.Conditions;
 
 /// <summary>
-/// If-Range: a client that resumes wants the rest of the same object, or the whole of another. Stateless.
+/// If-Range: a resuming client gets the range if the object is unchanged, else the whole object. Stateless.
 /// </summary>
 public static class IfRange
 {
-    /// <summary>Whether the Range header counts; if not, the answer is the whole object.</summary>
-    /// <param name="value">A strong tag or a date; null or empty when the header did not come.</param>
+    /// <summary>Whether the Range header applies; if not, the response is the whole object.</summary>
+    /// <param name="value">A strong ETag or a date; null or empty when the header is absent.</param>
     /// <param name="etag">Without quotes.</param>
     public static bool Permits(string? value, string etag, DateTimeOffset lastModified)
     {
@@ -17,7 +17,7 @@ public static class IfRange
             return true;
         }
 
-        // A date counts only when it is the very time of the object: earlier and later both mean another one.
+        // The date must match exactly: an earlier or later one identifies a different object.
         if (S3Dates.TryParseHttp(value, out var time))
         {
             return time == S3Dates.WholeSeconds(lastModified);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Ambry.S3.Conditions;
 
 /// <summary>
-/// The Range header as AWS reads it: one range of bytes, clipped at the end of the object. What is malformed is
-/// ignored, and so is a list of several ranges; the answer is then the whole object. Stateless.
+/// Parses the Range header as AWS does: one byte range, clipped at the end of the object. A malformed value or a list
+/// of ranges is ignored, and the response is the whole object. Stateless.
 /// </summary>
 public static class RangeHeader
 {
@@ -47,7 +47,7 @@ public static class RangeHeader
         return Clip(first, end - first + 1, sizeBytes);
     }
 
-    /// <summary>Digits only; what exceeds a long is as far away as the largest one.</summary>
+    /// <summary>Digits only; saturates at the largest long.</summary>
     internal static bool TryParseOffset(ReadOnlySpan<char> digits, out long offset)
     {
         offset = 0;

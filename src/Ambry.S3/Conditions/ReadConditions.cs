@@ -15,27 +15,27 @@ public enum ConditionOutcome
 }
 
 /// <summary>
-/// The conditions of GET and HEAD and of a copy's source, in the order of RFC 9110, section 13.2.2: If-Match silences
-/// If-Unmodified-Since, If-None-Match silences If-Modified-Since. Dates that cannot be read and empty headers are
-/// ignored. Stateless.
+/// Evaluates the conditions of GET, HEAD and a copy source in the order of RFC 9110, section 13.2.2: If-Match overrides
+/// If-Unmodified-Since, and If-None-Match overrides If-Modified-Since. Malformed dates and empty headers are ignored.
+/// Stateless.
 /// </summary>
 public static class ReadConditions
 {
     private const string CopyPrefix = "x-amz-copy-source-";
 
-    /// <summary>Decides a GET or HEAD of an object that exists.</summary>
+    /// <summary>Evaluates a GET or HEAD of an existing object.</summary>
     /// <param name="etag">Without quotes.</param>
     public static ConditionOutcome Evaluate(S3Headers headers, string etag, DateTimeOffset lastModified) =>
         Decide(headers, "", etag, lastModified);
 
-    /// <summary>Decides a copy of a source that exists: nothing is "not modified", only failed.</summary>
+    /// <summary>Evaluates an existing copy source. "Not modified" counts as a failed precondition.</summary>
     /// <param name="etag">Without quotes.</param>
     public static ConditionOutcome EvaluateCopySource(S3Headers headers, string etag, DateTimeOffset lastModified) =>
         Decide(headers, CopyPrefix, etag, lastModified) == ConditionOutcome.Proceed
             ? ConditionOutcome.Proceed
             : ConditionOutcome.PreconditionFailed;
 
-    /// <param name="prefix">Of the headers that are meant.</param>
+    /// <param name="prefix">The name prefix of the condition headers.</param>
     internal static ConditionOutcome Decide(
         S3Headers headers, string prefix, string etag, DateTimeOffset lastModified)
     {

@@ -5,8 +5,8 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Conditions;
 
 /// <summary>
-/// x-amz-rename-source, escaped once: a key, as the aws CLI sends it, or "/bucket/key" of the same bucket, as file
-/// systems over S3 do. A '+' is taken as it is: unlike with a copy, no client is known that means a space.
+/// x-amz-rename-source, escaped once: a key, as the aws CLI sends it, or "/bucket/key" in the same bucket, as file
+/// systems over S3 do. Unlike in a copy source, '+' is literal: no known client uses it for a space.
 /// </summary>
 public static class RenameSource
 {

@@ -4,10 +4,10 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Conditions;
 
 /// <summary>
-/// The conditions of PutObject, CopyObject, CompleteMultipartUpload and DeleteObject; whoever commits the name
-/// decides whether they hold. Immutable.
+/// The conditions of PutObject, CopyObject, CompleteMultipartUpload and DeleteObject, evaluated when the key is
+/// committed. Immutable.
 /// </summary>
-/// <param name="IfMatch">A tag without quotes, or "*"; null for no condition.</param>
+/// <param name="IfMatch">An ETag without quotes, or "*"; null for no condition.</param>
 /// <param name="IfNoneMatch">"*"; null for no condition.</param>
 public readonly record struct WriteConditions(string? IfMatch, string? IfNoneMatch)
 {

@@ -35,7 +35,7 @@ public sealed record CorsConfiguration(IReadOnlyList<CorsRule> Rules) : IXmlDocu
         return rules.Count > 0 ? new CorsConfiguration(rules) : throw XmlInput.Malformed();
     });
 
-    /// <summary>The rule that a request is answered by; null when none allows it.</summary>
+    /// <summary>The first rule that allows the request; null when none does.</summary>
     public CorsRule? Find(CorsRequest request) => Rules.FirstOrDefault(rule => rule.Allows(request));
 
     public void WriteTo(XmlOutput output)

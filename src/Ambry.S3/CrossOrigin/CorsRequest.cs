@@ -1,29 +1,27 @@
 namespace Ambry.S3.CrossOrigin;
 
-/// <summary>What a browser says of a request that a page of another origin makes. Immutable.</summary>
-/// <param name="Origin">As the browser wrote it.</param>
-/// <param name="Method">
-/// That of the preflight's question, or of the request itself. AWS lets the question decide wherever it stands.
-/// </param>
-/// <param name="Headers">
-/// Those that a preflight asks for, in lower case, each once; none for the request itself.
-/// </param>
+/// <summary>The CORS fields of a cross-origin request. Immutable.</summary>
+/// <param name="Origin">As the browser sent it.</param>
+/// <param name="Method">Access-Control-Request-Method, else the request's own method. As at AWS, the header also wins
+/// outside a preflight.</param>
+/// <param name="Headers">The distinct lower-case headers that a preflight requests; empty for an actual
+/// request.</param>
 public sealed record CorsRequest(string Origin, string Method, IReadOnlyList<string> Headers)
 {
     /// <summary>
-    /// More names than a page has a use for: 2 KB of metadata in headers of their own are some 100. Anybody may ask,
-    /// and each name is compared with the patterns of a rule.
+    /// More than a page needs: 2 KB of metadata is about 100 headers. Preflights are unauthenticated, and each name is
+    /// compared with a rule's patterns.
     /// </summary>
     public const int HeadersMax = 128;
 
-    /// <summary>Whether more names were asked for than are looked at: no rule allows them.</summary>
+    /// <summary>Whether the requested headers exceed the limit. No rule allows such a request.</summary>
     public bool AsksTooMuch { get; private init; }
 
-    /// <summary>Null without an Origin: then it is no matter of CORS.</summary>
-    /// <param name="origin">The header Origin; null or empty when it did not come.</param>
+    /// <summary>Null without an Origin, because CORS then does not apply.</summary>
+    /// <param name="origin">The Origin header; null or empty when absent.</param>
     /// <param name="askedMethod">Access-Control-Request-Method, likewise.</param>
     /// <param name="askedHeaders">Access-Control-Request-Headers, likewise.</param>
-    /// <param name="method">The request's own.</param>
+    /// <param name="method">The request's own method.</param>
     public static CorsRequest? Read(string? origin, string? askedMethod, string? askedHeaders, string method) =>
         string.IsNullOrEmpty(origin)
             ? null

@@ -6,9 +6,9 @@ using Ambry.S3.Xml;
 
 namespace Ambry.S3.CrossOrigin;
 
-/// <summary>Which pages may send which requests. Immutable.</summary>
-/// <param name="Origins">Each with at most one '*', which stands for any text, also for none.</param>
-/// <param name="Methods">Of GET, HEAD, PUT, POST and DELETE.</param>
+/// <summary>Defines which origins may send which requests. Immutable.</summary>
+/// <param name="Origins">Each has at most one '*', which matches zero or more characters.</param>
+/// <param name="Methods">Any of GET, HEAD, PUT, POST and DELETE.</param>
 public sealed record CorsRule(IReadOnlyList<string> Origins, IReadOnlyList<string> Methods)
 {
     private const int IdLengthMax = 255;
@@ -19,7 +19,7 @@ public sealed record CorsRule(IReadOnlyList<string> Origins, IReadOnlyList<strin
     private readonly NamePatterns _headers = new([]);
     private readonly IReadOnlyList<string> _headerList = [];
 
-    /// <summary>Each with at most one '*', which stands for any text, also for none.</summary>
+    /// <summary>Each has at most one '*', which matches zero or more characters.</summary>
     public IReadOnlyList<string> Origins { get; } = Origins;
 
     public string? Id { get; init; }
@@ -35,16 +35,16 @@ public sealed record CorsRule(IReadOnlyList<string> Origins, IReadOnlyList<strin
         }
     }
 
-    /// <summary>Headers of answers that a page may read.</summary>
+    /// <summary>Response headers that a page may read.</summary>
     public IReadOnlyList<string> ExposedHeaders { get; init; } = [];
 
-    /// <summary>How long a browser may remember a preflight; null leaves it to the browser.</summary>
+    /// <summary>How long a browser may cache a preflight; null leaves it to the browser.</summary>
     public int? MaxAgeSeconds { get; init; }
 
-    /// <summary>Whether answers name no origin but '*', so that they carry no credentials.</summary>
+    /// <summary>Whether responses allow the origin '*', and therefore no credentials.</summary>
     public bool IsForAnyOrigin => _origins.FitAll;
 
-    // Browsers write origins in lower case, whatever the rule was typed in.
+    // Browsers send origins in lower case, regardless of the rule's case.
     public bool Allows(CorsRequest request) =>
         !request.AsksTooMuch && Methods.Contains(request.Method) && _origins.Fit(request.Origin)
         && request.Headers.All(_headers.Fit);
@@ -145,7 +145,7 @@ public sealed record CorsRule(IReadOnlyList<string> Origins, IReadOnlyList<strin
                 $"ExposeHeader \"{value}\" contains wildcard. We currently do not support wildcard for ExposeHeader.");
         }
 
-        // It is sent as a header's value: what is no name could end the head of an answer.
+        // The name is sent as a header value, so a non-token could split the response.
         return HeaderNames.IsToken(value)
             ? value
             : throw Refused($"ExposeHeader \"{value}\" contains invalid character.");

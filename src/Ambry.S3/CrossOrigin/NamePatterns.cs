@@ -1,9 +1,8 @@
 namespace Ambry.S3.CrossOrigin;
 
 /// <summary>
-/// Names as users write them, each with at most one '*' that stands for any text, also for none; compared without case.
-/// Compiled once, so that a long list costs a request next to nothing: plain names are one look-up, however many.
-/// Immutable.
+/// Case-insensitive name patterns, each with at most one '*' that matches zero or more characters. Compiled once to
+/// keep long lists cheap per request: all literal names together cost one look-up. Immutable.
 /// </summary>
 internal sealed class NamePatterns
 {
@@ -22,7 +21,7 @@ internal sealed class NamePatterns
         _patterns = FitAll ? [] : [.. patterns.Select(Split)];
     }
 
-    /// <summary>Whether every text fits.</summary>
+    /// <summary>Whether every string matches.</summary>
     public bool FitAll { get; }
 
     public bool Fit(string text)

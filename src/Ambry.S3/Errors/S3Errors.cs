@@ -1,12 +1,12 @@
 namespace Ambry.S3.Errors;
 
 /// <summary>
-/// The error table: each code that an answer may carry, with AWS's status and default message. SDKs switch on codes,
-/// so a row is never renamed. Immutable.
+/// The error table: every response code, with AWS's status and default message. SDKs switch on codes, so a row is never
+/// renamed. Immutable.
 /// </summary>
 public static class S3Errors
 {
-    // Requests that cannot be understood.
+    // Malformed requests.
     public static readonly S3Error BadRequest = new(
         "BadRequest",
         400,
@@ -69,7 +69,7 @@ public static class S3Errors
         400,
         "The content of the form does not meet the conditions specified in the policy document.");
 
-    // Who asks.
+    // Authentication and authorization.
     public static readonly S3Error AccessDenied = new("AccessDenied", 403, "Access Denied");
     public static readonly S3Error AccountProblem = new(
         "AccountProblem",
@@ -321,7 +321,7 @@ public static class S3Errors
         "The specified upload does not exist. The upload ID may be invalid, or the upload may have been "
         + "aborted or completed.");
 
-    // Configurations that nobody has set.
+    // Unset configurations.
     public static readonly S3Error NoSuchBucketPolicy = new(
         "NoSuchBucketPolicy",
         404,
@@ -368,7 +368,7 @@ public static class S3Errors
         404,
         "The server side encryption configuration was not found");
 
-    // The server's own trouble.
+    // Server errors.
     public static readonly S3Error InternalError = new(
         "InternalError",
         500,

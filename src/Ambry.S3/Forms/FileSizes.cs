@@ -1,6 +1,6 @@
 namespace Ambry.S3.Forms;
 
-/// <summary>How long the file of a form may be, both ends included.</summary>
+/// <summary>The allowed size range of a form's file, inclusive.</summary>
 public readonly record struct FileSizes(long LeastBytes, long MostBytes)
 {
     public static readonly FileSizes Any = new(0, long.MaxValue);

@@ -4,8 +4,8 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Forms;
 
 /// <summary>
-/// The refusals of a form, worded as clients know them. AWS's table of errors has other codes for some of them than its
-/// answers; the answers count.
+/// Form upload errors, with the messages that clients expect. Where AWS's error table and its actual responses have
+/// different codes, these follow the responses.
 /// </summary>
 public static class FormErrors
 {

@@ -4,10 +4,10 @@ using Ambry.S3.Errors;
 
 namespace Ambry.S3.Forms;
 
-/// <summary>One condition of a policy: on the value of a field, or on the length of the file. Immutable.</summary>
-/// <param name="Text">As errors show it: what the policy says, in the long notation.</param>
-/// <param name="Field">Null when the condition is on no field.</param>
-/// <param name="Value">The value, or its beginning; null when nothing can fulfil the condition.</param>
+/// <summary>One policy condition, on a field's value or on the file size. Immutable.</summary>
+/// <param name="Text">The condition in the long notation, for error messages.</param>
+/// <param name="Field">Null when the condition is not on a field.</param>
+/// <param name="Value">The value or its prefix; null when the condition is unsatisfiable.</param>
 internal sealed record PolicyCondition(string Text, string? Field, string? Value)
 {
     private const string Equal = "eq";
@@ -16,7 +16,7 @@ internal sealed record PolicyCondition(string Text, string? Field, string? Value
 
     public bool IsPrefix { get; private init; }
 
-    /// <summary>How long the condition lets the file be; null when it is not about that.</summary>
+    /// <summary>The allowed file sizes; null for other kinds of condition.</summary>
     public FileSizes? Sizes { get; private init; }
 
     /// <exception cref="S3Exception">InvalidPolicyDocument, with the fault.</exception>
@@ -29,7 +29,7 @@ internal sealed record PolicyCondition(string Text, string? Field, string? Value
 
     public bool IsOf(string field) => string.Equals(Field, field, StringComparison.OrdinalIgnoreCase);
 
-    /// <param name="value">Null when the field did not come, which fulfils no condition on it.</param>
+    /// <param name="value">Null when the field is absent, which fails every condition on it.</param>
     public bool Holds(string? value)
     {
         if (Sizes is not null)
@@ -42,7 +42,7 @@ internal sealed record PolicyCondition(string Text, string? Field, string? Value
             return false;
         }
 
-        // Several types may be given, separated by commas; each has to begin like that.
+        // The value may list several comma-separated types; each must have the prefix.
         return !IsPrefix ? value == Value
             : IsOf("Content-Type")
                 ? Array.TrueForAll(value.Split(',', StringSplitOptions.TrimEntries), BeginsRight)
@@ -96,7 +96,7 @@ internal sealed record PolicyCondition(string Text, string? Field, string? Value
             throw FormErrors.InvalidPolicy("Invalid JSON.");
         }
 
-        // A name without its dollar sign is the name of no field.
+        // A name without the dollar sign matches no field.
         var field = items[1].GetString()!;
         return field.StartsWith('$')
             ? new PolicyCondition(text, field[1..], items[2].GetString()) { IsPrefix = known == StartsWith }
@@ -111,7 +111,7 @@ internal sealed record PolicyCondition(string Text, string? Field, string? Value
             : new PolicyCondition(text, null, null);
     }
 
-    // AWS takes a length in quotes too, and lets the condition fail when the text is none; a number has to be whole.
+    // AWS also accepts a quoted length, and fails the condition if that is not numeric. A number must be an integer.
     private static long ReadLength(JsonElement element)
     {
         if (element.ValueKind == JsonValueKind.String)

@@ -5,27 +5,27 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Forms;
 
 /// <summary>
-/// The fields of a browser's upload that came before its file, with "${filename}" filled in. Names compare without
-/// case; the values of a name that came twice are joined with a comma. Immutable.
+/// The fields that precede the file in a browser upload, with "${filename}" substituted. Names are case-insensitive;
+/// the values of a repeated name are joined with a comma. Immutable.
 /// </summary>
 public sealed class PostForm
 {
-    /// <summary>The name of the field that is the upload; what comes after it is not looked at.</summary>
+    /// <summary>The name of the file field. Later fields are ignored.</summary>
     public const string FileField = "file";
 
-    /// <summary>AWS's limit for all that comes before the file.</summary>
+    /// <summary>AWS's limit for the data before the file.</summary>
     public const int FieldsBytesMax = 20 * 1024;
 
     private const string FileNameVariable = "${filename}";
     private const string AmzPrefix = "x-amz-";
 
-    /// <summary>Fields that say of a signature what headers never say, or not of the object.</summary>
+    /// <summary>Signature fields: they have no header equivalent or do not describe the object.</summary>
     private static readonly HashSet<string> OfSignature = new(StringComparer.OrdinalIgnoreCase)
     {
         "x-amz-algorithm", "x-amz-credential", "x-amz-date", "x-amz-security-token", "x-amz-signature",
     };
 
-    /// <summary>The other fields that mean what the header of their name means for a PUT.</summary>
+    /// <summary>The other fields that are equivalent to the PUT header of the same name.</summary>
     private static readonly HashSet<string> LikeHeaders = new(StringComparer.OrdinalIgnoreCase)
     {
         "Cache-Control", "Content-Disposition", "Content-Encoding", "Content-Language", "Content-MD5", "Content-Type",
@@ -40,11 +40,9 @@ public sealed class PostForm
     private readonly List<KeyValuePair<string, string>> _fields = [];
 
     /// <param name="fields">In order, names as sent.</param>
-    /// <param name="fileName">
-    /// As the client names the file, perhaps with its folders; null when it gives no name, and then the variable stays
-    /// as it is.
-    /// </param>
-    /// <exception cref="S3Exception">The file's name was filled in so often that the fields are too long.</exception>
+    /// <param name="fileName">The client's file name, possibly with a path. Null when absent; the variable is then not
+    /// substituted.</param>
+    /// <exception cref="S3Exception">Substituting the file name makes the fields too long.</exception>
     public PostForm(IEnumerable<KeyValuePair<string, string>> fields, string? fileName)
     {
         ArgumentNullException.ThrowIfNull(fields);
@@ -52,7 +50,7 @@ public sealed class PostForm
         var length = 0L;
         foreach (var (field, value) in fields)
         {
-            // Counted before it is done: twenty kilobytes could become forty million.
+            // Check the size before substituting: 20 KB could expand to 40 MB.
             var places = name is null ? 0 : value.AsSpan().Count(FileNameVariable);
             length += field.Length + value.Length + (places * (long)(name?.Length ?? 0));
             if (length > FieldsBytesMax)
@@ -68,7 +66,7 @@ public sealed class PostForm
     /// <summary>In order, names as sent.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Fields => _fields;
 
-    /// <summary>The value of a field; null when it did not come.</summary>
+    /// <summary>The value of a field; null when absent.</summary>
     public string? this[string name]
     {
         get
@@ -86,8 +84,8 @@ public sealed class PostForm
         }
     }
 
-    /// <summary>What the object is to be called, in UTF-8.</summary>
-    /// <exception cref="S3Exception">There is no key, or it is no possible one.</exception>
+    /// <summary>The object key in UTF-8.</summary>
+    /// <exception cref="S3Exception">The key is missing or invalid.</exception>
     public byte[] ReadKey()
     {
         if (this["key"] is not { Length: > 0 } key)
@@ -95,13 +93,13 @@ public sealed class PostForm
             throw FormErrors.MissingField("key");
         }
 
-        // No target of a later request could name it, and no document show it.
+        // A key with NUL cannot appear in a request target or an XML document.
         return key.Contains('\0', StringComparison.Ordinal)
             ? throw FormErrors.BadField("key", "", "A key must not contain NUL")
             : Encoding.UTF8.GetBytes(key);
     }
 
-    /// <summary>What the fields say of the object, as the headers of a PUT say it.</summary>
+    /// <summary>Converts the fields that describe the object to PUT headers.</summary>
     public S3Headers ToHeaders()
     {
         var headers = new S3Headers();

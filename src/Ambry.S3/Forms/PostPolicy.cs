@@ -6,8 +6,8 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Forms;
 
 /// <summary>
-/// What the signer of a form allows: until when, and of each field which values. A field that no condition names is not
-/// allowed at all, and neither is a policy that leaves the bucket open. Immutable.
+/// The signed policy of a form: its expiry and the allowed values of each field. A field without a condition is
+/// rejected, and so is a policy without a bucket condition. Immutable.
 /// </summary>
 public sealed class PostPolicy
 {
@@ -19,7 +19,7 @@ public sealed class PostPolicy
     // Trailing commas are in AWS's own examples.
     private static readonly JsonDocumentOptions Json = new() { AllowTrailingCommas = true, MaxDepth = 8 };
 
-    /// <summary>What the signature itself is, the policy, and the file need no condition.</summary>
+    /// <summary>The signature, the policy and the file need no condition.</summary>
     private static readonly HashSet<string> Exempt = new(StringComparer.OrdinalIgnoreCase)
     {
         "AWSAccessKeyId", "signature", "x-amz-signature", "policy", PostForm.FileField,
@@ -34,8 +34,8 @@ public sealed class PostPolicy
         _conditions = conditions;
     }
 
-    /// <param name="base64">As the form has it.</param>
-    /// <exception cref="S3Exception">InvalidPolicyDocument, with the fault.</exception>
+    /// <param name="base64">As sent in the form.</param>
+    /// <exception cref="S3Exception">InvalidPolicyDocument, with the reason.</exception>
     public static PostPolicy Parse(string base64)
     {
         ArgumentNullException.ThrowIfNull(base64);
@@ -52,13 +52,13 @@ public sealed class PostPolicy
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
-            // The latter for an escape that stands for half a character.
+            // The second exception type is thrown for an escaped unpaired surrogate.
             throw FormErrors.InvalidPolicy("Invalid JSON.");
         }
     }
 
-    /// <summary>Passes when the form is as its signer wanted it; says how long its file may be.</summary>
-    /// <param name="bucket">The one that the request is aimed at, whatever a field says.</param>
+    /// <summary>Checks the form against the policy and returns the allowed file sizes.</summary>
+    /// <param name="bucket">The request's target bucket, regardless of any form field.</param>
     /// <exception cref="S3Exception">AccessDenied, with the condition that failed.</exception>
     public FileSizes Check(PostForm form, string bucket, DateTimeOffset now)
     {
@@ -137,7 +137,7 @@ public sealed class PostPolicy
             ? time
             : throw FormErrors.InvalidPolicy($"Invalid 'expiration' value: '{element}'");
 
-    /// <summary>AWS's guide has a dollar sign escaped in policies, which JSON does not know.</summary>
+    /// <summary>AWS's guide escapes dollar signs in policies, which is not valid JSON.</summary>
     private static ReadOnlyMemory<byte> WithoutDollarEscapes(ReadOnlySpan<byte> json)
     {
         var plain = new ArrayBufferWriter<byte>(json.Length + 1);

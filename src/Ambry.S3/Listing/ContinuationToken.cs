@@ -6,16 +6,16 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Listing;
 
 /// <summary>
-/// An opaque token for the place behind the last item of a page: base64url of a version byte, a CRC-32 and the
-/// marker. The check sum rejects tokens that were cut or made up; it is no secret, since a token grants nothing that
-/// a marker does not. Stateless.
+/// An opaque token for the position after a page's last item: base64url of a version byte, a CRC-32 and the marker. The
+/// checksum rejects truncated or invented tokens. It is not secret, since a token grants no more than a marker.
+/// Stateless.
 /// </summary>
 public static class ContinuationToken
 {
     private const byte Version = 1;
     private const int HeaderSizeBytes = 5;
 
-    /// <summary>A key of 1,024 bytes as a token, and some room.</summary>
+    /// <summary>Fits an encoded key of 1,024 bytes, plus a margin.</summary>
     private const int TokenLengthMax = 2048;
 
     public static string Encode(ReadOnlySpan<byte> after)
@@ -27,8 +27,8 @@ public static class ContinuationToken
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>The marker that went in.</summary>
-    /// <exception cref="S3Exception">InvalidArgument for anything that <see cref="Encode"/> did not make.</exception>
+    /// <summary>Returns the token's marker.</summary>
+    /// <exception cref="S3Exception">InvalidArgument for a token not created by <see cref="Encode"/>.</exception>
     public static byte[] Decode(string token)
     {
         if (token.Length is 0 or > TokenLengthMax || !Base64Url.IsValid(token))

@@ -5,7 +5,7 @@ namespace Ambry.S3.Listing;
 
 /// <summary>The parameters of ListBuckets. Immutable.</summary>
 /// <param name="Prefix">Empty for all.</param>
-/// <param name="After">Only buckets behind this name; null from the start.</param>
+/// <param name="After">Only buckets after this name; null to list from the start.</param>
 /// <param name="MaxBuckets">1 to 10,000.</param>
 /// <param name="Region">Only buckets of this region; null for all.</param>
 public sealed record ListBucketsQuery(string Prefix, string? After, int MaxBuckets, string? Region)

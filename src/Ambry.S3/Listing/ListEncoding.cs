@@ -3,9 +3,9 @@ using System.Text;
 namespace Ambry.S3.Listing;
 
 /// <summary>
-/// encoding-type=url: keys, prefixes, delimiters and markers percent-encoded so that XML can carry any of them. Some
-/// clients decode '+' as a space and some do not, so neither a raw '+' nor a raw space is ever written. Slashes stay,
-/// as AWS has it. Stateless.
+/// encoding-type=url: percent-encodes keys, prefixes, delimiters and markers so that XML can carry any of them. Only
+/// some clients decode '+' as a space, so both '+' and space are always escaped. Slashes are not escaped, as at AWS.
+/// Stateless.
 /// </summary>
 public static class ListEncoding
 {

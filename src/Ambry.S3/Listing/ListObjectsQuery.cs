@@ -11,13 +11,13 @@ public sealed record ListObjectsQuery(
 {
     public bool IsUrlEncoded { get; private init; }
 
-    /// <summary>Version 1: echoed in the answer.</summary>
+    /// <summary>Version 1: echoed in the response.</summary>
     public string Marker { get; private init; } = "";
 
-    /// <summary>Version 2: echoed in the answer; null when it did not come.</summary>
+    /// <summary>Version 2: echoed in the response; null when absent.</summary>
     public string? StartAfter { get; private init; }
 
-    /// <summary>Version 2: echoed in the answer; null when it did not come.</summary>
+    /// <summary>Version 2: echoed in the response; null when absent.</summary>
     public string? ContinuationToken { get; private init; }
 
     /// <summary>Version 2: whether owners are asked for; version 1 always shows them.</summary>

@@ -13,7 +13,7 @@ internal static class ListParameters
     /// <summary>AWS's largest page of keys, uploads and parts.</summary>
     public const int PageSizeMax = 1000;
 
-    /// <summary>The number of a page's items: 0 is legal, more than the largest page is clipped to it.</summary>
+    /// <summary>The page size, capped at the maximum; 0 is valid.</summary>
     /// <exception cref="S3Exception">InvalidArgument.</exception>
     public static int PageSize(S3Query query, string name) => Math.Min(Number(query, name, PageSizeMax), PageSizeMax);
 
@@ -21,7 +21,7 @@ internal static class ListParameters
     /// <exception cref="S3Exception">InvalidArgument.</exception>
     public static int Number(S3Query query, string name, int absent) => Number(query[name], name, absent);
 
-    /// <summary>The same of a value, wherever it came from.</summary>
+    /// <summary>Parses a value from any source as a number from 0 to the largest int.</summary>
     /// <exception cref="S3Exception">InvalidArgument.</exception>
     public static int Number(string? value, string name, int absent)
     {
@@ -40,7 +40,7 @@ internal static class ListParameters
             : throw Invalid($"Argument {name} must be an integer between 0 and {int.MaxValue}", name, value);
     }
 
-    /// <summary>Whether names are asked for percent-encoded.</summary>
+    /// <summary>Whether the client requests percent-encoded keys.</summary>
     /// <exception cref="S3Exception">InvalidArgument for any encoding but "url".</exception>
     public static bool IsUrlEncoded(S3Query query) => Text(query, "encoding-type") switch
     {

@@ -3,7 +3,7 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Listing;
 
 /// <summary>The parameters of ListParts. Immutable.</summary>
-/// <param name="PartNumberMarker">Only parts behind this one.</param>
+/// <param name="PartNumberMarker">Only parts after this one.</param>
 /// <param name="MaxParts">0 to 1,000.</param>
 public sealed record ListPartsQuery(string UploadId, int PartNumberMarker, int MaxParts)
 {

@@ -3,7 +3,7 @@ using Ambry.S3.Requests;
 
 namespace Ambry.S3.Listing;
 
-/// <summary>What GetObjectAttributes can be asked for.</summary>
+/// <summary>The attributes that GetObjectAttributes can return.</summary>
 [Flags]
 public enum ObjectAttributes
 {

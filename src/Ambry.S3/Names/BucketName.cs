@@ -43,9 +43,7 @@ public static class BucketName
         return true;
     }
 
-    /// <summary>
-    /// Four numbers with dots between, whatever they come to: a resolver may take them for an address.
-    /// </summary>
+    /// <summary>Four dot-separated numbers of any value: a resolver may treat them as an IP address.</summary>
     private static bool LooksLikeAddress(string name) =>
         name.Split('.') is { Length: 4 } parts
         && Array.TrueForAll(parts, part => part.AsSpan().IndexOfAnyExceptInRange('0', '9') < 0);

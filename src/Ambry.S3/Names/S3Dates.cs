@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Ambry.S3.Names;
 
-/// <summary>The dialect's date formats. All times are UTC.</summary>
+/// <summary>The date formats of S3. All times are UTC.</summary>
 public static class S3Dates
 {
-    /// <summary>Room that <see cref="WriteIso"/> needs; it fills less.</summary>
+    /// <summary>The buffer size that <see cref="WriteIso"/> needs; the result is shorter.</summary>
     public const int IsoRoomBytes = 28;
 
     private const string IsoFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
     private const string IsoSecondsFormat = "yyyy-MM-dd'T'HH:mm:ss'Z'";
     private const string BasicFormat = "yyyyMMdd'T'HHmmss'Z'";
 
-    /// <summary>The three that RFC 9110 makes a recipient accept, the preferred one first.</summary>
+    /// <summary>The three formats that RFC 9110 requires a recipient to accept, the preferred one first.</summary>
     private static readonly string[] HttpFormats =
     [
         "ddd, dd MMM yyyy HH:mm:ss 'GMT'",
@@ -22,13 +22,13 @@ public static class S3Dates
     ];
 
     /// <summary>
-    /// For XML: whole seconds, as headers have them, for clients compare the two. Three digits follow, as older SDKs
-    /// stumble over any other number of them. Returns the length.
+    /// Writes a time for XML and returns the length. Uses whole seconds, because clients compare it with headers, and
+    /// exactly three fraction digits, because older SDKs fail on any other count.
     /// </summary>
-    /// <param name="text">Has <see cref="IsoRoomBytes"/>.</param>
+    /// <param name="text">At least <see cref="IsoRoomBytes"/> long.</param>
     public static int WriteIso(DateTimeOffset time, Span<byte> text)
     {
-        // The round-trip format has four digits more, and code of its own that takes a fraction of a pattern's time.
+        // The round-trip format has four extra digits, but is several times faster than a custom pattern.
         if (!time.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture))
         {
             throw new ArgumentException("The place for the date is too small.", nameof(text));
@@ -47,9 +47,7 @@ public static class S3Dates
     public static string FormatBasic(DateTimeOffset time) =>
         time.UtcDateTime.ToString(BasicFormat, CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// An HTTP date in any of its three forms; false when it is none, and then the header has to be ignored.
-    /// </summary>
+    /// <summary>Parses any of the three HTTP date formats. On false, the caller must ignore the header.</summary>
     public static bool TryParseHttp(string value, out DateTimeOffset time) =>
         DateTimeOffset.TryParseExact(
             value.Trim(),
@@ -58,7 +56,7 @@ public static class S3Dates
             DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowInnerWhite,
             out time);
 
-    /// <summary>An HTTP date, or one as it stands in XML: SDKs differ in which they send.</summary>
+    /// <summary>Parses an HTTP date or an XML timestamp: SDKs differ in which they send.</summary>
     public static bool TryParseAny(string value, out DateTimeOffset time) =>
         TryParseHttp(value, out time) || DateTimeOffset.TryParseExact(
             value.Trim(),
@@ -76,7 +74,7 @@ public static class S3Dates
             DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
             out time);
 
-    /// <summary>HTTP dates have no fractions, so what is compared with them must have none either.</summary>
+    /// <summary>Truncates to whole seconds for comparison with HTTP dates, which have no fractions.</summary>
     internal static DateTimeOffset WholeSeconds(DateTimeOffset time) =>
         new(time.UtcTicks - (time.UtcTicks % TimeSpan.TicksPerSecond), TimeSpan.Zero);
 }

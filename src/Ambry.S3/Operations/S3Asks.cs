@@ -3,8 +3,8 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Operations;
 
 /// <summary>
-/// Which rights each operation takes, after AWS's service authorization reference. What the body alone tells, as the
-/// keys of DeleteObjects, is asked by whoever reads it. Immutable.
+/// The permissions of each operation, following AWS's service authorization reference. Resources named only in the
+/// body, such as the keys of DeleteObjects, are authorized by the code that reads it. Immutable.
 /// </summary>
 internal static class S3Asks
 {
@@ -177,7 +177,7 @@ internal static class S3Asks
         [S3OperationKind.WriteGetObjectResponse] = [new("s3-object-lambda:WriteGetObjectResponse")],
     };
 
-    /// <summary>Empty when it takes none. An operation that nobody has thought of lets no process start.</summary>
+    /// <summary>Empty when the operation needs none. An operation missing from the table fails at startup.</summary>
     public static S3Ask[] Of(S3OperationKind kind) => Table[kind];
 
     private static bool WantsLocks(S3Headers headers) => headers["x-amz-bucket-object-lock-enabled"] is not null;

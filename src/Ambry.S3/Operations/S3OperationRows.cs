@@ -3,7 +3,8 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Operations;
 
 /// <summary>
-/// The rows after AWS's service model of 2006-03-01; a superseded twin of a route stands behind its successor.
+/// The rows, following AWS's service model of 2006-03-01. A deprecated operation comes after its successor on the same
+/// route.
 /// </summary>
 internal static class S3OperationRows
 {

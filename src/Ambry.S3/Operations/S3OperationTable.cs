@@ -4,13 +4,13 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Operations;
 
 /// <summary>
-/// All operations of the dialect as data, and the one place that decides which of them a request means. A
-/// sub-resource that is not built never falls through to the resource itself, nor does a write to an unknown one:
-/// writing a tag set must not overwrite the object. Immutable.
+/// The table of all S3 operations, and the only code that resolves a request to one. Neither an unimplemented
+/// sub-resource nor a write to an unknown one falls through to the resource itself: writing a tag set must not
+/// overwrite the object. Immutable.
 /// </summary>
 public static class S3OperationTable
 {
-    /// <summary>A preflight asks about any target and is not authenticated.</summary>
+    /// <summary>A preflight may have any target and is not authenticated.</summary>
     private static readonly S3Operation Preflight =
         new(S3OperationKind.CorsPreflight, "OPTIONS", S3Level.Object, null)
         {
@@ -24,7 +24,7 @@ public static class S3OperationTable
     private static readonly HashSet<string> Selectors =
         [.. SubResources.Foreign, .. Rows.Where(row => row.Selector is not null).Select(row => row.Selector!)];
 
-    // What stands beside a selector and says which of several is meant, as "id" does; no form of the answer.
+    // Parameters such as "id" that pick one of a selector's sub-resources. Excludes response format options.
     private static readonly HashSet<string> Identifiers =
         [.. Rows.SelectMany(row => row.Refinements).Where(name => !name.Contains('=', StringComparison.Ordinal))];
 
@@ -36,13 +36,12 @@ public static class S3OperationTable
     /// <summary>Whether a parameter selects a sub-resource, and so another operation than the bare target.</summary>
     internal static bool IsSelector(string parameter) => Selectors.Contains(parameter);
 
-    /// <summary>Whether a parameter says, beside a selector, which of several sub-resources is meant.</summary>
+    /// <summary>Whether a parameter picks one of a selector's sub-resources.</summary>
     internal static bool IsIdentifier(string parameter) => Identifiers.Contains(parameter);
 
-    /// <summary>The operation that a request means; its state may be NotImplemented.</summary>
-    /// <exception cref="S3Exception">
-    /// MethodNotAllowed, NotImplemented or InvalidArgument when the request means no operation at all.
-    /// </exception>
+    /// <summary>Resolves a request to its operation, whose state may be NotImplemented.</summary>
+    /// <exception cref="S3Exception">MethodNotAllowed, NotImplemented or InvalidArgument when no operation
+    /// matches.</exception>
     public static S3Operation Resolve(S3Request request, S3Target target)
     {
         if (request.Method == Preflight.Method)
@@ -56,7 +55,7 @@ public static class S3OperationTable
         S3Operation? best = null;
         foreach (var row in RowsOf(level))
         {
-            // The row that asks for most is meant: GET ?analytics&id=x is not the list of all.
+            // The most specific row wins: GET ?analytics&id=x is not the list operation.
             if (row.Method == request.Method && row.Selector == selector && Matches(row, request, target.Query)
                 && (best is null || Weight(row) > Weight(best)))
             {
@@ -101,7 +100,7 @@ public static class S3OperationTable
 
     private static bool Matches(S3Operation row, S3Request request, S3Query query)
     {
-        // An empty copy source is a fault of the copy; passed over, it would make the copy's target an empty object.
+        // An empty copy source is an invalid copy. Ignoring the header would write an empty object to the target.
         if (row.Header is not null && request.Headers[row.Header] is null)
         {
             return false;
@@ -123,7 +122,7 @@ public static class S3OperationTable
     }
 
     /// <summary>
-    /// Reads ignore unknown words, as at AWS. Listings also ignore the parameters of other stores, such as "metadata".
+    /// Reads ignore unknown parameters, as at AWS. Listings also ignore those of other stores, such as "metadata".
     /// </summary>
     private static string? SelectorOf(S3Query query, string method, S3Level level)
     {

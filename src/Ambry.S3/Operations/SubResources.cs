@@ -3,9 +3,7 @@ using Ambry.S3.Requests;
 
 namespace Ambry.S3.Operations;
 
-/// <summary>
-/// Names of query parameters, sorted into those that select something and those that only refine. Immutable.
-/// </summary>
+/// <summary>Classifies query parameters as sub-resource selectors or plain options. Immutable.</summary>
 internal static class SubResources
 {
     /// <summary>
@@ -25,9 +23,8 @@ internal static class SubResources
     ]);
 
     /// <summary>
-    /// A bare word that nobody knows looks like a sub-resource of a newer model: PUT ?annotation must not overwrite
-    /// the object. AWS ignores unknown parameters, so those with a value, and cache busters such as "?1234", are
-    /// ignored here too.
+    /// An unknown parameter without a value may be a newer sub-resource: PUT ?annotation must not overwrite the object.
+    /// Unknown parameters with a value and cache busters such as "?1234" are ignored, as at AWS.
     /// </summary>
     public static bool MayBeNewer(S3QueryParameter parameter)
     {

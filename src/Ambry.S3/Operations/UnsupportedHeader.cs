@@ -2,13 +2,13 @@ using Ambry.S3.Errors;
 
 namespace Ambry.S3.Operations;
 
-/// <summary>One rule about a header that asks for more than is built. Immutable.</summary>
-/// <param name="Name">In lower case; a trailing '*' stands for any ending.</param>
-/// <param name="Operations">Where the rule holds; elsewhere the header has no meaning.</param>
-/// <param name="Error">The answer.</param>
+/// <summary>A rule for a header that requests an unimplemented feature. Immutable.</summary>
+/// <param name="Name">In lower case; a trailing '*' matches any suffix.</param>
+/// <param name="Operations">The operations that the rule applies to; others ignore the header.</param>
+/// <param name="Error">The error to return.</param>
 public sealed record UnsupportedHeader(string Name, IReadOnlyList<S3OperationKind> Operations, S3Error Error)
 {
-    /// <summary>Values that ask for nothing special.</summary>
+    /// <summary>Values that need no unimplemented feature.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
     /// <summary>Values that AWS knows and that get <see cref="KnownError"/>.</summary>
@@ -16,10 +16,10 @@ public sealed record UnsupportedHeader(string Name, IReadOnlyList<S3OperationKin
 
     public S3Error? KnownError { get; init; }
 
-    /// <summary>Instead of the error's own.</summary>
+    /// <summary>Overrides the error's default message.</summary>
     public string? Message { get; init; }
 
-    /// <summary>Passes when another header is meant, or a value that asks for nothing.</summary>
+    /// <summary>Passes for other headers and for accepted values.</summary>
     internal void Check(string name, string value)
     {
         if (value.Length == 0 || !Means(name) || Accepted.Contains(value))

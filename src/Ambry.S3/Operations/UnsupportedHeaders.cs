@@ -5,9 +5,9 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Operations;
 
 /// <summary>
-/// Refuses requests whose headers ask for behaviour that is not built: acting as if they had not come would break a
-/// promise that the client believes it was given. Presigned URLs may carry these headers as query parameters, so both
-/// are looked at. An empty value counts as absent, because some clients send empty headers. Immutable.
+/// Rejects requests whose headers require unimplemented behaviour: ignoring them would silently break a guarantee that
+/// the client relies on. Also checks the query, where presigned URLs may carry these headers. An empty value counts as
+/// absent, because some clients send empty headers. Immutable.
 /// </summary>
 public static class UnsupportedHeaders
 {
@@ -88,8 +88,8 @@ public static class UnsupportedHeaders
     /// <summary>All rules, for the compatibility page.</summary>
     public static IReadOnlyList<UnsupportedHeader> All => Table;
 
-    /// <summary>Passes when nothing is asked for that is not built.</summary>
-    /// <exception cref="S3Exception">The error of the first rule that is broken.</exception>
+    /// <summary>Checks that the request needs no unimplemented feature.</summary>
+    /// <exception cref="S3Exception">The error of the first violated rule.</exception>
     public static void Check(S3Operation operation, S3Request request, S3Target target)
     {
         CheckVersionId(operation, target.Query);
@@ -113,8 +113,8 @@ public static class UnsupportedHeaders
     }
 
     /// <summary>
-    /// Who writes an object or a part cannot say which version it becomes; passed over, the id would let a client
-    /// believe that it could.
+    /// A client cannot choose the version id of an object or part that it writes. Ignoring the id would suggest that it
+    /// can.
     /// </summary>
     private static void CheckVersionId(S3Operation operation, S3Query query)
     {

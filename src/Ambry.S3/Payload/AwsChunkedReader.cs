@@ -4,9 +4,9 @@ using Ambry.S3.Auth;
 namespace Ambry.S3.Payload;
 
 /// <summary>
-/// Decodes aws-chunked. A chunk's last bytes are handed out only when its signature is right. Chunks have no size
-/// limit but the announced length: they are hashed as they pass, and some SDKs send the whole body as one. Lines have
-/// one. Bytes of a chunk go from the inner stream straight to the caller, except those that came along with a line.
+/// Decodes aws-chunked. A chunk's last bytes are returned only after its signature is verified. Line length is limited,
+/// but chunk size only by the declared body length: chunks are hashed incrementally, and some SDKs send the whole body
+/// as one. Chunk bytes go from the inner stream directly to the caller, except those buffered while reading a line.
 /// </summary>
 internal sealed class AwsChunkedReader : BodyReader
 {
@@ -116,7 +116,7 @@ internal sealed class AwsChunkedReader : BodyReader
         return read;
     }
 
-    // AWS ignores the bytes behind a trailer. Without a checksum they could be lost content, and are refused.
+    // AWS ignores bytes after a trailer. Without a checksum they could be lost content, and are rejected.
     private async ValueTask SkipRestAsync(CancellationToken cancellationToken)
     {
         var count = _end - _start;
@@ -154,7 +154,7 @@ internal sealed class AwsChunkedReader : BodyReader
         _end += read;
     }
 
-    // False when the line is not all there yet.
+    // False when the line is still incomplete.
     private bool TryReadLine()
     {
         var length = Buffered.IndexOf("\r\n"u8);

@@ -2,10 +2,10 @@ using Ambry.S3.Checksums;
 
 namespace Ambry.S3.Payload;
 
-/// <summary>What was computed over a body that was read to its end and passed every check.</summary>
+/// <summary>The digests of a body that was read completely and passed every check.</summary>
 /// <param name="LengthBytes">Without framing.</param>
-/// <param name="Md5">Its 16 bytes.</param>
-/// <param name="ClientAlgorithm">What the client sent a value of, or asked for; null when neither.</param>
+/// <param name="Md5">The 16-byte digest.</param>
+/// <param name="ClientAlgorithm">The algorithm that the client used or requested; null for none.</param>
 /// <param name="Checksums">The client's first, then the extra ones of the rules; each algorithm once.</param>
 public sealed record BodyDigest(
     long LengthBytes,

@@ -4,7 +4,7 @@ using Ambry.S3.Errors;
 
 namespace Ambry.S3.Payload;
 
-/// <summary>The refusals of a body, worded as clients know them.</summary>
+/// <summary>Request body errors, with the messages that clients expect.</summary>
 internal static class BodyErrors
 {
     public static S3Exception MissingLength() => new(S3Errors.MissingContentLength);

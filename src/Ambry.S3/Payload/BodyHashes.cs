@@ -3,8 +3,8 @@ using Ambry.S3.Checksums;
 namespace Ambry.S3.Payload;
 
 /// <summary>
-/// Every digest of a body in one pass, and at the end the comparison with what the head promised. Not thread safe;
-/// allocates nothing per block.
+/// Computes all digests of a body in one pass, then compares them with the declared values. Not thread safe; allocates
+/// nothing per block.
 /// </summary>
 internal sealed class BodyHashes : IDisposable
 {
@@ -14,8 +14,8 @@ internal sealed class BodyHashes : IDisposable
     private readonly bool _isDocument;
     private readonly List<ChecksumHasher> _checksums = [];
 
-    // For the ETag, and for the payload's signed hash; each is one of the list when that has it, so that nothing is
-    // hashed twice.
+    // The hashers for the ETag and the signed payload hash. Each reuses a hasher from the list if possible, so that
+    // nothing is hashed twice.
     private readonly ChecksumHasher _md5;
     private readonly ChecksumHasher? _sha256;
     private readonly bool _isMd5Own;
@@ -63,7 +63,7 @@ internal sealed class BodyHashes : IDisposable
         }
     }
 
-    /// <summary>Compares all, the most telling first.</summary>
+    /// <summary>Compares all digests, starting with the one whose error is most informative.</summary>
     public BodyDigest Finish(long lengthBytes, string? trailingChecksum)
     {
         CheckSha256();

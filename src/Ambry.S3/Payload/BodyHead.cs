@@ -6,8 +6,8 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Payload;
 
 /// <summary>
-/// What the head says of the body: lengths and digests, from headers only; see <see cref="EffectiveHeaders"/> for what
-/// counts as one.
+/// The body's lengths and digests as declared in headers; see <see cref="EffectiveHeaders"/> for the parameters that
+/// count as headers.
 /// </summary>
 internal sealed record BodyHead
 {
@@ -22,7 +22,7 @@ internal sealed record BodyHead
     /// <summary>The value of <c>x-amz-content-sha256</c> when it is a hash.</summary>
     public string? Sha256Hex { get; private init; }
 
-    /// <summary>Of the value sent, of the trailer to come, or just asked for.</summary>
+    /// <summary>The algorithm of the checksum header or trailer, or the one requested without a value.</summary>
     public ChecksumAlgorithm? Algorithm { get; private init; }
 
     /// <summary>The checksum to verify against, when a header holds it.</summary>
@@ -115,7 +115,7 @@ internal sealed record BodyHead
         ChecksumValue? found = null;
         foreach (var field in headers.Fields)
         {
-            // Some clients send empty headers and mean none.
+            // Some clients send an empty header instead of omitting it.
             if (!ChecksumAlgorithms.IsValueHeader(field.Key) || string.IsNullOrWhiteSpace(field.Value))
             {
                 continue;
@@ -198,7 +198,7 @@ internal sealed record BodyHead
         return false;
     }
 
-    // A client that asks for an algorithm without sending a value is answered with what arrived.
+    // A client that requests an algorithm without a value gets the checksum of the received bytes.
     private static ChecksumAlgorithm? ReadRequest(S3Headers headers)
     {
         var name = headers[SdkAlgorithm] ?? headers["x-amz-checksum-algorithm"];

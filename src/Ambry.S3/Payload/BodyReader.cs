@@ -1,12 +1,12 @@
 namespace Ambry.S3.Payload;
 
 /// <summary>
-/// Takes the framing off a body. Returns 0 only at a proper end, and throws S3Exception where the bytes end early, go
-/// on too long or are not framed as promised. One reader at a time.
+/// Removes a body's framing. Returns 0 only at a valid end, and throws S3Exception when the body is truncated, too long
+/// or incorrectly framed. One reader at a time.
 /// </summary>
 internal abstract class BodyReader : IDisposable
 {
-    /// <summary>The checksum that came after the bytes; known when 0 was returned.</summary>
+    /// <summary>The trailing checksum; available after a read has returned 0.</summary>
     public virtual string? TrailingChecksum => null;
 
     /// <param name="buffer">Not empty.</param>

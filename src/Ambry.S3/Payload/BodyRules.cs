@@ -2,14 +2,14 @@ using Ambry.S3.Checksums;
 
 namespace Ambry.S3.Payload;
 
-/// <summary>What an operation asks of its body. Immutable.</summary>
+/// <summary>An operation's requirements for its body. Immutable.</summary>
 public sealed record BodyRules
 {
-    /// <summary>The most that one PUT may hold: 5 GiB, as AWS has it.</summary>
+    /// <summary>The maximum size of one PUT: 5 GiB, as at AWS.</summary>
     public const long ObjectLengthMaxBytes = 5L * 1024 * 1024 * 1024;
 
     /// <summary>
-    /// An object or a part: its length must be announced. What comes without a checksum gets AWS's default one.
+    /// An object or a part. Its length must be declared; without a checksum it gets AWS's default one.
     /// </summary>
     public static BodyRules Object { get; } = new() { DefaultAlgorithm = ChecksumAlgorithm.Crc64Nvme };
 
@@ -25,26 +25,26 @@ public sealed record BodyRules
 
     public long LengthMaxBytes { get; init; } = ObjectLengthMaxBytes;
 
-    /// <summary>The least that it must hold, as the policy of a form may ask.</summary>
+    /// <summary>The minimum length, which a form's policy may set.</summary>
     public long LengthMinBytes { get; init; }
 
-    /// <summary>Whether a body of unannounced length is refused.</summary>
+    /// <summary>Whether a body without a declared length is rejected.</summary>
     public bool RequiresLength { get; init; } = true;
 
     /// <summary>Whether Content-MD5 or a checksum must come with it, as for DeleteObjects.</summary>
     public bool RequiresIntegrityHeader { get; init; }
 
     /// <summary>
-    /// Whether checksum headers speak of this body. Not so for CompleteMultipartUpload: there they speak of the object.
+    /// Whether checksum headers describe this body. In CompleteMultipartUpload they describe the object.
     /// </summary>
     public bool ReadsChecksumHeaders { get; init; } = true;
 
-    /// <summary>Whether excess is called a too long message and not a too large object.</summary>
+    /// <summary>Whether an oversized body is reported as a message too long instead of an object too large.</summary>
     public bool IsDocument { get; init; }
 
     /// <summary>Computed when the client neither sends nor asks for one; null for none.</summary>
     public ChecksumAlgorithm? DefaultAlgorithm { get; init; }
 
-    /// <summary>Computed besides what the client sends or asks for.</summary>
+    /// <summary>Computed in addition to the client's algorithm.</summary>
     public IReadOnlyList<ChecksumAlgorithm> ExtraAlgorithms { get; init; } = [];
 }

@@ -17,7 +17,7 @@ internal sealed class ChunkSignatures : IDisposable
     private readonly string _accessKey;
     private readonly ChecksumHasher _chunk = new(ChecksumAlgorithm.Sha256);
 
-    // "algorithm\ntime\nscope\n", then the previous signature, "\n", the hash of nothing, "\n", the hash of the chunk.
+    // "algorithm\ntime\nscope\n", the previous signature, "\n", the empty string's hash, "\n", the chunk's hash.
     private readonly byte[] _chunkText;
     private readonly string _trailerPrefix;
     private readonly int _previousAt;
@@ -38,8 +38,8 @@ internal sealed class ChunkSignatures : IDisposable
 
     public void Append(ReadOnlySpan<byte> bytes) => _chunk.Append(bytes);
 
-    /// <summary>Ends a chunk; its signature becomes the one before the next.</summary>
-    /// <exception cref="Errors.S3Exception">The signature is not that of the bytes appended.</exception>
+    /// <summary>Verifies a chunk and chains its signature to the next.</summary>
+    /// <exception cref="Errors.S3Exception">The signature does not match the appended bytes.</exception>
     public void VerifyChunk(ReadOnlySpan<byte> provided)
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];

@@ -7,7 +7,7 @@ namespace Ambry.S3.Payload;
 /// <summary>
 /// The lines after the last chunk: the one declared checksum and, in signed bodies, the trailer's signature.
 /// </summary>
-/// <param name="declared">What <c>x-amz-trailer</c> named; null for none.</param>
+/// <param name="declared">The algorithm named by <c>x-amz-trailer</c>; null for none.</param>
 /// <param name="signatures">Null in unsigned bodies.</param>
 internal sealed class ChunkTrailers(ChecksumAlgorithm? declared, ChunkSignatures? signatures)
 {
@@ -19,10 +19,10 @@ internal sealed class ChunkTrailers(ChecksumAlgorithm? declared, ChunkSignatures
 
     public bool IsEmpty => Checksum is null && _signature is null;
 
-    /// <summary>Whether everything has come that has to.</summary>
+    /// <summary>Whether all required trailers have arrived.</summary>
     public bool IsWhole => !IsAwaited && (signatures is null || _signature is not null || IsEmpty);
 
-    /// <summary>Whether something is still to come.</summary>
+    /// <summary>Whether the declared checksum is still missing.</summary>
     public bool IsAwaited => declared is not null && Checksum is null;
 
     /// <param name="line">Without its line end, not empty.</param>
@@ -58,7 +58,7 @@ internal sealed class ChunkTrailers(ChecksumAlgorithm? declared, ChunkSignatures
             : throw BodyErrors.MalformedChecksum(algorithm, isTrailing: true);
     }
 
-    /// <exception cref="S3Exception">Something declared did not come, or the signature is missing or wrong.</exception>
+    /// <exception cref="S3Exception">A declared trailer is missing, or the signature is missing or wrong.</exception>
     public void Finish()
     {
         if (!IsWhole)

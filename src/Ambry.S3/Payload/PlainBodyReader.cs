@@ -1,6 +1,6 @@
 namespace Ambry.S3.Payload;
 
-/// <summary>A body without framing; its announced length, if any, is neither missed nor exceeded.</summary>
+/// <summary>Reads a body without framing and enforces its declared length, if any.</summary>
 internal sealed class PlainBodyReader(Stream inner, long? lengthBytes) : BodyReader
 {
     private long _readBytes;

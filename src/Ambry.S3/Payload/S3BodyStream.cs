@@ -5,11 +5,10 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Payload;
 
 /// <summary>
-/// A request's body without its framing, checked as it passes: length, signatures of chunks and trailer, payload hash,
-/// Content-MD5, checksum. Reads that return bytes promise nothing; the read that returns 0 does so only after every
-/// check has passed, and what fails one throws, again on every later read. So nothing may be made of the bytes before
-/// that last read; <see cref="Digest"/> is there only after it. Forward only, asynchronous only, one reader at a time.
-/// Does not own the stream it reads from.
+/// A request body without its framing, verified as it is read: length, chunk and trailer signatures, payload hash,
+/// Content-MD5 and checksum. The bytes are unverified until a read returns 0, so callers must not commit them earlier;
+/// <see cref="Digest"/> is available only then. A failed check throws, also on every later read. Forward only,
+/// asynchronous only, one reader at a time. Does not own the inner stream.
 /// </summary>
 public sealed class S3BodyStream : Stream
 {
@@ -29,10 +28,10 @@ public sealed class S3BodyStream : Stream
         _hashes = new BodyHashes(head, rules);
     }
 
-    /// <summary>The length without framing that the client announced; null when it announced none.</summary>
+    /// <summary>The declared length without framing; null when the client declared none.</summary>
     public long? AnnouncedLengthBytes => _head.LengthBytes;
 
-    /// <summary>What was computed.</summary>
+    /// <summary>The computed digests.</summary>
     /// <exception cref="InvalidOperationException">The body was not read to its end, or failed a check.</exception>
     public BodyDigest Digest => _digest
         ?? throw new InvalidOperationException("A body has no digest before the read that returns 0.");
@@ -51,11 +50,10 @@ public sealed class S3BodyStream : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>
-    /// Checks all that the head alone can tell; reads nothing yet, so that 100-continue is still unsent.
-    /// </summary>
-    /// <param name="inner">The body as it comes in, without the transfer coding of HTTP.</param>
-    /// <exception cref="S3Exception">The head's account of the body is missing, malformed or too large.</exception>
+    /// <summary>Validates the headers. Reads no body bytes, so 100-continue is not sent yet.</summary>
+    /// <param name="inner">The incoming body, without HTTP transfer coding.</param>
+    /// <exception cref="S3Exception">The body's headers are missing or malformed, or declare too large a
+    /// body.</exception>
     public static S3BodyStream Create(
         S3Request request, S3Authentication authentication, Stream inner, BodyRules rules)
     {

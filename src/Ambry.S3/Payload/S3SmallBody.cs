@@ -3,12 +3,12 @@ using Ambry.S3.Errors;
 
 namespace Ambry.S3.Payload;
 
-/// <summary>Reads documents whole: bounded, and checked as every body is before a byte of them is parsed.</summary>
+/// <summary>Reads a whole document up to a size limit, and verifies it like any body before it is parsed.</summary>
 public static class S3SmallBody
 {
     private const int BlockBytes = 16 * 1024;
 
-    /// <exception cref="S3Exception">The body is longer than that, or fails a check.</exception>
+    /// <exception cref="S3Exception">The body exceeds the limit or fails a check.</exception>
     public static async Task<byte[]> ReadAsync(S3BodyStream body, int maxBytes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(body);

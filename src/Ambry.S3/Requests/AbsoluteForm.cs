@@ -1,8 +1,8 @@
 namespace Ambry.S3.Requests;
 
 /// <summary>
-/// A proxy may send "http://host/path"; its authority then stands for the Host header (RFC 9112, 3.2.2), and what was
-/// signed is the path and the query behind it. Stateless.
+/// A proxy may send "http://host/path". The authority then replaces the Host header (RFC 9112, 3.2.2), and the
+/// signature covers the path and query after it. Stateless.
 /// </summary>
 internal static class AbsoluteForm
 {

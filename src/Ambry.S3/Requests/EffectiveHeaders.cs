@@ -5,15 +5,15 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Requests;
 
 /// <summary>
-/// What operations read as headers. Clients that presign move x-amz-* headers into the query, where the signature
-/// covers them as well; here they are headers again, so that no reader has to look in two places and forget one: an
-/// overlooked copy source would write an empty object. Stateless.
+/// The headers as operations see them. Presigning clients move x-amz-* headers into the signed query. This class
+/// restores them as headers, so that no operation has to check both places: an overlooked copy source would write an
+/// empty object. Stateless.
 /// </summary>
 public static class EffectiveHeaders
 {
     private const string AmzPrefix = "x-amz-";
 
-    // What the signature says of itself. Its date and its token may differ from a header's without a contradiction.
+    // The signature's own parameters. Their date and token may differ from the headers' without conflict.
     private static readonly HashSet<string> OfSignature = new(StringComparer.OrdinalIgnoreCase)
     {
         "x-amz-algorithm", "x-amz-credential", "x-amz-date", "x-amz-expires", "x-amz-security-token",
@@ -27,12 +27,11 @@ public static class EffectiveHeaders
     };
 
     /// <summary>
-    /// The request as operations are to see it; what was signed is the request that came in. A checksum's value in the
-    /// query stays behind: SDKs make it over an empty body when they presign.
+    /// Returns the request as operations see it; the signature covers the original. Checksum values stay in the query,
+    /// because SDKs compute them over an empty body when they presign.
     /// </summary>
-    /// <exception cref="S3Exception">
-    /// InvalidArgument when a header and a parameter of one name differ, or when no header can have the name.
-    /// </exception>
+    /// <exception cref="S3Exception">InvalidArgument when a header and a parameter of the same name differ, or the name
+    /// is not a valid header name.</exception>
     public static S3Request Apply(S3Request request, S3Query query)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Ambry.S3.Requests;
 
-/// <summary>What HTTP allows as the name of a field (RFC 9110, section 5.6.2). Stateless.</summary>
+/// <summary>Validates HTTP field names (RFC 9110, section 5.6.2). Stateless.</summary>
 public static class HeaderNames
 {
     private static readonly SearchValues<char> Characters =

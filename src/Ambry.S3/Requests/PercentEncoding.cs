@@ -6,17 +6,15 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Requests;
 
 /// <summary>
-/// Percent-decoding as the dialect wants it: exactly once, strict about malformed escapes, and never normalising what
-/// comes out. Stateless.
+/// Percent-decoding for S3: decodes exactly once, rejects malformed escapes and never normalises. Stateless.
 /// </summary>
 public static class PercentEncoding
 {
     private static readonly SearchValues<char> Special = SearchValues.Create("%+");
 
-    /// <summary>The bytes behind the escapes; valid UTF-8.</summary>
-    /// <exception cref="S3Exception">
-    /// InvalidURI for a malformed escape, a character that no URI has, or invalid UTF-8.
-    /// </exception>
+    /// <summary>Returns the decoded bytes, which are valid UTF-8.</summary>
+    /// <exception cref="S3Exception">InvalidURI for a malformed escape, a character not allowed in a URI, or invalid
+    /// UTF-8.</exception>
     public static byte[] DecodeBytes(ReadOnlySpan<char> raw, bool plusIsSpace)
     {
         var bytes = new byte[raw.Length];
@@ -48,7 +46,7 @@ public static class PercentEncoding
         return length == bytes.Length ? bytes : bytes[..length];
     }
 
-    /// <summary>The text behind the escapes.</summary>
+    /// <summary>Returns the decoded text.</summary>
     /// <exception cref="S3Exception">InvalidURI, as for <see cref="DecodeBytes"/>.</exception>
     public static string Decode(string raw, bool plusIsSpace) =>
         raw.AsSpan().ContainsAny(Special) || ContainsForeign(raw)

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Ambry.S3.Requests;
 
-/// <summary>Header fields in the order received; names compare without case. Immutable once built.</summary>
-/// <param name="capacity">How many fields are to come, if that is known.</param>
+/// <summary>Header fields in the order received; names are case-insensitive. Immutable once built.</summary>
+/// <param name="capacity">The expected number of fields, if known.</param>
 public sealed class S3Headers(int capacity = 0)
 {
     private readonly List<KeyValuePair<string, string>> _fields = new(capacity);
@@ -29,7 +29,7 @@ public sealed class S3Headers(int capacity = 0)
         }
     }
 
-    /// <summary>The same, to be walked without allocating; not while fields are added.</summary>
+    /// <summary>The fields, for iteration without allocating. Do not add fields while using the span.</summary>
     public ReadOnlySpan<KeyValuePair<string, string>> AsSpan() => CollectionsMarshal.AsSpan(_fields);
 
     public void Add(string name, string value) => _fields.Add(new KeyValuePair<string, string>(name, value));

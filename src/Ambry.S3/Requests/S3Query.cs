@@ -10,12 +10,12 @@ namespace Ambry.S3.Requests;
 public readonly record struct S3QueryParameter(string RawName, string RawValue, string Name, string Value);
 
 /// <summary>
-/// The parameters of a request target, in order. Names are case-sensitive, as AWS has it. A '+' means a space here,
-/// unlike in a path. Immutable.
+/// The parameters of a request target, in order. Names are case-sensitive, as at AWS. A '+' means a space here, unlike
+/// in a path. Immutable.
 /// </summary>
 public sealed class S3Query
 {
-    /// <summary>More than any operation takes; bounds what a hostile target costs.</summary>
+    /// <summary>More than any operation needs; bounds the cost of a hostile target.</summary>
     public const int ParametersMax = 256;
 
     public static readonly S3Query Empty = new([]);
@@ -29,10 +29,10 @@ public sealed class S3Query
 
     public IReadOnlyList<S3QueryParameter> Parameters => _parameters;
 
-    /// <summary>The same, to be walked without allocating.</summary>
+    /// <summary>The parameters, for iteration without allocating.</summary>
     public ReadOnlySpan<S3QueryParameter> AsSpan() => _parameters;
 
-    /// <summary>The first value of a parameter; empty when it came without one, null when it did not come.</summary>
+    /// <summary>The first value of a parameter; empty when it has no value, null when it is absent.</summary>
     public string? this[string name]
     {
         get
@@ -78,7 +78,7 @@ public sealed class S3Query
         return new S3Query(count == pieces ? parameters : parameters[..count]);
     }
 
-    /// <summary>Whether a parameter came, with a value or without.</summary>
+    /// <summary>Whether a parameter is present, with or without a value.</summary>
     public bool Has(string name) => this[name] is not null;
 
     public bool TryGet(string name, [NotNullWhen(true)] out string? value)

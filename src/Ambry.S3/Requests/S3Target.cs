@@ -5,9 +5,9 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Requests;
 
 /// <summary>
-/// What a request is aimed at: service, bucket or object, read from the raw target and the Host header. The key is
-/// decoded exactly once and never normalised: "//", ".", "..", "%2F", '+' and a trailing slash are all part of a
-/// name. Immutable.
+/// The service, bucket or object that a request addresses, parsed from the raw target and the Host header. The key is
+/// decoded exactly once and never normalised: "//", ".", "..", "%2F", '+' and a trailing slash are all part of a key.
+/// Immutable.
 /// </summary>
 public sealed class S3Target
 {
@@ -21,8 +21,9 @@ public sealed class S3Target
     private const int BucketLengthMax = 255;
 
     /// <summary>
-    /// Of an authority without a user. The server compares a well-formed one with the Host header, which is signed.
-    /// What it takes for the end of one, as '#', would let a URL that was signed for one bucket name another.
+    /// The characters of an authority without user info. The server compares a well-formed authority with the signed
+    /// Host header. A character that ends the authority for the server, such as '#', would let a URL signed for one
+    /// bucket address another.
     /// </summary>
     private static readonly SearchValues<char> AuthorityCharacters =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_:[]");
@@ -36,7 +37,7 @@ public sealed class S3Target
         IsVirtualHost = isVirtualHost;
     }
 
-    /// <summary>The path as on the wire, without authority and query; what the signature covers.</summary>
+    /// <summary>The raw path that the signature covers, without authority and query.</summary>
     public string RawPath { get; }
 
     /// <summary>Null at the level of the service.</summary>
@@ -94,7 +95,7 @@ public sealed class S3Target
         return new S3Target(rawPath, bucket, DecodeKey(rawKey), query, isVirtualHost);
     }
 
-    /// <summary>An object of the same bucket, whose name did not come in the path but in a form.</summary>
+    /// <summary>Returns the target for an object in the same bucket whose key comes from a form.</summary>
     /// <param name="key">Valid UTF-8.</param>
     /// <exception cref="S3Exception">KeyTooLongError.</exception>
     public S3Target WithKey(byte[] key) => new(RawPath, Bucket, CheckKey(key), Query, IsVirtualHost);
@@ -130,7 +131,7 @@ public sealed class S3Target
                 return null;
             }
 
-            // The longest match decides, so that "s3.example.com" may stand beside "example.com".
+            // The longest match wins, so that both "s3.example.com" and "example.com" can be configured.
             if (domain.Length > longest && name.Length > domain.Length + 1
                 && name[^(domain.Length + 1)] == '.' && name.EndsWith(domain, StringComparison.OrdinalIgnoreCase))
             {
@@ -154,7 +155,7 @@ public sealed class S3Target
     }
 
     /// <summary>
-    /// Lenient, so that a name that cannot exist answers NoSuchBucket; strict about what might break out of a name.
+    /// Lenient, so that an impossible name returns NoSuchBucket; rejects characters that could escape the name.
     /// </summary>
     private static void CheckBucket(string bucket)
     {

@@ -1,6 +1,6 @@
 namespace Ambry.S3.Tags;
 
-/// <summary>What tags are put on: AWS words its refusals after it.</summary>
+/// <summary>The kind of tagged resource. AWS's error messages depend on it.</summary>
 public enum TagOwner
 {
     Object,

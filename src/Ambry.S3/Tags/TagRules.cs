@@ -3,7 +3,7 @@ using Ambry.S3.Errors;
 
 namespace Ambry.S3.Tags;
 
-/// <summary>What AWS allows as tags. Stateless.</summary>
+/// <summary>AWS's rules for tags. Stateless.</summary>
 public static class TagRules
 {
     public const int ObjectTagsMax = 10;
@@ -19,7 +19,7 @@ public static class TagRules
     /// <exception cref="S3Exception">InvalidTag, or BadRequest for too many.</exception>
     public static void Check(IReadOnlyList<KeyValuePair<string, string>> tags, TagOwner owner)
     {
-        // AWS looks at every tag before it counts them.
+        // AWS validates every tag before it checks the count.
         var keys = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (key, value) in tags)
         {

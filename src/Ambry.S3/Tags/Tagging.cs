@@ -4,13 +4,13 @@ using Ambry.S3.Xml;
 
 namespace Ambry.S3.Tags;
 
-/// <summary>Tags as the document that sets and shows them. Immutable.</summary>
+/// <summary>The Tagging document of requests and responses. Immutable.</summary>
 /// <param name="Tags">Keys and values, in the order given.</param>
 public sealed record Tagging(IReadOnlyList<KeyValuePair<string, string>> Tags) : IXmlDocument
 {
     private const string Root = "Tagging";
 
-    /// <summary>The tags of a request, which <see cref="TagRules"/> has still to judge.</summary>
+    /// <summary>Parses a request's tags. The caller validates them with <see cref="TagRules"/>.</summary>
     /// <exception cref="S3Exception">MalformedXML.</exception>
     public static Tagging Parse(ReadOnlyMemory<byte> body) => XmlInput.Parse(body, Root, reader =>
     {
@@ -44,7 +44,7 @@ public sealed record Tagging(IReadOnlyList<KeyValuePair<string, string>> Tags) :
         output.Close(Root);
     }
 
-    /// <summary>Reads the Tag elements in the current one.</summary>
+    /// <summary>Reads the Tag children of the current element.</summary>
     internal static List<KeyValuePair<string, string>> ReadSet(XmlReader reader)
     {
         var tags = new List<KeyValuePair<string, string>>();

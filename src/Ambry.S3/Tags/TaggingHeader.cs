@@ -32,7 +32,7 @@ public static class TaggingHeader
         return tags;
     }
 
-    // Whatever could not be a tag counts as badly encoded here: AWS has one sentence for all of it.
+    // An invalid tag is reported as badly encoded here: AWS uses one message for both.
     private static string Decode(string raw, string header)
     {
         try

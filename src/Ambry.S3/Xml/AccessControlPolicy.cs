@@ -12,12 +12,12 @@ public sealed record AccessControlPolicy(string? OwnerId, IReadOnlyList<AccessGr
 {
     internal const string FullControl = "FULL_CONTROL";
 
-    /// <summary>The most that AWS takes.</summary>
+    /// <summary>AWS's limit.</summary>
     private const int GrantsMax = 100;
 
     private static readonly string[] Permissions = ["READ", "WRITE", "READ_ACP", "WRITE_ACP", FullControl];
 
-    /// <summary>Whether it leaves everything to one owner, and so changes nothing.</summary>
+    /// <summary>Whether the ACL gives all access to the owner alone, and so changes nothing.</summary>
     public bool IsPrivateTo(string owner) =>
         (OwnerId is null || OwnerId == owner) && Grants is [{ Permission: FullControl } only]
         && only.GranteeId == owner;

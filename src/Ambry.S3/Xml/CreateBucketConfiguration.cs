@@ -4,11 +4,11 @@ using Ambry.S3.Tags;
 namespace Ambry.S3.Xml;
 
 /// <summary>
-/// The optional body of CreateBucket. Directory buckets are not built, and a general one would not be what was asked
-/// for.
+/// The optional body of CreateBucket. A request for a directory bucket is rejected as unimplemented instead of creating
+/// a general purpose bucket.
 /// </summary>
-/// <param name="LocationConstraint">Null when none is named.</param>
-/// <param name="Tags">Checked as those of a new bucket.</param>
+/// <param name="LocationConstraint">Null when absent.</param>
+/// <param name="Tags">Validated by the rules for a new bucket.</param>
 public sealed record CreateBucketConfiguration(
     string? LocationConstraint, IReadOnlyList<KeyValuePair<string, string>> Tags)
 {

@@ -6,9 +6,9 @@ using Ambry.S3.Names;
 namespace Ambry.S3.Xml;
 
 /// <param name="ETag">As sent; null for no condition.</param>
-/// <param name="VersionId">Null for the key and not one of its versions.</param>
-/// <param name="LastModified">On which the deletion depends as well; null for no condition.</param>
-/// <param name="SizeBytes">As <paramref name="LastModified"/>.</param>
+/// <param name="VersionId">Null when no version is specified.</param>
+/// <param name="LastModified">A further condition of the delete; null for none.</param>
+/// <param name="SizeBytes">Like <paramref name="LastModified"/>.</param>
 public readonly record struct DeleteObjectsItem(
     ReadOnlyMemory<byte> Key, string? VersionId, string? ETag, DateTimeOffset? LastModified, long? SizeBytes);
 

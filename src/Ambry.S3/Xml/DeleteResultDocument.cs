@@ -1,9 +1,9 @@
 namespace Ambry.S3.Xml;
 
-/// <summary>One key of a bulk delete: gone, or the error that it met.</summary>
-/// <param name="VersionId">As asked for; null for the key and not one of its versions.</param>
-/// <param name="MarkerVersionId">Of the delete marker that was made or removed; null when there was none.</param>
-/// <param name="Code">Null when the key is gone.</param>
+/// <summary>The result for one key of a bulk delete.</summary>
+/// <param name="VersionId">As requested; null when no version was specified.</param>
+/// <param name="MarkerVersionId">The id of the created or removed delete marker; null for none.</param>
+/// <param name="Code">The error code; null on success.</param>
 public readonly record struct XmlDeleted(
     ReadOnlyMemory<byte> Key, string? VersionId, string? MarkerVersionId, string? Code, string? Message);
 

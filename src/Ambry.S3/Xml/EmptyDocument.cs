@@ -1,7 +1,7 @@
 namespace Ambry.S3.Xml;
 
-/// <summary>A configuration that nobody has set, where S3 answers with a root element and nothing in it.</summary>
-/// <param name="Content">Elements that even the absence has.</param>
+/// <summary>An unset configuration, for which S3 returns an empty root element.</summary>
+/// <param name="Content">Elements that even an unset configuration has.</param>
 public sealed record EmptyDocument(string Root, IReadOnlyList<KeyValuePair<string, string>> Content) : IXmlDocument
 {
     public void WriteTo(XmlOutput output)

@@ -1,7 +1,7 @@
 namespace Ambry.S3.Xml;
 
-/// <summary>What every error but those of HEAD and 304 carries.</summary>
-/// <param name="Extras">Typed extras of the error, such as UploadId or Region.</param>
+/// <summary>The body of every error response, except for HEAD and 304.</summary>
+/// <param name="Extras">Additional elements, such as UploadId or Region.</param>
 /// <param name="Resource">The request's path as sent.</param>
 public sealed record ErrorDocument(
     string Code,

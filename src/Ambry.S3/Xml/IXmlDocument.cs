@@ -1,6 +1,6 @@
 namespace Ambry.S3.Xml;
 
-/// <summary>A document of the S3 dialect that can be written.</summary>
+/// <summary>A writable S3 XML document.</summary>
 public interface IXmlDocument
 {
     void WriteTo(XmlOutput output);

@@ -20,7 +20,7 @@ public sealed record XmlVersion(
     public string StorageClass { get; init; } = StorageClasses.Standard;
 }
 
-/// <summary>ListVersionsResult of ListObjectVersions; versions and delete markers stand in their order.</summary>
+/// <summary>ListVersionsResult of ListObjectVersions; versions and delete markers are interleaved in order.</summary>
 /// <param name="NextKeyMarker">Only on a truncated listing.</param>
 /// <param name="NextVersionIdMarker">Null also when the page ends with a common prefix.</param>
 public sealed record ListVersionsDocument(

@@ -6,10 +6,10 @@ public readonly record struct XmlObjectPart(int Number, long SizeBytes, XmlCheck
 public sealed record XmlPartPage(
     int PartNumberMarker, int NextPartNumberMarker, int MaxParts, bool IsTruncated, IReadOnlyList<XmlObjectPart> Parts);
 
-/// <summary>GetObjectAttributesResponse. What is null was not asked for, or is not there.</summary>
-/// <param name="ETag">Here, and only here, AWS shows it without quotes.</param>
-/// <param name="PartsCount">Null for an object that was written in one go.</param>
-/// <param name="Parts">Null where AWS shows no more than their count.</param>
+/// <summary>GetObjectAttributesResponse. Null attributes were not requested or do not exist.</summary>
+/// <param name="ETag">AWS omits the quotes in this document only.</param>
+/// <param name="PartsCount">Null for a single-part object.</param>
+/// <param name="Parts">Null where AWS returns only the count.</param>
 public sealed record ObjectAttributesDocument(
     string? ETag,
     XmlChecksum? Checksum,

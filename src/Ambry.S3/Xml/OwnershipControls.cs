@@ -2,13 +2,13 @@ using Ambry.S3.Errors;
 
 namespace Ambry.S3.Xml;
 
-/// <summary>Whom the objects in a bucket belong to, as the document that sets and shows it. Immutable.</summary>
+/// <summary>The document for a bucket's object ownership setting. Immutable.</summary>
 /// <param name="ObjectOwnership">One of <see cref="All"/>.</param>
 public sealed record OwnershipControls(string ObjectOwnership) : IXmlDocument
 {
     public const string HeaderName = "x-amz-object-ownership";
 
-    /// <summary>What a bucket has that was made without a word about it.</summary>
+    /// <summary>The setting of a bucket created without one.</summary>
     public static readonly OwnershipControls Default = new("BucketOwnerEnforced");
 
     private const string Root = "OwnershipControls";

@@ -1,6 +1,6 @@
 namespace Ambry.S3.Xml;
 
-/// <summary>What a form gets that asks for 201. It has no name space, and readers of it rely on that.</summary>
+/// <summary>The response to a form that requests status 201. It has no namespace, and clients rely on that.</summary>
 /// <param name="Location">The object's URL.</param>
 public sealed record PostResponseDocument(string Location, string Bucket, ReadOnlyMemory<byte> Key, string ETag)
     : IXmlDocument

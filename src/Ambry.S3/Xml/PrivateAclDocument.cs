@@ -1,6 +1,6 @@
 namespace Ambry.S3.Xml;
 
-/// <summary>The AccessControlPolicy of what is nobody's but its owner's.</summary>
+/// <summary>The AccessControlPolicy of a private resource.</summary>
 public sealed record PrivateAclDocument(XmlOwner Owner) : IXmlDocument
 {
     public void WriteTo(XmlOutput output)

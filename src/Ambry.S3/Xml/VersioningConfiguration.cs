@@ -10,10 +10,8 @@ public sealed record VersioningConfiguration(bool? IsEnabled) : IXmlDocument
     private const string Enabled = "Enabled";
     private const string Suspended = "Suspended";
 
-    /// <exception cref="S3Exception">
-    /// MalformedXML, IllegalVersioningConfigurationException without a status, NotImplemented for MFA delete: a
-    /// protection that is not there must not be promised.
-    /// </exception>
+    /// <exception cref="S3Exception">MalformedXML, IllegalVersioningConfigurationException without a status, or
+    /// NotImplemented for MFA delete, so that clients do not rely on a missing protection.</exception>
     public static VersioningConfiguration Parse(ReadOnlyMemory<byte> body) => XmlInput.Parse(body, Root, reader =>
     {
         string? status = null;

@@ -5,12 +5,12 @@ using Ambry.S3.Errors;
 namespace Ambry.S3.Xml;
 
 /// <summary>
-/// Reads request documents: no DTD, no entities, nothing fetched, bounded tags and depth. Any fault is MalformedXML.
-/// Name spaces are not compared, because many clients send none.
+/// Parses request documents without DTDs, entities or external resources, with limits on tags and depth. Any error is
+/// MalformedXML. Namespaces are ignored, because many clients send none.
 /// </summary>
 internal static class XmlInput
 {
-    // The deepest document of the dialect has 3 levels.
+    // The deepest S3 document has 3 levels.
     private const int MaxDepth = 8;
 
     private static readonly UTF8Encoding StrictUtf8 =
@@ -64,8 +64,8 @@ internal static class XmlInput
     }
 
     /// <summary>
-    /// Runs <paramref name="child"/> for each child element of the current one; it must consume the element or answer
-    /// false, and then the element is skipped. Ends behind the current element.
+    /// Runs <paramref name="child"/> for each child of the current element. The callback must consume the child, or
+    /// return false to skip it. Leaves the reader after the current element.
     /// </summary>
     internal static void ForEachChild(XmlReader reader, Func<string, bool> child)
     {

@@ -8,8 +8,8 @@ using Ambry.S3.Names;
 namespace Ambry.S3.Xml;
 
 /// <summary>
-/// Writes the result documents: elements almost without attributes, UTF-8, no white space between them. Whatever the
-/// text holds, the document's structure stays intact. Not thread safe.
+/// Writes response documents in UTF-8, with few attributes and no white space between elements. No text content can
+/// break the document's structure. Not thread safe.
 /// </summary>
 public sealed class XmlOutput(IBufferWriter<byte> output)
 {
@@ -19,11 +19,11 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     private static readonly SearchValues<byte> Special = SearchValues.Create(
         [.. Enumerable.Range(0, 0x20).Select(value => (byte)value), (byte)'&', (byte)'<', (byte)'>', (byte)'"', 0xEF]);
 
-    /// <summary>What every document begins with.</summary>
+    /// <summary>The XML declaration that begins every document.</summary>
     public static ReadOnlyMemory<byte> Declaration { get; } =
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8.ToArray();
 
-    /// <summary>The declaration and the root element in S3's name space.</summary>
+    /// <summary>Writes the declaration and the root element in S3's namespace.</summary>
     public void OpenDocument(string root)
     {
         Raw(Declaration.Span);
@@ -34,7 +34,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         Raw("\">"u8);
     }
 
-    /// <summary>The declaration and a root element without a name space, as error documents have it.</summary>
+    /// <summary>Writes the declaration and a root element without a namespace, as in error documents.</summary>
     public void OpenPlainDocument(string root)
     {
         Raw(Declaration.Span);
@@ -43,7 +43,9 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
 
     public void Open(string name) => Tag("<"u8, name);
 
-    /// <summary>An element that says its type, as grantees do: some clients choose their parser by it.</summary>
+    /// <summary>
+    /// Opens an element with a type attribute, as for grantees: some clients choose their parser by it.
+    /// </summary>
     public void OpenTyped(string name, string type)
     {
         Raw("<"u8);
@@ -55,7 +57,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
 
     public void Close(string name) => Tag("</"u8, name);
 
-    /// <summary>Nothing when the value is null.</summary>
+    /// <summary>Writes nothing when the value is null.</summary>
     public void Element(string name, string? value)
     {
         if (value is not null)
@@ -66,7 +68,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         }
     }
 
-    /// <summary>Text straight into the element that is open.</summary>
+    /// <summary>Writes text into the open element.</summary>
     public void Content(string value) => Text(value);
 
     public void Element(string name, bool value) => Element(name, value ? "true" : "false");
@@ -80,7 +82,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         Close(name);
     }
 
-    /// <summary>Always three digits of fraction: older Java clients choke on any other number of them.</summary>
+    /// <summary>Always writes three fraction digits: older Java clients fail on any other count.</summary>
     public void Element(string name, DateTimeOffset value)
     {
         Open(name);
@@ -88,7 +90,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         Close(name);
     }
 
-    /// <summary>An entity tag, in quotes as everywhere.</summary>
+    /// <summary>Writes an ETag in quotes.</summary>
     public void ETag(string value)
     {
         Open("ETag");
@@ -150,7 +152,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         return source.Length;
     }
 
-    // In place: hardly any text has something to escape, and a listing has thousands.
+    // Encodes in place: few strings need escaping, and a listing has thousands.
     private void Text(string value)
     {
         var span = output.GetSpan(Encoding.UTF8.GetMaxByteCount(value.Length));
@@ -169,7 +171,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     {
         if (!Utf8.IsValid(value))
         {
-            // Not text at all: shown with replacement characters, while encoding-type=url shows the bytes.
+            // Invalid UTF-8 is written with replacement characters; encoding-type=url preserves the bytes.
             Text(Encoding.UTF8.GetString(value));
         }
         else if (value.ContainsAny(Special))

@@ -1,6 +1,6 @@
 namespace Ambry.S3.Xml;
 
-/// <summary>Whom a bucket, an object or an upload belongs to.</summary>
+/// <summary>The owner of a bucket, object or upload.</summary>
 public sealed record XmlOwner(string Id, string DisplayName)
 {
     internal void WriteTo(XmlOutput output, string name)

@@ -1,29 +1,29 @@
 namespace Ambry.S3.Xml;
 
 /// <summary>
-/// Bounds what attributes cost before anything is parsed: a reader makes an object of each, and compares all of a tag
-/// with each other. Stateless.
+/// Bounds the cost of attributes before parsing: the XML reader allocates an object per attribute and compares a tag's
+/// attributes pairwise. Stateless.
 /// </summary>
 internal static class XmlTags
 {
-    /// <summary>The longest tag of the dialect has two name spaces and a type.</summary>
+    /// <summary>The longest S3 tag has two namespaces and a type.</summary>
     public const int BytesMax = 8 * 1024;
 
     /// <summary>
-    /// A name space for each element of the longest upload there is: 10,000 parts of a number and an ETag, from clients
-    /// that repeat it everywhere.
+    /// Allows a namespace on every element of the largest upload (10,000 parts, each with a number and an ETag),
+    /// because some clients repeat it everywhere.
     /// </summary>
     public const int AttributesMax = 32 * 1024;
 
     /// <summary>
-    /// Only UTF-16 and its kin have zero bytes, and no client is known that sends them: what is as short as this costs
-    /// little, whatever it is made of.
+    /// Only wide encodings such as UTF-16 have zero bytes, and no known client sends them. A document this short is
+    /// cheap to parse regardless of its content.
     /// </summary>
     private const int WideBytesMax = 64 * 1024;
 
     /// <summary>
-    /// Whether no tag is longer than <see cref="BytesMax"/>, and all together have no more than
-    /// <see cref="AttributesMax"/> attributes. What is not well-formed is left to the reader.
+    /// Whether no tag is longer than <see cref="BytesMax"/> and the document has at most <see cref="AttributesMax"/>
+    /// attributes. Malformed XML is left to the reader.
     /// </summary>
     public static bool AreCheap(ReadOnlySpan<byte> document)
     {
@@ -54,7 +54,7 @@ internal static class XmlTags
     private static int Through(ReadOnlySpan<byte> document, ReadOnlySpan<byte> end) =>
         document.IndexOf(end) is var at and >= 0 ? at + end.Length : document.Length;
 
-    /// <summary>Negative when the tag is too long. A value in quotes may hold the sign that ends a tag.</summary>
+    /// <summary>Negative when the tag is too long. A quoted value may contain a closing angle bracket.</summary>
     private static int TagLength(ReadOnlySpan<byte> document, ref int attributes)
     {
         var within = document[..Math.Min(document.Length, BytesMax)];
