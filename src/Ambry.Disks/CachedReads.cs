@@ -4,19 +4,19 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// Reads what is in the page cache, and only that: never waits for the device. Where the kernel or the file system
-/// cannot tell, it says so once and stays off. Thread safe.
+/// Reads from the page cache only and never waits for the device. Disables itself permanently if the kernel or file
+/// system does not support that. Thread safe.
 /// </summary>
 internal sealed class CachedReads
 {
-    // preadv2's flags and iovec are used as 64-bit Linux has them.
+    // The flags and iovec layout of preadv2 are those of 64-bit Linux.
     private volatile bool _isOff = !OperatingSystem.IsLinux() || !Environment.Is64BitProcess;
 
     public bool IsOn => !_isOff;
 
     /// <summary>
-    /// How many bytes from <paramref name="offset"/> on were at hand. <paramref name="isWhole"/> when the destination
-    /// is full; else the file has ended there, or the rest is to be read from the device.
+    /// Returns the number of cached bytes read from <paramref name="offset"/>. Sets <paramref name="isWhole"/> if the
+    /// destination is full; otherwise the file ended or the rest must be read from the device.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public int Read(SafeFileHandle handle, string path, long offset, ArraySegment<byte> destination, out bool isWhole)
@@ -43,11 +43,11 @@ internal sealed class CachedReads
             switch (error)
             {
                 case 0 when read > 0:
-                    // A short answer is the end of the file or of what is cached.
+                    // A short read marks the end of the file or of the cached range.
                     count += read;
                     break;
 
-                // Nothing is the end of the file, but on Linux 5.9 and 5.10 also a page that reading ahead has marked.
+                // Zero bytes means end of file, but on Linux 5.9 and 5.10 also a page marked by read-ahead.
                 case 0 or LibC.WouldBlock:
                     isWhole = false;
                     return count;
@@ -72,7 +72,7 @@ internal sealed class CachedReads
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library older than the call.
+            // The C library predates this call.
             read = 0;
             return LibC.NotImplemented;
         }

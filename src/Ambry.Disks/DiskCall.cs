@@ -3,8 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace Ambry.Disks;
 
 /// <summary>
-/// One call that a disk's thread makes, and its answer: made once, awaited once. It is answered by the thread or, when
-/// that takes too long, by the clock; whoever comes second changes nothing. Thread safe.
+/// One call on a disk thread, run once and awaited once. The thread or the timeout completes it; the second completion
+/// is ignored. Thread safe.
 /// </summary>
 internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
 {
@@ -12,7 +12,7 @@ internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
     private const int Touching = 1;
     private const int Answered = 2;
 
-    // Continuations leave the disk's thread: it goes back to work.
+    // Continuations run elsewhere, so that the disk thread can take the next call.
     private ManualResetValueTaskSourceCore<int> _core = new() { RunContinuationsAsynchronously = true };
     private int _state;
 
@@ -20,12 +20,12 @@ internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
 
     public ValueTask Done => new(this, _core.Version);
 
-    /// <summary>When it was asked for, on the clock of its threads.</summary>
+    /// <summary>When the call was submitted, by the disk threads' clock.</summary>
     public long AskedAt { get; set; }
 
     public bool IsAnswered => Volatile.Read(ref _state) == Answered;
 
-    /// <summary>On the disk's thread. What it throws is the answer.</summary>
+    /// <summary>Runs on the disk thread. An exception becomes the call's result.</summary>
     public void Run(byte[] piece)
     {
         try
@@ -42,7 +42,7 @@ internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
         }
     }
 
-    /// <summary>False when it is answered already, or at this moment handing bytes over.</summary>
+    /// <summary>Returns false if the call has completed or is copying bytes to the caller.</summary>
     public bool TryFail(Exception fault)
     {
         bool isFirst = TryAnswer();
@@ -74,8 +74,8 @@ internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
     protected abstract int Make(byte[] piece);
 
     /// <summary>
-    /// Whether the caller's memory may be used now: it waits for the answer until <see cref="EndTouch"/>. False when it
-    /// has been answered, and its memory may be somebody else's.
+    /// Claims the caller's memory and defers completion until <see cref="EndTouch"/>. Returns false if the call has
+    /// completed, because the memory may have been reused.
     /// </summary>
     protected bool TryTouch() => Interlocked.CompareExchange(ref _state, Touching, Open) == Open;
 

@@ -4,13 +4,13 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// A read into the thread's memory, piece by piece, and from there into the caller's: a read that the device answers
-/// long after its limit must not write into memory that is in use for something else by then.
+/// Reads piece by piece into the thread's buffer and copies to the caller's. A read that finishes after its timeout
+/// must not write into memory that has been reused.
 /// </summary>
 internal sealed class DiskRead(
     SafeFileHandle handle, string path, long offset, Memory<byte> destination, int countBefore) : DiskCall
 {
-    /// <summary>Stays in a core's cache on its way; the kernel reads ahead of it.</summary>
+    /// <summary>A piece stays in the CPU cache during the copy, and the kernel reads ahead.</summary>
     public const int PieceBytes = 256 * 1024;
 
     protected override int Make(byte[] piece)
@@ -42,14 +42,14 @@ internal sealed class DiskRead(
 }
 
 /// <summary>
-/// A write out of the caller's memory. One that exceeds its limit may still store whatever that memory holds later:
-/// see <see cref="IDisk.HungCalls"/>.
+/// Writes from the caller's memory. A write that timed out may still store that memory's later content: see
+/// <see cref="IDisk.HungCalls"/>.
 /// </summary>
 internal sealed class DiskWrite(
     SafeFileHandle handle, string path, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts) : DiskCall
 {
-    // A longer write asks the page cache for folios of megabytes, whose memory the kernel may have to make room for
-    // first: measured on Linux 6.18, batches of 4 and 8 MiB came to a fifth of the rate they have now.
+    // A longer write needs page cache folios of several megabytes, for which the kernel may first have to free memory.
+    // On Linux 6.18, unsplit batches of 4 and 8 MiB reached a fifth of the throughput.
     private const int PieceBytes = 256 * 1024;
 
     public static void Write(
@@ -72,7 +72,7 @@ internal sealed class DiskWrite(
         }
     }
 
-    /// <summary>Writes in pieces that end where the file's offset is a multiple of their size.</summary>
+    /// <summary>Writes in pieces that end at file offsets aligned to the piece size.</summary>
     private static void WritePieces(SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts)
     {
         List<ReadOnlyMemory<byte>> piece = new(parts.Count);
@@ -147,7 +147,7 @@ internal sealed class DiskWriteAndSync(
     }
 }
 
-/// <summary>Anything else.</summary>
+/// <summary>Any other blocking call.</summary>
 internal sealed class DiskAction(Action action) : DiskCall
 {
     protected override int Make(byte[] piece)

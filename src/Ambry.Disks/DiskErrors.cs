@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Ambry.Disks;
 
-/// <summary>Turns what the system reports into the exceptions that <see cref="IDisk"/> promises. Pure.</summary>
+/// <summary>Maps system errors to the exceptions that <see cref="IDisk"/> specifies. Pure.</summary>
 internal static class DiskErrors
 {
     private const int NoPermission = 1;
@@ -19,15 +19,15 @@ internal static class DiskErrors
     public static bool IsSharingViolation(IOException fault) =>
         fault.HResult is LibC.WouldBlock or WindowsSharingViolation;
 
-    /// <summary>Classes of error numbers of Linux; .NET hands them on as the result code of its exceptions.</summary>
+    /// <summary>Classifies a Linux errno, which .NET exposes as the exception's HResult.</summary>
     public static DiskFault Classify(int error) => error switch
     {
         LibC.NoSpace or LibC.QuotaExceeded => DiskFault.Full,
 
-        // A remount for reading alone answers EROFS; some file systems and a changed owner of the mount EACCES.
+        // A read-only remount returns EROFS. Some file systems, and a mount whose owner changed, return EACCES.
         ReadOnlyFileSystem or AccessDenied or NoPermission => DiskFault.ReadOnly,
 
-        // The last three: a network or pulled device, a removed medium, and metadata that fails its checksums.
+        // The last three mean a lost network or unplugged device, a removed medium, and corrupt metadata.
         IoError or NoSuchDeviceAddress or NoSuchDevice or StaleHandle or MediumMissing or StructureNeedsCleaning =>
             DiskFault.Device,
         _ => DiskFault.None,

@@ -1,6 +1,6 @@
 namespace Ambry.Disks;
 
-/// <summary>A call to a disk failed in a way that tells what is wrong with it.</summary>
+/// <summary>A disk call failed with an error that identifies the disk's fault.</summary>
 public class DiskException : IOException
 {
     public DiskException(DiskFault fault, string message, Exception? inner)
@@ -11,7 +11,7 @@ public class DiskException : IOException
 
     public DiskFault Fault { get; }
 
-    /// <summary>The fault behind an exception, looked for through its causes.</summary>
+    /// <summary>Finds the disk fault in the chain of inner exceptions.</summary>
     public static DiskFault FaultOf(Exception? exception)
     {
         for (Exception? cause = exception; cause is not null; cause = cause.InnerException)

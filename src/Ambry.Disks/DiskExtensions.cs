@@ -1,12 +1,12 @@
 namespace Ambry.Disks;
 
-/// <summary>Small whole files: manifests, tokens, credentials. One writer a path at a time.</summary>
+/// <summary>Reads and writes small files whole: manifests, tokens, credentials. One writer per path.</summary>
 public static class DiskExtensions
 {
     public const string TemporarySuffix = ".tmp";
 
-    /// <summary>The whole of a small file, or null when it is missing.</summary>
-    /// <exception cref="InvalidDataException">It is larger than <paramref name="maxBytes"/>.</exception>
+    /// <summary>Reads a small file whole. Returns null if it is missing.</summary>
+    /// <exception cref="InvalidDataException">The file is larger than <paramref name="maxBytes"/>.</exception>
     public static async ValueTask<byte[]?> TryReadAllAsync(
         this IDisk disk, string path, int maxBytes, CancellationToken token)
     {
@@ -39,8 +39,8 @@ public static class DiskExtensions
     }
 
     /// <summary>
-    /// Replaces a small file so that a crash leaves the old or the new content, whole; durable when this returns.
-    /// Writes beside it under a temporary name, syncs, renames over, syncs the folder.
+    /// Replaces a small file atomically and durably. Writes a temporary file, syncs it, renames it over the target, and
+    /// syncs the folder.
     /// </summary>
     public static async ValueTask WriteAtomicAsync(
         this IDisk disk, string path, ReadOnlyMemory<byte> bytes, CancellationToken token)

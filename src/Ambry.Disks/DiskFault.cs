@@ -1,15 +1,15 @@
 namespace Ambry.Disks;
 
-/// <summary>What is wrong with a disk, as far as its errors tell: it decides what an operator has to do.</summary>
+/// <summary>The kind of disk failure, derived from its errors. It determines the operator's action.</summary>
 public enum DiskFault
 {
-    /// <summary>An error that says nothing of the disk, such as too many open files.</summary>
+    /// <summary>An error unrelated to the disk's health, such as too many open files.</summary>
     None,
 
-    /// <summary>No room, or over quota. What is there stays readable.</summary>
+    /// <summary>Out of space or over quota. Existing data stays readable.</summary>
     Full,
 
-    /// <summary>Writes are refused: mounted or fallen back to read-only, or without permission.</summary>
+    /// <summary>Writes are refused: the disk is mounted or remounted read-only, or permission is missing.</summary>
     ReadOnly,
 
     /// <summary>The device reports errors or is no longer attached.</summary>
@@ -18,6 +18,6 @@ public enum DiskFault
     /// <summary>The root folder is missing: nothing is mounted there.</summary>
     Gone,
 
-    /// <summary>A call has not been answered within its limit.</summary>
+    /// <summary>A call timed out.</summary>
     Hung,
 }

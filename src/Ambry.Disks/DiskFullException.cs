@@ -1,12 +1,12 @@
 namespace Ambry.Disks;
 
-/// <summary>The device has no room: free some, or stop writing. What was written before stays readable.</summary>
+/// <summary>The device is full: free space or stop writing. Existing data stays readable.</summary>
 public sealed class DiskFullException(string message, Exception? inner)
     : DiskException(DiskFault.Full, message, inner)
 {
     /// <summary>
-    /// A sync found no room, as where blocks are allocated late: which of the writes before it are durable is unknown.
-    /// Else only the call that failed has not been carried out, or in part.
+    /// True if a sync ran out of space, as with delayed allocation: it is unknown which earlier writes are durable.
+    /// Otherwise only the failed call is affected, and it may have been partly carried out.
     /// </summary>
     public bool IsOfSync { get; init; }
 }

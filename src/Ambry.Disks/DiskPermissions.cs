@@ -2,12 +2,12 @@
 namespace Ambry.Disks;
 
 /// <summary>
-/// Who may open what a disk makes: the owner; a group that was let into the disk's folder on purpose; never others.
-/// Immutable.
+/// The permissions of a disk's new files and folders. The owner has access, and so does a group that was deliberately
+/// given access to the root folder; others never do. Immutable.
 /// </summary>
 /// <remarks>
-/// On purpose is a group when others cannot enter the folder, or when it hands its group down (setgid), as volumes of
-/// Kubernetes with an fsGroup do. A plain 0755 is only what folders get unless somebody thinks of it.
+/// Group access counts as deliberate if others cannot enter the folder, or if it has the setgid bit, as Kubernetes
+/// volumes with an fsGroup do. A plain 0755 is merely the default.
 /// </remarks>
 internal sealed class DiskPermissions
 {
@@ -20,10 +20,10 @@ internal sealed class DiskPermissions
 
     private DiskPermissions(UnixFileMode group) => _group = group;
 
-    /// <summary>For the owner alone, whatever the folder allows.</summary>
+    /// <summary>Owner only, regardless of the folder's mode.</summary>
     public static DiskPermissions Secret { get; } = new(UnixFileMode.None);
 
-    /// <summary>As a disk's folder says.</summary>
+    /// <summary>Derives the permissions from a disk's root folder.</summary>
     public static DiskPermissions Of(string root)
     {
         if (OperatingSystem.IsWindows())
@@ -36,7 +36,7 @@ internal sealed class DiskPermissions
         return isOnPurpose ? new DiskPermissions(mode & Group) : Secret;
     }
 
-    /// <summary>Makes a disk's own folder when it is missing. Those above it are not the disk's to close.</summary>
+    /// <summary>Creates a missing root folder. Its parents do not belong to the disk and are not restricted.</summary>
     public static void MakeRoot(string root)
     {
         if (Directory.Exists(root))
@@ -52,7 +52,7 @@ internal sealed class DiskPermissions
         Secret.MakeFolder(root);
     }
 
-    /// <summary>Makes a folder and its parents where they are missing.</summary>
+    /// <summary>Creates a folder and any missing parents.</summary>
     public void MakeFolder(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -65,7 +65,7 @@ internal sealed class DiskPermissions
         }
     }
 
-    /// <summary>Makes an empty file when it is missing: never open to others, not for a moment.</summary>
+    /// <summary>Creates an empty file if it is missing. Others have no access at any time.</summary>
     public void MakeFile(string path)
     {
         if (File.Exists(path))
@@ -88,7 +88,7 @@ internal sealed class DiskPermissions
         new FileStream(path, options).Dispose();
     }
 
-    /// <summary>Closes a file or folder that others can open, as older versions made them.</summary>
+    /// <summary>Restricts a file or folder that others can access, as older versions created them.</summary>
     public void Close(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -106,7 +106,7 @@ internal sealed class DiskPermissions
         }
         catch (Exception refused) when (refused is UnauthorizedAccessException or IOException)
         {
-            // It belongs to somebody else, or the disk is to be read alone: its data is worth more than its mode.
+            // Another user owns it, or the disk is read-only. Access to the data matters more than the mode.
             return;
         }
     }

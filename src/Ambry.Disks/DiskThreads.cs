@@ -1,13 +1,13 @@
 namespace Ambry.Disks;
 
 /// <summary>
-/// A few threads for system calls that block, so that the thread pool never waits for a disk. The queue is bounded: the
-/// next caller waits, without a thread. A call that is not answered within the limit fails; its thread is lost until
-/// the kernel lets it go. Thread safe: one lock, <c>_gate</c>.
+/// Runs blocking system calls on a few threads, so that the thread pool never waits for a disk. Callers wait
+/// asynchronously when the bounded queue is full. A call that times out fails; its thread stays hung until the kernel
+/// returns. Thread safe: one lock, <c>_gate</c>.
 /// </summary>
 internal sealed class DiskThreads : IDisposable
 {
-    // The clock looks as often in the span of a limit: a call is told to have failed at most so much later.
+    // Checks per timeout period. A timeout is reported at most one check interval late.
     private const int LooksPerLimit = 10;
 
     private readonly object _gate = new();
@@ -22,8 +22,8 @@ internal sealed class DiskThreads : IDisposable
     private bool _ends;
     private int _hung;
 
-    /// <param name="hungMax">From as many lost threads on every call is refused at once.</param>
-    /// <param name="pieceBytes">Memory of each thread.</param>
+    /// <param name="hungMax">With this many hung threads, every call is refused at once.</param>
+    /// <param name="pieceBytes">The size of each thread's buffer.</param>
     public DiskThreads(
         string name, int count, int hungMax, int pieceBytes, int queuedMax, TimeSpan limit, TimeProvider time)
     {
@@ -40,10 +40,10 @@ internal sealed class DiskThreads : IDisposable
         _clock = time.CreateTimer(static threads => ((DiskThreads)threads!).Look(), this, look, look);
     }
 
-    /// <summary>Threads whose calls have failed and that the kernel still holds.</summary>
+    /// <summary>The number of threads still blocked in a call that timed out.</summary>
     public int Hung => Volatile.Read(ref _hung);
 
-    /// <summary>The call's answer, when one of the threads has made it.</summary>
+    /// <summary>Runs the call on one of the threads and returns its result.</summary>
     public ValueTask<int> RunAsync(DiskCall call) =>
         TryEnqueue(call) ? call.Task : EnqueueWhenThereIsRoomAsync(call);
 
@@ -51,9 +51,7 @@ internal sealed class DiskThreads : IDisposable
     public ValueTask RunToEndAsync(DiskCall call) =>
         TryEnqueue(call) ? call.Done : WithoutResultAsync(EnqueueWhenThereIsRoomAsync(call));
 
-    /// <summary>
-    /// Ends the threads after the calls that wait. One that the kernel holds ends when it lets it go.
-    /// </summary>
+    /// <summary>Stops the threads after the queued calls. A hung thread stops when its call returns.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -125,7 +123,7 @@ internal sealed class DiskThreads : IDisposable
     private DiskException NotAnswering() => new(
         DiskFault.Hung, $"Disk {_name} does not answer: {Hung} calls are out for more than {_limit}.", null);
 
-    /// <summary>The clock: fails what is out for too long.</summary>
+    /// <summary>Timer callback that fails overdue calls.</summary>
     private void Look()
     {
         long now = _time.GetTimestamp();
@@ -140,7 +138,7 @@ internal sealed class DiskThreads : IDisposable
                 }
             }
 
-            // Once no thread takes them, or no thread may, nobody needs to wait for the limit.
+            // With too many hung threads, queued calls fail without waiting for their timeout.
             while (_waiting.TryPeek(out DiskCall? first) && (_hung >= _hungMax || IsOverdue(first, now)))
             {
                 _waiting.Dequeue();
@@ -155,7 +153,7 @@ internal sealed class DiskThreads : IDisposable
     private DiskException Overdue() =>
         new(DiskFault.Hung, $"Disk {_name} has not answered a call within {_limit}.", null);
 
-    /// <summary>The next call for a thread, which is then told to be making it; null at the end.</summary>
+    /// <summary>Takes the next call and assigns it to the worker. Returns null at shutdown.</summary>
     private DiskCall? Take(Worker worker)
     {
         lock (_gate)
@@ -200,7 +198,7 @@ internal sealed class DiskThreads : IDisposable
         private readonly byte[] _piece = GC.AllocateUninitializedArray<byte>(pieceBytes, pinned: true);
         private Thread? _thread;
 
-        /// <summary>What it makes now. Guarded by the owner's gate, as is the next.</summary>
+        /// <summary>The running call. This property and the next are guarded by the owner's lock.</summary>
         public DiskCall? Call { get; set; }
 
         public bool IsHung { get; set; }
@@ -215,7 +213,7 @@ internal sealed class DiskThreads : IDisposable
         {
             while (!_thread!.Join(JoinMillis) && !owner.IsHung(this))
             {
-                // It still makes a call, which the clock ends.
+                // The thread is still in a call, which the timeout will fail.
             }
         }
 

@@ -4,16 +4,16 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// A folder of a real file system. Reads of what is in the page cache run on the caller's thread; everything that may
-/// wait for the device on a few threads of the disk, reads apart from writes and syncs, so that no read waits behind a
-/// sync. Thread safe. Dispose it after its files.
+/// A folder of a real file system. Page cache hits are read on the caller's thread. Calls that may wait for the device
+/// run on the disk's threads; reads have their own, so that no read queues behind a sync. Thread safe. Dispose it after
+/// its files.
 /// </summary>
 /// <remarks>
-/// A call that the device does not answer in time fails with <see cref="DiskFault.Hung"/>. From then on, until it is
-/// answered, every write and sync is refused: the bytes of the late one may come at any moment. Reads are refused once
-/// all their threads are lost. Folders, renames and lengths are the caller's to wait for, or <see cref="CallAsync"/>'s.
-/// What it makes is for the owner alone; folders that an older version left open are closed when they are used, which
-/// closes everything below them: see <see cref="DiskPermissions"/>.
+/// A call that times out fails with <see cref="DiskFault.Hung"/>. Until the device completes it, all writes and syncs
+/// are refused, because the late write may land at any time. Reads are refused once all read threads hang. Folder,
+/// rename and length calls block the caller unless they go through <see cref="CallAsync"/>. New files are owner-only.
+/// Folders that an older version left accessible are restricted on use, which protects everything below them: see
+/// <see cref="DiskPermissions"/>.
 /// </remarks>
 public sealed class FileDisk : IDisk, IDisposable
 {
@@ -25,10 +25,10 @@ public sealed class FileDisk : IDisk, IDisposable
     private readonly DiskPermissions _permissions;
     private readonly Lock _gate = new();
 
-    // Guarded by _gate: those that somebody has open, by name.
+    // The open files by name. Guarded by _gate.
     private readonly FileNames _files = new();
 
-    // btrfs writes a changed block elsewhere, which takes room on a full disk, unless a file is marked when it is made.
+    // Copy-on-write on btrfs needs free space for every overwrite, unless the file is marked NOCOW at creation.
     private readonly bool _copiesOnWrite;
 
     public FileDisk(string root)
@@ -89,7 +89,7 @@ public sealed class FileDisk : IDisk, IDisposable
         Guard(full, name => file = FileHandle.Open(_handles, name, create ? _permissions : null));
         if (Path.GetDirectoryName(full) == _root)
         {
-            // No folder of the store's own is above it.
+            // No folder of the store lies above this file to protect it.
             _permissions.Close(full);
         }
 
@@ -142,17 +142,17 @@ public sealed class FileDisk : IDisk, IDisposable
         _writers.RunToEndAsync(new DiskAction(() => calls(this)));
 
     /// <remarks>
-    /// The lock is flock's, and the system drops it with the process. .NET asks for one too when a file is not shared,
-    /// but it can be told not to, and takes a file system without locks for one that has granted it.
+    /// Uses flock, which the system releases when the process ends. .NET also locks unshared files, but that can be
+    /// disabled, and .NET treats a file system without lock support as success.
     /// </remarks>
-    /// <exception cref="IOException">The file system grants no locks.</exception>
+    /// <exception cref="IOException">The file system does not support locks.</exception>
     public IDisposable? TryLock(string path)
     {
         string full = Full(path);
         SafeFileHandle? file = null;
         try
         {
-            // Whoever can open it can hold it: others could keep this process from starting.
+            // Any user who can open the file can lock it and keep this process from starting.
             _permissions.MakeFile(full);
             _permissions.Close(full);
             file = File.OpenHandle(full, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
@@ -182,8 +182,7 @@ public sealed class FileDisk : IDisk, IDisposable
         }
     }
 
-    /// <summary>Writes a small file atomically and durably, readable by its owner alone, whatever its folder
-    /// allows.</summary>
+    /// <summary>Writes a small file atomically and durably, owner-only regardless of the folder's mode.</summary>
     public async ValueTask WriteSecretAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken token)
     {
         string full = Full(path + DiskExtensions.TemporarySuffix);
@@ -193,7 +192,7 @@ public sealed class FileDisk : IDisk, IDisposable
         await this.WriteAtomicAsync(path, bytes, token);
     }
 
-    /// <summary>Ends the disk's threads. Its files must be closed before.</summary>
+    /// <summary>Stops the disk's threads. Close its files first.</summary>
     public void Dispose()
     {
         _readers.Dispose();
@@ -229,7 +228,7 @@ public sealed class FileDisk : IDisk, IDisposable
         }
     }
 
-    /// <summary>Who has a file open keeps it when its name goes: it cannot be opened by that again.</summary>
+    /// <summary>Pins the open handles of a file before a rename or delete, since they cannot reopen by name.</summary>
     private void Keep(string full)
     {
         FileHandle[] open;

@@ -16,8 +16,8 @@ internal sealed class FileDiskFile(
     bool copiesOnWrite,
     Action<FileHandle> onClosed) : IDiskFile
 {
-    // Where the kernel cannot tell what is cached. Copying this from the page cache takes some 30 microseconds, about
-    // what a hop to another thread costs.
+    // Applies if the kernel lacks cache-only reads. Copying this much from the page cache takes about 30 microseconds,
+    // as long as a switch to another thread.
     private const int InlineReadBytes = 256 * 1024;
 
     public bool OverwritesInPlace => !copiesOnWrite || Ask(LibC.OverwritesInPlace);
@@ -49,10 +49,7 @@ internal sealed class FileDiskFile(
         }
     }
 
-    /// <remarks>
-    /// What is in the page cache is read by the caller, without a hop and whatever its length: a copy of memory. For
-    /// the rest a thread of the disk waits.
-    /// </remarks>
+    /// <remarks>Cached data of any length is copied on the caller's thread. A disk thread reads the rest.</remarks>
     public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -174,7 +171,7 @@ internal sealed class FileDiskFile(
         }
     }
 
-    // Where the kernel cannot tell what is cached: small reads may wait for the device here.
+    // Fallback for kernels without cache-only reads. Small reads may block on the device here.
     private int Read(long offset, Span<byte> destination)
     {
         SafeFileHandle handle = file.Enter();

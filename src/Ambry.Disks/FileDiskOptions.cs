@@ -1,40 +1,38 @@
 namespace Ambry.Disks;
 
-/// <summary>How a <see cref="FileDisk"/> makes its calls.</summary>
+/// <summary>Threads, queue sizes and timeouts of a <see cref="FileDisk"/>.</summary>
 public sealed record FileDiskOptions
 {
     /// <summary>
-    /// Threads that wait for reads. What a device works on at once: enough for a hard disk to choose the nearest and
-    /// for most of the speed of an SSD. Each owns <see cref="DiskRead.PieceBytes"/> of memory.
+    /// The number of read threads, and so the device's queue depth: enough for a hard disk to reorder seeks and for
+    /// most of an SSD's speed. Each owns <see cref="DiskRead.PieceBytes"/> of memory.
     /// </summary>
     public int ReadThreads { get; init; } = 8;
 
     /// <summary>
-    /// Threads that wait for writes and syncs. Syncs of different files overlap in the device; more only queue there.
+    /// The number of threads for writes and syncs. Syncs of different files overlap in the device; more threads would
+    /// only queue there.
     /// </summary>
     public int WriteThreads { get; init; } = 4;
 
     /// <summary>
-    /// Calls of a kind that may wait for a thread, some 150 bytes each; the next caller waits at the door. About what a
-    /// hard disk reads in the time that a reader is willing to wait.
+    /// The queue size per kind of call, at about 150 bytes a call; further callers wait. A hard disk serves about this
+    /// many reads in the time that a reader is willing to wait.
     /// </summary>
     public int QueuedCallsMax { get; init; } = 1024;
 
     /// <summary>
-    /// A read that takes longer fails. Three times what the kernel gives a command before it resets the device's
-    /// link, less than clients wait.
+    /// The read timeout: three times the kernel's command timeout before a link reset, and shorter than clients wait.
     /// </summary>
     public TimeSpan ReadLimit { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// A write or sync that takes longer fails. Longer than a read's: a sync may have gigabytes of the page cache in
-    /// front of it.
+    /// The write and sync timeout. It exceeds the read timeout because a sync may have to flush gigabytes of page
+    /// cache.
     /// </summary>
     public TimeSpan WriteLimit { get; init; } = TimeSpan.FromSeconds(120);
 
-    /// <summary>
-    /// Files of this disk that stay open while nobody uses them; null shares a bound with all disks of the process.
-    /// </summary>
+    /// <summary>The limit on this disk's idle open files; null uses the process-wide limit.</summary>
     public int? OpenFilesMax { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

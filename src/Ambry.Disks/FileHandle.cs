@@ -4,12 +4,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// The descriptor of one file. It is open while somebody uses it, and then until others need the place; the next use
-/// opens it again. Thread safe: <c>_users</c> decides, <c>_gate</c> guards opening and closing.
+/// The descriptor of one file. It stays open while in use and afterwards until evicted; the next use reopens it. Thread
+/// safe: <c>_users</c> tracks use, <c>_gate</c> guards opening and closing.
 /// </summary>
 /// <remarks>
-/// A file with unsynced writes stays open: the kernel tells of an error that met them through the descriptors of that
-/// time. So does one whose name changes or goes.
+/// A file with unsynced writes stays open, because the kernel reports a write-back error only through descriptors that
+/// were open at the time. A renamed or deleted file also stays open.
 /// </remarks>
 internal sealed class FileHandle : IDisposable
 {
@@ -38,10 +38,10 @@ internal sealed class FileHandle : IDisposable
 
     public string Path { get; }
 
-    /// <summary>Its place among the open ones; theirs.</summary>
+    /// <summary>This handle's node in the list of open files, owned by that list.</summary>
     public LinkedListNode<FileHandle> Node { get; }
 
-    /// <param name="permissions">Of a file that is made; null opens one that is there.</param>
+    /// <param name="permissions">The permissions of a new file; null opens an existing one.</param>
     public static FileHandle Open(FileHandles all, string path, DiskPermissions? permissions)
     {
         var file = new FileHandle(all, path, OpenFile(all, path, permissions));
@@ -49,8 +49,8 @@ internal sealed class FileHandle : IDisposable
         return file;
     }
 
-    /// <summary>The file, open until <see cref="Exit"/>.</summary>
-    /// <exception cref="IOException">It could not be opened again.</exception>
+    /// <summary>Returns the file, which stays open until <see cref="Exit"/>.</summary>
+    /// <exception cref="IOException">The file could not be reopened.</exception>
     public SafeFileHandle Enter()
     {
         _wasUsed = true;
@@ -71,11 +71,12 @@ internal sealed class FileHandle : IDisposable
     public void Exit() => Interlocked.Decrement(ref _users);
 
     /// <summary>
-    /// Before a writer leaves, whatever came of it: the file stays open until a sync that begins later has succeeded.
+    /// A writer calls this before it exits, also after a failure. The file stays open until a sync that starts later
+    /// succeeds.
     /// </summary>
     public void OnWritten() => Interlocked.Increment(ref _writes);
 
-    /// <summary>What a sync that begins now will cover.</summary>
+    /// <summary>The number of writes that a sync starting now covers.</summary>
     public long WritesSoFar => Interlocked.Read(ref _writes);
 
     public void OnSynced(long writes)
@@ -93,19 +94,19 @@ internal sealed class FileHandle : IDisposable
         }
     }
 
-    /// <summary>Its name is about to mean another file, or none: it stays open from now on.</summary>
+    /// <summary>Keeps the file open permanently, because its name is about to be replaced or removed.</summary>
     public void Keep()
     {
         _isKept = true;
         if (!_isDisposed)
         {
-            // In this order: whoever closes it has seen the mark, or is done, and then it is opened here.
+            // Order matters: a concurrent close either sees the flag, or has finished and the file is reopened here.
             Enter();
             Exit();
         }
     }
 
-    /// <summary>Closes it, unless it was used since the last try, is in use, or has to stay open.</summary>
+    /// <summary>Closes the file unless it was used since the last attempt, is in use, or must stay open.</summary>
     public bool TryClose()
     {
         if (_wasUsed)
@@ -121,7 +122,7 @@ internal sealed class FileHandle : IDisposable
                 return false;
             }
 
-            // Only now: nobody can begin a write, or ask for it to be kept, without waiting for this lock.
+            // Checked only now, when starting a write or pinning the file has to wait for this lock.
             if (_isKept || Interlocked.Read(ref _writes) != Interlocked.Read(ref _syncedWrites))
             {
                 Volatile.Write(ref _users, 0);
@@ -133,7 +134,7 @@ internal sealed class FileHandle : IDisposable
         }
     }
 
-    /// <summary>Calls under way end as they would; later ones fail.</summary>
+    /// <summary>Running calls finish normally; later calls fail.</summary>
     public void Dispose()
     {
         _isDisposed = true;
@@ -152,7 +153,7 @@ internal sealed class FileHandle : IDisposable
             {
                 permissions?.MakeFile(path);
 
-                // Asynchronous: only such a file can be sent to a socket. On Linux it changes nothing else.
+                // Only an asynchronous file can be sent to a socket. On Linux the option has no other effect.
                 return File.OpenHandle(
                     path,
                     FileMode.Open,
@@ -163,7 +164,7 @@ internal sealed class FileHandle : IDisposable
             catch (IOException full) when (
                 full.HResult is TooManyInProcess or TooManyInSystem && tries < OpeningsMax && all.TryMakeRoom())
             {
-                // Connections may have taken more than their share, and take what was given back, too.
+                // Connections may exceed their share of descriptors and also take those just freed.
                 continue;
             }
         }
@@ -199,5 +200,5 @@ internal sealed class FileHandle : IDisposable
     }
 }
 
-/// <summary>Tells files apart whatever their names; default where the system does not say.</summary>
+/// <summary>Identifies a file regardless of its name; default if the system does not report it.</summary>
 internal readonly record struct FileIdentity(ulong Device, ulong Number);

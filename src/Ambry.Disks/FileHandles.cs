@@ -1,15 +1,14 @@
 namespace Ambry.Disks;
 
 /// <summary>
-/// Bounds how many files are open at once: beyond that those that were not used lately are closed, and opened again
-/// when they are needed. Files in use, and those with unsynced writes, stay open whatever the bound. Thread safe: one
-/// lock, <c>_gate</c>, taken before that of a file among the open ones.
+/// Limits the number of open files: closes those not recently used, which reopen on demand. Files in use or with
+/// unsynced writes stay open regardless. Thread safe: one lock, <c>_gate</c>, taken before the lock of any open file.
 /// </summary>
 internal sealed class FileHandles(int max)
 {
     /// <summary>
-    /// More files that are open at once make nothing faster: to open one again costs some 10 microseconds, and each
-    /// costs the kernel about a kilobyte.
+    /// More open files gain no speed: reopening takes about 10 microseconds, and each open file costs the kernel about
+    /// a kilobyte.
     /// </summary>
     private const int Most = 16 * 1024;
 
@@ -17,12 +16,12 @@ internal sealed class FileHandles(int max)
 
     private readonly Lock _gate = new();
 
-    // The one that was used longest ago is first, as far as anybody looked.
+    // Approximate LRU order, oldest first.
     private readonly LinkedList<FileHandle> _open = [];
 
     /// <summary>
-    /// Of this process: a third of what it may open beside the runtime, which takes some 200 for itself. Connections
-    /// take one each, and files that are being written stay open whatever the bound.
+    /// The process-wide instance. It gets a third of the descriptors left after about 200 for the runtime. Connections
+    /// need one each, and files being written stay open regardless of the limit.
     /// </summary>
     public static FileHandles OfProcess { get; } = new(
         (int)Math.Clamp((FileDisk.OpenFilesLimit - OfRuntime) / 3, 16, Most));
@@ -58,7 +57,7 @@ internal sealed class FileHandles(int max)
         }
     }
 
-    /// <summary>The process or the machine has no descriptor left: closes some, if that is possible.</summary>
+    /// <summary>Tries to close some files after the process or machine has run out of descriptors.</summary>
     public bool TryMakeRoom()
     {
         lock (_gate)
@@ -67,7 +66,7 @@ internal sealed class FileHandles(int max)
         }
     }
 
-    /// <summary>Closes so many files, or as many as can be; each is looked at twice at most.</summary>
+    /// <summary>Closes up to the given number of files. Visits each file at most twice.</summary>
     private int CloseLocked(int wanted)
     {
         int closed = 0;

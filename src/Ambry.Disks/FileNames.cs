@@ -3,7 +3,7 @@ namespace Ambry.Disks;
 /// <summary>Open files by the name they were opened under. Not thread safe.</summary>
 internal sealed class FileNames
 {
-    // Nearly always one: a second opening of a file is one too many for most.
+    // A list nearly always has one handle, since few callers open a file twice.
     private readonly Dictionary<string, List<FileHandle>> _files = [];
 
     public void Add(FileHandle file)

@@ -1,21 +1,20 @@
 namespace Ambry.Disks;
 
 /// <summary>
-/// The disk seam: one folder tree on one disk. Everything durable goes through it, so that tests can lose unsynced
-/// writes, tear the last one and fail on demand. Paths are relative to the root, with '/' between names. Thread safe.
-/// A fault of the device is an <see cref="IOException"/>, a <see cref="DiskException"/> where the error tells what is
-/// wrong.
+/// The disk abstraction: one folder tree on one disk. All durable data goes through it, so that tests can lose unsynced
+/// writes, tear the last one and inject faults. Paths are relative to the root, separated by '/'. Thread safe. A device
+/// fault is an <see cref="IOException"/>, or a <see cref="DiskException"/> if the error identifies the fault.
 /// </summary>
 public interface IDisk
 {
-    /// <summary>What an operator would call it, for logs: the root folder.</summary>
+    /// <summary>The disk's name in logs: the root folder.</summary>
     string Name { get; }
 
-    /// <summary>Bytes that files may still take; <see cref="long.MaxValue"/> when unknown.</summary>
+    /// <summary>Free space in bytes; <see cref="long.MaxValue"/> when unknown.</summary>
     long FreeBytes => long.MaxValue;
 
-    /// <summary>Looks whether there is room, and takes none.</summary>
-    /// <exception cref="DiskFullException">There is less.</exception>
+    /// <summary>Checks for free space without reserving it.</summary>
+    /// <exception cref="DiskFullException">Less space is free.</exception>
     void RequireFree(long bytes)
     {
         if (FreeBytes is long free && free < bytes)
@@ -29,8 +28,7 @@ public interface IDisk
     long TotalBytes => long.MaxValue;
 
     /// <summary>
-    /// Calls that failed because the device did not answer in time, and that it still has not answered. While there are
-    /// any, what they were asked to write may still come.
+    /// The number of calls that timed out and are still pending in the device. Their writes may still land.
     /// </summary>
     int HungCalls => 0;
 
@@ -66,22 +64,20 @@ public interface IDisk
     /// <summary>Deletes a file if it is there.</summary>
     void Delete(string path);
 
-    /// <summary>Deletes an empty folder if it is there; durable after a sync of its parent.</summary>
-    /// <exception cref="IOException">Something is in it.</exception>
+    /// <summary>Deletes an empty folder if it exists; durable after a sync of its parent.</summary>
+    /// <exception cref="IOException">The folder is not empty.</exception>
     void DeleteDirectory(string path);
 
     /// <summary>Makes creations, renames and deletions in the folder durable.</summary>
     ValueTask SyncDirectoryAsync(string directory, CancellationToken token);
 
-    /// <summary>
-    /// Makes calls of this disk that may block for long where that does no harm; a simulated disk makes them at once.
-    /// </summary>
+    /// <summary>Runs disk calls on a thread that may block. A simulated disk runs them inline.</summary>
     ValueTask CallAsync(Action<IDisk> calls)
     {
         calls(this);
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Takes an exclusive lock that dies with the process; null when another holder has it.</summary>
+    /// <summary>Takes an exclusive lock that ends with the process. Returns null if it is already held.</summary>
     IDisposable? TryLock(string path);
 }

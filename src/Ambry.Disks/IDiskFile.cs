@@ -3,20 +3,18 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// One open file. Reads and writes are positional and may run at once; the caller keeps writes to one range apart.
-/// A fault of the device is an <see cref="IOException"/>; after a failed sync nothing of the file may be trusted as
+/// One open file. Reads and writes are positional and may run concurrently; the caller serializes writes to the same
+/// range. A device fault is an <see cref="IOException"/>. After a failed sync no part of the file may be assumed
 /// durable.
 /// </summary>
 public interface IDiskFile : IDisposable
 {
-    /// <summary>
-    /// Bytes from start to the last one ever written; not to be relied on for finding the end of data.
-    /// </summary>
+    /// <summary>The length up to the last byte ever written. It does not reliably mark the end of the data.</summary>
     long LengthBytes { get; }
 
     /// <summary>
-    /// The system's file, for calls that copy from it without passing through memory; null when there is none. It
-    /// belongs to this object, and stays open until it is let go as often as it was asked for.
+    /// Returns the OS handle for zero-copy transfers, or null if there is none. This object owns the handle and keeps
+    /// it open until every hold is released.
     /// </summary>
     SafeFileHandle? HoldHandle() => null;
 
@@ -25,8 +23,8 @@ public interface IDiskFile : IDisposable
     }
 
     /// <summary>
-    /// Reads what can be had without asking the device. False when that is not all that the destination and the file
-    /// have room for: the rest, after <paramref name="count"/> bytes, is <see cref="ReadAsync"/>'s.
+    /// Reads cached bytes only. Returns false if the read is incomplete: the caller must read the rest, after
+    /// <paramref name="count"/> bytes, with <see cref="ReadAsync"/>.
     /// </summary>
     bool TryReadCached(long offset, Memory<byte> destination, out int count)
     {
@@ -34,7 +32,7 @@ public interface IDiskFile : IDisposable
         return false;
     }
 
-    /// <summary>Has the next reads of what is durable ask the device, as far as that is possible.</summary>
+    /// <summary>Evicts synced data from the cache where possible, so that later reads reach the device.</summary>
     void DropCached()
     {
     }
@@ -60,18 +58,15 @@ public interface IDiskFile : IDisposable
         await SyncAsync(token);
     }
 
-    /// <summary>
-    /// Whether bytes that are there can be overwritten on a full disk. False where the file system writes each changed
-    /// block elsewhere.
-    /// </summary>
+    /// <summary>Whether existing bytes can be overwritten on a full disk. False with copy-on-write.</summary>
     bool OverwritesInPlace => true;
 
     /// <summary>
-    /// Reserves space without changing the length, where the file system can; otherwise does nothing. Blocks that the
-    /// file shares with a copy of it become its own.
+    /// Reserves space without changing the length, if the file system supports that. Also unshares blocks that the file
+    /// shares with a copy.
     /// </summary>
     void Preallocate(long bytes);
 
-    /// <summary>Cuts the file to a length.</summary>
+    /// <summary>Truncates the file to a length.</summary>
     void Truncate(long bytes);
 }

@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// The Linux system calls that .NET does not offer. Each returns the error number, 0 for success; an interrupted call
-/// is made again.
+/// The Linux system calls that .NET does not offer. Each returns the errno, or 0 on success. Interrupted calls are
+/// retried.
 /// </summary>
 internal static class LibC
 {
@@ -29,7 +29,7 @@ internal static class LibC
     private const ulong MountRoot = 0x2000;
     private const int UnshareRange = 0x40;
 
-    // FS_IOC_GETFLAGS, FS_IOC_SETFLAGS and FS_NOCOW_FL, as 64-bit Linux has them.
+    // FS_IOC_GETFLAGS, FS_IOC_SETFLAGS and FS_NOCOW_FL on 64-bit Linux.
     private const nuint GetFlags = 0x80086601;
     private const nuint SetFlags = 0x40086602;
     private const int NoCopyOnWrite = 0x00800000;
@@ -58,7 +58,7 @@ internal static class LibC
         }
     }
 
-    /// <summary>Reserves space and leaves the length; 0 also where the file system cannot.</summary>
+    /// <summary>Reserves space without changing the length. Also returns 0 if unsupported.</summary>
     public static int Reserve(SafeFileHandle file, long bytes)
     {
         while (true)
@@ -77,8 +77,8 @@ internal static class LibC
     }
 
     /// <summary>
-    /// Gives a file blocks of its own for what it shares with a copy, so that overwriting them takes no room; 0 also
-    /// where the file system shares none.
+    /// Unshares the blocks that a file shares with a copy, so that overwriting them needs no space. Also returns 0 if
+    /// the file system does not share blocks.
     /// </summary>
     public static int Unshare(SafeFileHandle file, long bytes)
     {
@@ -98,19 +98,20 @@ internal static class LibC
     }
 
     /// <summary>
-    /// Asked of the system itself: .NET looks the path up among the mounts, which fails for that of another namespace.
+    /// Queries the kernel directly. .NET looks the path up in the mount table, which fails for a path in another
+    /// namespace.
     /// </summary>
     public static bool IsOnBtrfs(string path) =>
         FileSystemStatus(path, out FileSystem system) == 0 && system.Type == Btrfs;
 
-    /// <summary>Whether a file of btrfs is overwritten in place.</summary>
+    /// <summary>Whether copy-on-write is disabled for a btrfs file.</summary>
     public static bool OverwritesInPlace(SafeFileHandle file)
     {
         long flags = 0;
         return Control(file, GetFlags, ref flags) == 0 && (flags & NoCopyOnWrite) != 0;
     }
 
-    /// <summary>Has an empty file of btrfs overwritten in place from now on; one with content is left alone.</summary>
+    /// <summary>Disables copy-on-write for an empty btrfs file. A file with content is left unchanged.</summary>
     public static void OverwriteInPlace(SafeFileHandle file)
     {
         long flags = 0;
@@ -121,9 +122,7 @@ internal static class LibC
         }
     }
 
-    /// <summary>
-    /// Reads what the page cache has; <see cref="WouldBlock"/> when the device would have to be asked.
-    /// </summary>
+    /// <summary>Reads from the page cache. Returns <see cref="WouldBlock"/> on a cache miss.</summary>
     public static int ReadCached(SafeFileHandle file, long offset, nint address, int length, out int read)
     {
         var vector = new IoVector { Address = address, Length = length };
@@ -144,8 +143,8 @@ internal static class LibC
     }
 
     /// <summary>
-    /// Takes an exclusive lock on an open file without waiting; <see cref="WouldBlock"/> when another process has it.
-    /// It goes with the file's last descriptor, and so with the process.
+    /// Locks an open file exclusively without waiting. Returns <see cref="WouldBlock"/> if another process holds the
+    /// lock. Closing the last descriptor releases it, as does process exit.
     /// </summary>
     public static int LockExclusively(SafeFileHandle file)
     {
@@ -174,12 +173,10 @@ internal static class LibC
             ? (long)Math.Min(limit.Now, long.MaxValue)
             : long.MaxValue;
 
-    /// <summary>Takes what is durable of a file out of the page cache: the next read asks the device.</summary>
+    /// <summary>Evicts a file's clean pages from the page cache, so that the next read reaches the device.</summary>
     public static void DropCached(SafeFileHandle file) => _ = Advise(file, 0, 0, NotNeeded);
 
-    /// <summary>
-    /// Whether a file system is mounted at this folder; kernels before 5.8 do not say, and answer false.
-    /// </summary>
+    /// <summary>Whether a file system is mounted at this folder. Always false on kernels before 5.8.</summary>
     public static bool IsMountRoot(string path)
     {
         try
@@ -189,7 +186,7 @@ internal static class LibC
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library older than the call.
+            // The C library predates this call.
             return false;
         }
     }
@@ -204,7 +201,7 @@ internal static class LibC
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library older than the call.
+            // The C library predates this call.
             return default;
         }
     }
@@ -278,7 +275,7 @@ internal static class LibC
     private static extern int FileStatus(
         int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags, uint mask, out Status status);
 
-    /// <summary>The beginning of statfs's answer.</summary>
+    /// <summary>The first fields of struct statfs.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct FileSystem
     {
@@ -293,7 +290,7 @@ internal static class LibC
         public ulong Most;
     }
 
-    /// <summary>What is used of statx, where it stands on every architecture.</summary>
+    /// <summary>The used fields of struct statx. Their offsets are the same on every architecture.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct Status
     {
