@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Log;
 
-/// <summary>How one append log stores and answers.</summary>
+/// <summary>Size, space and durability settings of one append log.</summary>
 public sealed class AppendLogOptions
 {
     /// <summary>Smallest <see cref="SegmentBytes"/>.</summary>
@@ -15,66 +15,64 @@ public sealed class AppendLogOptions
     public long SegmentBytes { get; init; } = 256L << 20;
 
     /// <summary>
-    /// Bytes of all segments together; an append that would exceed it fails with <see cref="LogFullException"/>.
+    /// The total size limit of all segments. An append beyond it fails with <see cref="LogFullException"/>.
     /// </summary>
     public long CapacityBytes { get; init; } = long.MaxValue;
 
     public DurabilityMode Mode { get; init; } = DurabilityMode.Group;
 
     /// <summary>
-    /// How often <see cref="DurabilityMode.Interval"/> syncs: what a power cut may take from this replica.
+    /// How often <see cref="DurabilityMode.Interval"/> syncs. It bounds this replica's loss in a power cut.
     /// </summary>
     public TimeSpan IntervalFlush { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Appends waiting for the loop; one more waits at the door.</summary>
+    /// <summary>The size of the append queue. Further callers wait.</summary>
     public int MaxQueuedAppends { get; init; } = 1024;
 
     /// <summary>
-    /// Bytes of one write and sync, when more than one record shares it. 16 MiB: four full chunks, some 30 ms of a hard
-    /// disk.
+    /// The size limit of a batch of several records. 16 MiB is four full chunks, about 30 ms on a hard disk.
     /// </summary>
     public long MaxBatchBytes { get; init; } = 16L << 20;
 
     /// <summary>
-    /// Reserves a segment's space at creation, so that a full disk is met at a roll and not in a record.
+    /// Reserves a segment's space at creation, so that a full disk fails a roll, not a record's write.
     /// </summary>
     public bool Preallocate { get; init; } = true;
 
     /// <summary>
-    /// Space taken from the disk when the log is opened and kept for it, in whole segments; 0 takes none. One segment
-    /// more than <see cref="CapacityBytes"/> lets a full log be compacted.
+    /// Space reserved for the log at opening, in whole segments; 0 for none. One segment more than
+    /// <see cref="CapacityBytes"/> allows compacting a full log.
     /// </summary>
     public long ReserveBytes { get; init; }
 
     /// <summary>
-    /// What a record with content must leave free on the disk when it needs a new segment; a short one may take it. A
-    /// disk filled to the last byte could neither take the deletes that make garbage, nor the target that gives their
-    /// space back. 0 leaves nothing.
+    /// Disk space that a record with content must leave free when it needs a new segment; 0 for none. Short records may
+    /// use it. A completely full disk could store neither deletes nor the compaction target that frees their space.
     /// </summary>
     public long HeadroomBytes { get; init; }
 
     /// <summary>
-    /// Whether the oldest segments go only by being rewritten. Then a log without a manifest begins with its very first
-    /// segment, and one that does not has lost what was before.
+    /// Whether only rewrites remove the oldest segments. If so, a log without a manifest must start with its very first
+    /// segment, or it has lost data.
     /// </summary>
     public bool IsNeverTruncated { get; init; }
 
     /// <summary>
-    /// Zeros that a synced commit of at most a quarter of that writes behind itself when it enters new space; 0 for
-    /// none. 1 MiB: one commit in 256 of 4 KiB is slower, by some 2 ms. Measured on ext4, beside other writers: four
-    /// times as many commits a second.
+    /// Zeros that a synced commit of at most a quarter of this size appends when it enters unwritten space; 0 for none.
+    /// At 1 MiB, one in 256 commits of 4 KiB is about 2 ms slower. On ext4 with concurrent writers, the measured commit
+    /// rate is four times higher.
     /// </summary>
     public int ZeroAheadBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>LSN of the first record of a new log; one that is there keeps its own.</summary>
+    /// <summary>The LSN of a new log's first record. An existing log ignores it.</summary>
     public long FirstLsn { get; init; } = 1;
 
-    /// <summary>Gives a new log its identity.</summary>
+    /// <summary>Generates the id of a new log.</summary>
     public IIdSource Ids { get; init; } = new RandomIdSource();
 
     /// <summary>
-    /// What a sealed segment takes of the capacity. A compacted one has given back what it does not fill, unless its
-    /// space is kept for the log.
+    /// The capacity that a sealed segment uses. A compacted segment has released its unused space, unless the log has a
+    /// reserve.
     /// </summary>
     internal long BytesOf(LiveSegment segment) =>
         segment.IsCompacted && ReserveBytes == 0 ? segment.EndOffset : segment.Segment.SizeBytes;

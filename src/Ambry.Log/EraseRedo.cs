@@ -3,19 +3,19 @@ using Ambry.Protocol;
 
 namespace Ambry.Log;
 
-/// <summary>What to write where: the new header of a record that is being erased.</summary>
+/// <summary>The position and new header of a record that is being erased.</summary>
 internal readonly record struct ErasedRecord(LogPosition Position, LogRecordHeader Header, long DurableLsn);
 
 /// <summary>
-/// An erasure that has begun: it is done to the end, now or at the next opening. The file is there, durably, from
-/// before the first byte is overwritten until all of them are on the disk. Doing it again changes nothing. Layout:
-/// docs/formats.md, "Erase redo".
+/// The redo file that guarantees a started erasure finishes, at the latest at the next opening. It is durable from
+/// before the first overwrite until all overwrites are synced. Replay is idempotent. Layout: docs/formats.md, "Erase
+/// redo".
 /// </summary>
 internal static class EraseRedo
 {
     public const string FileName = "erase.redo";
 
-    /// <summary>Of one erasure: the file stays at some 5 MiB.</summary>
+    /// <summary>The limit per erasure, which keeps the file within about 5 MiB.</summary>
     public const int MaxRecords = 64 * 1024;
 
     private const ulong Magic = 0x53415245474F4C41; // "ALOGERAS"
@@ -48,7 +48,7 @@ internal static class EraseRedo
         return bytes;
     }
 
-    /// <summary>False when the bytes are no redo file of this version and this log.</summary>
+    /// <summary>Returns false unless the bytes are a redo file of this version and this log.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, Guid logId, out List<ErasedRecord> records)
     {
         records = [];

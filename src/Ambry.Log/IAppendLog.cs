@@ -3,21 +3,21 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// One append-only log: numbered segments of one size in one folder of a disk. A record never spans two segments. Many
-/// appenders at once; one append loop writes and syncs for all of them. Thread safe.
+/// One append-only log: numbered segments of equal size in one folder. A record never spans two segments. One append
+/// loop writes and syncs for all concurrent appenders. Thread safe.
 /// </summary>
 /// <remarks>
-/// A failed write or sync fails the append and every later one with the same <see cref="IOException"/>: what is on the
-/// disk is then known only by opening the log anew.
+/// A failed write or sync fails the append and all later ones with the same <see cref="IOException"/>. Only reopening
+/// the log determines the state on disk.
 /// </remarks>
 public interface IAppendLog : IAsyncDisposable
 {
-    /// <summary>The newest record's LSN that is durable by the log's mode; 0 in an empty log.</summary>
+    /// <summary>The highest LSN that is durable under the log's mode; 0 in an empty log.</summary>
     long DurableLsn { get; }
 
     /// <summary>
-    /// The newest record's LSN that no power cut takes back, in whatever mode; never beyond <see cref="DurableLsn"/>.
-    /// Later records may give way to others with the same LSNs.
+    /// The highest LSN that survives a power cut in any mode; at most <see cref="DurableLsn"/>. Later records may be
+    /// lost and their LSNs assigned again.
     /// </summary>
     long SyncedLsn { get; }
 
@@ -41,10 +41,10 @@ public interface IAppendLog : IAsyncDisposable
     ValueTask<AppendedRecord> AppendAsync(LogAppend record, CancellationToken token);
 
     /// <summary>
-    /// Completes when every record whose append was asked for before is on the disk, in <see
-    /// cref="DurabilityMode.Interval"/> too. In the other modes it waits only for what is still being appended.
+    /// Completes when all previously submitted records are on disk, also in <see cref="DurabilityMode.Interval"/>. In
+    /// the other modes it only waits for pending appends.
     /// </summary>
-    /// <exception cref="IOException">The disk failed; what of it is durable is unknown.</exception>
+    /// <exception cref="IOException">The disk failed; it is unknown which records are durable.</exception>
     ValueTask SyncAsync(CancellationToken token);
 
     /// <summary>Reads and verifies the header at a position.</summary>
@@ -53,8 +53,8 @@ public interface IAppendLog : IAsyncDisposable
     ValueTask<LogRecordHeader> ReadHeaderAsync(LogPosition position, CancellationToken token);
 
     /// <summary>
-    /// Reads a record from its start, as far as <paramref name="destination"/> goes, with one read: for small records,
-    /// and for who needs the first parts of large ones. Fewer bytes come only where the segment ends.
+    /// Fills <paramref name="destination"/> from the start of a record in one read. Suits small records and the first
+    /// parts of large ones. Reads fewer bytes only at the end of the segment.
     /// </summary>
     /// <param name="destination">At least 64 bytes, the length of a header.</param>
     /// <exception cref="CorruptRecordException">No valid record is there.</exception>
@@ -81,25 +81,23 @@ public interface IAppendLog : IAsyncDisposable
         CancellationToken token);
 
     /// <summary>
-    /// Holds the segment of a position for as long as the caller needs its file. What is read through the file is not
-    /// verified.
+    /// Pins the segment of a position while the caller needs its file. Reads through the file are not verified.
     /// </summary>
     /// <exception cref="SegmentGoneException">The segment has been rewritten or truncated.</exception>
     LogHold Hold(LogPosition position);
 
     /// <summary>
-    /// All live records from an LSN on, in order, up to what is durable now. Parts are verified, and that none is
-    /// missing: LSNs have gaps only where a rewrite dropped records. The memory handed out is valid until the next
-    /// step.
+    /// Reads all live records in order, from an LSN up to the current durable LSN. Verifies the parts, and that LSNs
+    /// have gaps only where a rewrite dropped records. Returned memory is valid until the next iteration.
     /// </summary>
     /// <exception cref="CorruptRecordException">A record is damaged or missing.</exception>
     IAsyncEnumerable<LogRecord> ReadFromAsync(long lsn, CancellationToken token);
 
     /// <summary>
-    /// Begins a new segment, so that the one that got the records until now can be rewritten. It may take the room that
-    /// is kept for deletes and compaction. Nothing happens when that segment has none.
+    /// Starts a new segment, so that the current tail can be rewritten. May use the headroom kept for deletes and
+    /// compaction. Does nothing if the tail is empty.
     /// </summary>
-    /// <exception cref="LogFullException">There is no room for one; the log goes on as before.</exception>
+    /// <exception cref="LogFullException">There is no space for a segment; the log is unchanged.</exception>
     ValueTask SealTailAsync(CancellationToken token);
 
     /// <summary>
@@ -108,28 +106,27 @@ public interface IAppendLog : IAsyncDisposable
     ValueTask TruncateBelowAsync(long lsn, CancellationToken token);
 
     /// <summary>
-    /// Begins to rewrite the live records from those of a sealed segment on. One rewrite at a time; appends, rolls and
-    /// reads go on beside it.
+    /// Starts a rewrite at the live records of a sealed segment. One rewrite runs at a time; appends, rolls and reads
+    /// continue concurrently.
     /// </summary>
-    /// <exception cref="InvalidOperationException">Another rewrite is going on, or the segment is the tail.</exception>
+    /// <exception cref="InvalidOperationException">Another rewrite is running, or the segment is the tail.</exception>
     /// <exception cref="SegmentGoneException">No live segment has this number.</exception>
     ValueTask<ILogRewrite> BeginRewriteAsync(uint segment, CancellationToken token);
 
     /// <summary>
-    /// Destroys parts 1 to 3 of records in sealed segments, which then are zeros of the same length, and gives the
-    /// records another kind. Part 0 stays. When this returns, all of it is durable; after a crash before, all of it or
-    /// none of it.
+    /// Overwrites parts 1 to 3 of records in sealed segments with zeros and changes the records' kind. Part 0 is kept.
+    /// The erasure is durable on return and atomic across a crash.
     /// </summary>
     /// <exception cref="SegmentGoneException">A record's segment has been rewritten or truncated; nothing was
     /// done.</exception>
     /// <exception cref="CorruptRecordException">A header is damaged; nothing was done.</exception>
-    /// <exception cref="InvalidOperationException">A rewrite is going on, or a record lies in the tail; nothing was
+    /// <exception cref="InvalidOperationException">A rewrite is running, or a record is in the tail; nothing was
     /// done.</exception>
-    /// <exception cref="DiskFullException">Nothing was done; the log is well.</exception>
+    /// <exception cref="DiskFullException">Nothing was done; the log stays usable.</exception>
     ValueTask EraseAsync(IReadOnlyList<LogPosition> records, byte erasedKind, CancellationToken token);
 }
 
-/// <summary>Where a durable record ended up.</summary>
+/// <summary>The LSN and position of a durable record.</summary>
 public readonly record struct AppendedRecord(long Lsn, LogPosition Position);
 
 /// <summary>One record with its parts, read back and verified.</summary>

@@ -3,44 +3,46 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// One cycle of compaction: copies the records worth keeping of a range of LSNs into one new segment, which then takes
-/// the place of what it was copied from. Steps in this order: copy, seal, commit, release. A crash leaves the log as
-/// before the commit or as after it. Disposing without a commit deletes the target. One user at a time.
+/// One compaction cycle: copies the retained records of an LSN range into one new segment, which replaces the sources.
+/// Order: copy, seal, commit, release. The commit is atomic across a crash. Disposing without a commit deletes the
+/// target. Not thread safe.
 /// </summary>
 public interface ILogRewrite : IAsyncDisposable
 {
-    /// <summary>The rewrite replaces the records from here on.</summary>
+    /// <summary>The first LSN that the rewrite replaces.</summary>
     long FirstLsn { get; }
 
     /// <summary>
-    /// Copies a record as it is: same LSN, kind, parts and checksums, at a new place. Records come in the order of
-    /// their LSNs, from as many sealed segments as it takes. Null: it does not fit, commit what is there.
+    /// Copies a record with the same LSN, kind, parts and checksums. Records must come in LSN order, from any number of
+    /// sealed segments. Returns null if the record does not fit; the caller then commits the copies so far.
     /// </summary>
     /// <exception cref="CorruptRecordException">The record's header is damaged; the rewrite can go on without
     /// it.</exception>
-    /// <exception cref="DiskFullException">No room for the target: dispose the rewrite, the log is well.</exception>
+    /// <exception cref="DiskFullException">No space for the target. Dispose the rewrite; the log stays
+    /// usable.</exception>
     ValueTask<RewrittenRecord?> TryCopyAsync(LogPosition source, CancellationToken token);
 
     /// <summary>
-    /// Makes the copies and their segment's name durable; they can be read by position from now on.
+    /// Makes the copies and the target's directory entry durable, and the copies readable by position.
     /// </summary>
-    /// <exception cref="DiskFullException">No room for the target: dispose the rewrite, the log is well.</exception>
+    /// <exception cref="DiskFullException">No space for the target. Dispose the rewrite; the log stays
+    /// usable.</exception>
     ValueTask SealAsync(CancellationToken token);
 
     /// <summary>
-    /// Durably makes the copies what the log has from <see cref="FirstLsn"/> to <paramref name="lastLsn"/>, which may
-    /// lie within the last source. What was copied from stays readable by position until it is released.
+    /// Durably replaces the records from <see cref="FirstLsn"/> to <paramref name="lastLsn"/> with the copies. The
+    /// range may end inside the last source. Sources stay readable by position until released.
     /// </summary>
-    /// <exception cref="IOException">The outcome is unknown; the log has failed and must be opened anew.</exception>
+    /// <exception cref="IOException">The outcome is unknown; the log has failed and must be reopened.</exception>
     ValueTask CommitAsync(long lastLsn, CancellationToken token);
 
     /// <summary>
-    /// Once nobody looks for records in the sources any more: they leave the log, and their files are deleted when the
-    /// last reader lets go. A source that is still live in part stays.
+    /// Removes the sources from the log; call it once no lookup leads to them. Each file is deleted after its last
+    /// reader ends. A partly live source is kept.
     /// </summary>
     ValueTask ReleaseSourcesAsync(CancellationToken token);
 }
 
-/// <summary>Where a copied record is now.</summary>
-/// <param name="IsDamaged">A part fails its checksum; it was copied as it is, readers still see it as damaged.</param>
+/// <summary>The new position of a copied record.</summary>
+/// <param name="IsDamaged">A part fails its checksum. It was copied unchanged, so readers still detect that.</param>
 public readonly record struct RewrittenRecord(LogPosition Position, bool IsDamaged);

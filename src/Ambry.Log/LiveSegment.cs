@@ -1,10 +1,8 @@
 namespace Ambry.Log;
 
-/// <summary>What of a segment belongs to the log. Immutable.</summary>
-/// <param name="FirstLsn">
-/// Live from here on: above the segment's own first LSN when a rewrite has taken its head.
-/// </param>
-/// <param name="LastLsn">Live up to here; <see cref="long.MaxValue"/> for the tail.</param>
+/// <summary>The live range of a segment. Immutable.</summary>
+/// <param name="FirstLsn">The first live LSN; above the segment's own if a rewrite replaced its first records.</param>
+/// <param name="LastLsn">The last live LSN; <see cref="long.MaxValue"/> for the tail.</param>
 /// <param name="EndOffset">Where a compacted segment ends; 0 for an ordinary one.</param>
 /// <param name="Records">Records of a compacted segment, trimmed or not; 0 for an ordinary one.</param>
 internal sealed record LiveSegment(
@@ -15,7 +13,8 @@ internal sealed record LiveSegment(
     public uint Number => Segment.Number;
 
     /// <summary>
-    /// LSNs of ordinary segments are dense, so a missing record shows; a compacted one has a known end instead.
+    /// Ordinary segments have consecutive LSNs, which reveal a missing record. A compacted segment has a known end
+    /// instead.
     /// </summary>
     public bool IsCompacted => Segment.Number >= LogSegmentState.FirstCompactedNumber;
 
@@ -23,7 +22,7 @@ internal sealed record LiveSegment(
 
     public bool IsTrimmed => FirstLsn > Segment.FirstLsn;
 
-    /// <summary>No record reaches beyond.</summary>
+    /// <summary>No record extends past this offset.</summary>
     public long LimitOffset => IsCompacted ? EndOffset : Segment.SizeBytes;
 
     public static LiveSegment Tail(LogSegment segment) => new(segment, segment.FirstLsn, Open);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Log;
 
-/// <summary>What this project logs: ids 2000 to 2999.</summary>
+/// <summary>This project's log messages: ids 2000 to 2999.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

@@ -3,10 +3,10 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Log;
 
 /// <summary>
-/// Keeps the file of one segment open, and what is in it readable, whatever becomes of the segment meanwhile:
-/// truncation and compaction delete its name, the space follows when the last hold is gone. Immutable; dispose once.
+/// Keeps one segment's file open and readable. Truncation and compaction may unlink the file; its space is freed after
+/// the last hold is released. Immutable; dispose once.
 /// </summary>
-/// <remarks>It does not keep records from being erased: their content then reads as zeros.</remarks>
+/// <remarks>A hold does not prevent erasure. Erased content reads as zeros.</remarks>
 public sealed class LogHold : IDisposable
 {
     private readonly LogSegment _segment;
@@ -18,10 +18,10 @@ public sealed class LogHold : IDisposable
         Handle = segment.File.HoldHandle();
     }
 
-    /// <summary>The segment's file, for copies that do not pass through memory; null on a simulated disk.</summary>
+    /// <summary>The segment's file, for zero-copy transfers; null on a simulated disk.</summary>
     public SafeFileHandle? Handle { get; }
 
-    /// <summary>Where in the file a part of a record starts.</summary>
+    /// <summary>The file offset of a record's part.</summary>
     public long OffsetOf(LogPosition position, in LogRecordHeader header, int part)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(position.Segment, _segment.Number, nameof(position));

@@ -1,10 +1,10 @@
 namespace Ambry.Log;
 
-/// <summary>What the folder of a log holds, as <see cref="LogInspector"/> found it.</summary>
+/// <summary>The contents of a log's folder, as <see cref="LogInspector"/> found them.</summary>
 /// <param name="Manifest">Null when there is none, or when it is damaged.</param>
-/// <param name="ManifestDamage">What is wrong with the manifest; null when nothing is.</param>
-/// <param name="HasEraseRedo">An erasure was cut short; it is done again when the log is opened.</param>
-/// <param name="Segments">Live ones in the order of the log, then missing ones and left-overs.</param>
+/// <param name="ManifestDamage">Describes the manifest's damage; null if there is none.</param>
+/// <param name="HasEraseRedo">An erasure was interrupted; opening the log replays it.</param>
+/// <param name="Segments">Live segments in log order, then missing and left-over ones.</param>
 public sealed record LogInspection(
     string Folder,
     InspectedManifest? Manifest,
@@ -13,12 +13,12 @@ public sealed record LogInspection(
     IReadOnlyList<InspectedSegment> Segments)
 {
     /// <summary>
-    /// Records that the unfinished erasure is about: they may be half overwritten. Null when the redo file is damaged.
+    /// The records of the unfinished erasure, which may be partly overwritten. Null if the redo file is damaged.
     /// </summary>
     public IReadOnlyList<LogPosition>? Erasing { get; init; } = [];
 }
 
-/// <summary>What the manifest of a log says.</summary>
+/// <summary>The contents of a log's manifest.</summary>
 /// <param name="Through">Ordinary segments up to this number are live only if listed.</param>
 public sealed record InspectedManifest(
     Guid LogId, long Through, uint NextCompacted, IReadOnlyList<InspectedManifestEntry> Entries);
@@ -29,12 +29,12 @@ public sealed record InspectedManifest(
 public sealed record InspectedManifestEntry(
     uint Number, long FirstLsn, long LastLsn, long EndOffset, long Records);
 
-/// <summary>What a segment is to its log.</summary>
+/// <summary>A segment's role in its log.</summary>
 public enum InspectedSegmentRole
 {
     Live,
 
-    /// <summary>It belongs to the log, and its file is not there.</summary>
+    /// <summary>The segment belongs to the log, but its file is missing.</summary>
     Missing,
 
     /// <summary>A rewrite or a truncation left it; it is deleted when the log is opened.</summary>
@@ -43,9 +43,9 @@ public enum InspectedSegmentRole
 
 /// <summary>One segment's file and header.</summary>
 /// <param name="FileBytes">Length of the file; 0 when it is missing.</param>
-/// <param name="IsHeaderIntact">False: the three fields behind it are not known.</param>
-/// <param name="HeaderFirstLsn">First LSN as the header has it.</param>
-/// <param name="LiveFirstLsn">Its records are live from here on; 0 when the segment is not live.</param>
+/// <param name="IsHeaderIntact">If false, the next three fields are unknown.</param>
+/// <param name="HeaderFirstLsn">The first LSN according to the header.</param>
+/// <param name="LiveFirstLsn">The first live LSN; 0 if the segment is not live.</param>
 public sealed record InspectedSegment(
     uint Number,
     string Path,
@@ -57,7 +57,7 @@ public sealed record InspectedSegment(
     long SizeBytes,
     long LiveFirstLsn);
 
-/// <summary>What is known of the bytes at a position.</summary>
+/// <summary>The state of the bytes at a position.</summary>
 public enum InspectedRecordState
 {
     Intact,

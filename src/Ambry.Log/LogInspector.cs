@@ -4,8 +4,8 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// Reads the folder of a log without changing it: for tools, beside a running node or over a damaged log. It takes no
-/// lock, so what it tells of a log in use may be a moment old. Stateless.
+/// Reads a log's folder without changing it, so that tools can inspect a running node or a damaged log. It takes no
+/// lock, so results for a log in use may be slightly stale. Stateless.
 /// </summary>
 public static class LogInspector
 {
@@ -39,7 +39,7 @@ public static class LogInspector
     }
 
     /// <summary>
-    /// Every record of a segment from its start, damaged ones too, up to the first offset behind which there is none.
+    /// Reads every record of a segment from its start, including damaged ones, until no record follows.
     /// </summary>
     /// <param name="verifyParts">Reads whole records; else only headers are read.</param>
     public static async IAsyncEnumerable<InspectedRecord> ReadRecordsAsync(
@@ -108,8 +108,8 @@ public static class LogInspector
     }
 
     /// <summary>
-    /// What each number is. Without a manifest every ordinary segment is live, and a compacted one too: its manifest is
-    /// lost, and with it what it stood for.
+    /// Determines each segment's role. Without a manifest all segments count as live, including compacted ones: their
+    /// manifest is lost, so the ranges that they replaced are unknown.
     /// </summary>
     private static IEnumerable<(uint Number, InspectedSegmentRole Role, long FirstLsn)> Roles(
         LogManifest? manifest, List<uint> numbers)
@@ -134,7 +134,7 @@ public static class LogInspector
 
             if (number > next)
             {
-                // Of a gap the first: it may be wide.
+                // Reports only the first segment of a gap, which may be wide.
                 live.Add((next, InspectedSegmentRole.Missing, 0));
             }
 

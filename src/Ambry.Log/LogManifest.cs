@@ -4,19 +4,17 @@ using Ambry.Protocol;
 namespace Ambry.Log;
 
 /// <summary>
-/// Which segments are the log, once it has been rewritten: the listed ones in this order, then every ordinary segment
-/// from <paramref name="OrdinaryFrom"/> on. Replacing the file is the commit of a rewrite. Immutable. Layout:
-/// docs/formats.md, "Log manifest".
+/// Defines the segments of a rewritten log: the listed ones in order, then every ordinary segment from
+/// <paramref name="OrdinaryFrom"/> on. Replacing the file commits a rewrite. Immutable. Layout: docs/formats.md, "Log
+/// manifest".
 /// </summary>
-/// <param name="NextCompacted">
-/// The number of the next target. It is durably behind a number before a file of it is made, so that no number ever
-/// means two segments.
-/// </param>
+/// <param name="NextCompacted">The number of the next target. It is durably advanced before the target's file is
+/// created, so that numbers are never reused.</param>
 internal sealed record LogManifest(Guid LogId, uint OrdinaryFrom, uint NextCompacted, ManifestEntry[] Entries)
 {
     public const string FileName = "manifest";
 
-    /// <summary>Far above any log: 500,000 segments.</summary>
+    /// <summary>Enough for 500,000 segments, far more than any log has.</summary>
     public const int MaxBytes = 16 << 20;
 
     private const ulong Magic = 0x4D474F4C52424D41; // "AMBRLOGM"
@@ -26,8 +24,8 @@ internal sealed record LogManifest(Guid LogId, uint OrdinaryFrom, uint NextCompa
     private const int ChecksumBytes = 4;
 
     /// <summary>
-    /// The manifest of a live set. What is at the end and whole, without gaps in its numbers, need not be listed: the
-    /// append loop adds to it without writing a manifest.
+    /// Builds the manifest of a live set. The trailing run of whole, consecutively numbered segments is not listed, so
+    /// the append loop can extend it without writing a manifest.
     /// </summary>
     public static LogManifest Of(Guid logId, uint nextCompacted, LiveSegment[] live)
     {
@@ -41,7 +39,7 @@ internal sealed record LogManifest(Guid LogId, uint OrdinaryFrom, uint NextCompa
             unlisted--;
         }
 
-        // A segment that was too small for the first record that came is sealed without one.
+        // A segment that was too small for its first record is sealed empty.
         ManifestEntry[] entries = [.. live[..unlisted].Where(one => one.LastLsn >= one.FirstLsn).Select(one =>
             new ManifestEntry(one.Number, one.FirstLsn, one.LastLsn, one.EndOffset, one.Records))];
         return new LogManifest(logId, live[unlisted].Number, nextCompacted, entries);
@@ -71,7 +69,7 @@ internal sealed record LogManifest(Guid LogId, uint OrdinaryFrom, uint NextCompa
         return bytes;
     }
 
-    /// <summary>False when the bytes are no manifest of this version, or one that cannot be.</summary>
+    /// <summary>Returns false unless the bytes are a consistent manifest of this version.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out LogManifest manifest)
     {
         manifest = null!;
@@ -111,7 +109,7 @@ internal sealed record LogManifest(Guid LogId, uint OrdinaryFrom, uint NextCompa
         BinaryPrimitives.ReadUInt32LittleEndian(source[4..]),
         BinaryPrimitives.ReadUInt32LittleEndian(source[24..]));
 
-    /// <summary>Ranges in order, numbers of the right kind and each but once.</summary>
+    /// <summary>Checks that ranges are ordered and that numbers are unique and of the right kind.</summary>
     private bool IsConsistent()
     {
         HashSet<uint> numbers = [];

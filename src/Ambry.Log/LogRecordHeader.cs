@@ -1,10 +1,10 @@
 namespace Ambry.Log;
 
 /// <summary>
-/// What the log knows of a record without reading its parts. A record has up to four parts, each with a length and a
-/// CRC-32C of its own, so that one part can be read and verified alone. Layout: docs/formats.md, "Log record".
+/// A record's header. A record has up to four parts, each with its own length and CRC-32C, so that one part can be read
+/// and verified alone. Layout: docs/formats.md, "Log record".
 /// </summary>
-/// <param name="Kind">Free for the log's owner, 1 to 255; 0 never occurs.</param>
+/// <param name="Kind">Defined by the log's owner, 1 to 255; never 0.</param>
 /// <param name="Lsn">Log sequence number: starts at 1, one more for each record of the log, never reused.</param>
 public readonly record struct LogRecordHeader(byte Kind, long Lsn, LogPartLengths Lengths, LogPartChecksums Checksums);
 

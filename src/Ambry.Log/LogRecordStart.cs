@@ -3,15 +3,15 @@ using Ambry.Protocol;
 namespace Ambry.Log;
 
 /// <summary>
-/// A record as far as one read brought it: its header, verified, and the parts that lie wholly within, each verified
-/// when it is asked for. Views the memory that was read into.
+/// The prefix of a record that one read returned: the verified header and the parts it fully contains, each verified on
+/// access. A view of the read buffer.
 /// </summary>
 public readonly record struct LogRecordStart(
     LogRecordHeader Header, LogPosition Position, ReadOnlyMemory<byte> Bytes)
 {
     public bool Holds(int part) => RecordCodec.OffsetOf(Header.Lengths, part + 1) <= Bytes.Length;
 
-    /// <summary>A part that it holds.</summary>
+    /// <summary>Returns a part that the prefix contains.</summary>
     /// <exception cref="CorruptRecordException">The bytes fail the checksum.</exception>
     public ReadOnlyMemory<byte> Part(int part)
     {

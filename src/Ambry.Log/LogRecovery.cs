@@ -3,10 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Log;
 
-/// <summary>What opening found: the live segments, of which the last is the tail.</summary>
+/// <summary>The result of recovery: the live segments, of which the last is the tail.</summary>
 /// <param name="NextCompacted">The number of the next segment a rewrite makes.</param>
-/// <param name="SyncedLsn">The newest record that is on the disk for sure.</param>
-/// <param name="Repair">What has to come before the first append, as the disk had no room for it.</param>
+/// <param name="SyncedLsn">The newest record known to be on disk.</param>
+/// <param name="Repair">A repair deferred by a full disk. It must run before the first append.</param>
 internal sealed record RecoveredLog(
     Guid LogId,
     LiveSegment[] Segments,
@@ -22,15 +22,15 @@ internal sealed record RecoveredLog(
 }
 
 /// <summary>
-/// Finds the end of a log by content alone and makes it safe to append there. Only the newest segment can have an
-/// unsynced tail, since each is synced before the next is created. In it, a bad record may be a torn write or damage; a
-/// later record that was written when the bad one was durable already proves damage. Without such a proof nothing from
-/// the bad record on was ever acknowledged as durable, and it is cut.
+/// Finds the end of a log from its content and makes it safe to append there. Only the newest segment can have an
+/// unsynced tail, since each is synced before the next is created. A bad record there is a torn write or damage. A
+/// later record, written after the bad one became durable, proves damage. Without that proof no record from the bad one
+/// on was acknowledged as durable, and the tail is truncated.
 /// </summary>
 /// <remarks>
-/// A record that can be read need not be on the disk, nor get there by a sync: after a failed one the system keeps what
-/// was written in its cache and takes it for clean. So what no record, mark or hint proves durable is written again.
-/// Where that needs room and the disk is full, the log opens for reading and catches up on it later.
+/// A readable record may not be on disk, even after another sync: a failed sync leaves its pages cached and marked
+/// clean. Recovery therefore rewrites all data that no record, mark or hint proves durable. If the disk is too full for
+/// that, the log opens read-only and finishes the repair later.
 /// </remarks>
 internal sealed class LogRecovery(
     IDisk disk, string folder, AppendLogOptions options, LogRecoveryHint? hint, ILogger logger)
@@ -85,7 +85,7 @@ internal sealed class LogRecovery(
     private async ValueTask<LogSegment> StartAsync(CancellationToken token)
     {
         disk.CreateDirectory(folder);
-        // The folder's own name is durable once its parents are synced.
+        // The folder's directory entry is durable once its parents are synced.
         for (int cut = folder.LastIndexOf('/'); cut > 0; cut = folder.LastIndexOf('/', cut - 1))
         {
             await disk.SyncDirectoryAsync(folder[..cut], token);
@@ -96,7 +96,7 @@ internal sealed class LogRecovery(
         return await SegmentFiles.CreateAsync(disk, folder, header, options.Preallocate, null, token);
     }
 
-    /// <summary>Finds the end, and changes nothing: a damaged log is left as it is for whoever repairs it.</summary>
+    /// <summary>Finds the end without writing, so that a damaged log stays unchanged for repair.</summary>
     private async ValueTask<LogTailRepair> ExamineTailAsync(LogSegment tail, bool isNew, CancellationToken token)
     {
         TailStart start = StartOf(tail);
@@ -113,7 +113,7 @@ internal sealed class LogRecovery(
         };
     }
 
-    /// <summary>False when the disk has no room for it: it stays to be done.</summary>
+    /// <summary>Returns false if the disk is full; the repair then stays pending.</summary>
     private async ValueTask<bool> TryRepairAsync(LogTailRepair tail, CancellationToken token)
     {
         try
@@ -142,8 +142,8 @@ internal sealed class LogRecovery(
     }
 
     /// <summary>
-    /// Looks for a record behind the end that was written when the record missing there was durable. Returns where the
-    /// zeros begin that are all there is up to the end of the file.
+    /// Searches past the end for a record that was written after the missing record became durable. Returns the offset
+    /// of the file's trailing zeros.
     /// </summary>
     private static async ValueTask<long> CheckForDamageAsync(
         LogSegment tail, long end, long lsn, CancellationToken token)
@@ -175,7 +175,7 @@ internal sealed class LogRecovery(
         }
     }
 
-    /// <summary>A record in a compacted segment is before the tail: its place says nothing of the end.</summary>
+    /// <summary>A record in a compacted segment precedes the tail, so its position does not bound the end.</summary>
     private void CheckHint(LogSegment tail, long end, long last)
     {
         if (hint is { } known

@@ -3,8 +3,8 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// One rewrite of an open log. The target is made with the first copy, so that dropping everything needs no space. One
-/// user at a time; the log lets only one exist.
+/// One rewrite of an open log. The first copy creates the target, so that dropping all records needs no space. Not
+/// thread safe; the log allows one rewrite at a time.
 /// </summary>
 internal sealed class LogRewrite(
     SegmentEditor editor, SegmentReclaimer reclaimer, LogSegmentSet segments, long firstLsn) : ILogRewrite
@@ -27,10 +27,10 @@ internal sealed class LogRewrite(
         Committed,
         Released,
 
-        /// <summary>The target is of no use.</summary>
+        /// <summary>The target is unusable.</summary>
         Failed,
 
-        /// <summary>Whether the commit took place is known only when the log is opened anew.</summary>
+        /// <summary>Only reopening the log shows whether the commit took effect.</summary>
         Unknown,
         Disposed,
     }
@@ -61,7 +61,7 @@ internal sealed class LogRewrite(
         }
 
         bool isDamaged = !RecordCodec.PartsAreIntact(header, bytes.Span);
-        // Until the target has it, for a failed write leaves the target unusable.
+        // Stays failed until the copy succeeds, because a failed write leaves the target unusable.
         _step = Step.Failed;
         uint offset = await _target.AddAsync(header, bytes);
         _step = Step.Copying;
@@ -133,8 +133,8 @@ internal sealed class LogRewrite(
     }
 
     /// <summary>
-    /// The live segments after [first..last] of them has moved to a target, or to nowhere when there is none. A segment
-    /// that reaches beyond loses its head.
+    /// Returns the live segments after [first..last] is replaced by the target, or dropped if there is none. A segment
+    /// that extends past the range keeps only its later records.
     /// </summary>
     public static LiveSegment[] Replace(LiveSegment[] live, long first, long last, LiveSegment? target)
     {
@@ -178,7 +178,7 @@ internal sealed class LogRewrite(
             : throw new ArgumentException($"Record {header.Lsn} is not live, or not after record {_lastLsn}.");
     }
 
-    /// <summary>What the device cannot read is damaged: the log goes on with the rest.</summary>
+    /// <summary>Treats unreadable bytes as damage, so that the log continues with the other records.</summary>
     private static async ValueTask<ReadOnlyMemory<byte>> ReadAsync(
         LiveSegment live, SegmentReader reader, long offset, int length, CancellationToken token)
     {
@@ -206,7 +206,7 @@ internal sealed class LogRewrite(
             throw new ArgumentException($"Segment {number} gets records still, or lies before the rewrite.");
         }
 
-        // Nothing else takes segments from here on out of the log while this rewrite goes on, but closing it.
+        // During this rewrite, only closing the log can remove these segments.
         ObjectDisposedException.ThrowIf(!next.Segment.TryAcquire(), typeof(AppendLog));
         CloseSource();
         (_source, _reader) = (next, new SegmentReader(next.Segment.File, BlockBytes));

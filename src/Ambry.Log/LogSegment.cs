@@ -4,8 +4,8 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// One segment and its open file. Counted by its readers: one that has left the log stays readable until the last of
-/// them lets go. Marks are guarded by <c>_gate</c>; everything else is immutable.
+/// One segment and its open file. Reference counted: a segment removed from the log stays readable until its last
+/// reader releases it. Marks are guarded by <c>_gate</c>; everything else is immutable.
 /// </summary>
 internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile file)
 {
@@ -36,7 +36,7 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
 
     public static string FileName(uint number) => number.ToString("D10", CultureInfo.InvariantCulture) + ".log";
 
-    /// <summary>False when the segment is gone already.</summary>
+    /// <summary>Returns false if the last reference has already been released.</summary>
     public bool TryAcquire()
     {
         int holders = Volatile.Read(ref _holders);
@@ -64,7 +64,7 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
     }
 
     /// <summary>
-    /// Lets go for one that took the segment out of the log for good: whoever is last removes the file.
+    /// Releases a segment that was permanently removed from the log. The last release discards the file.
     /// </summary>
     public void Retire(Action<LogSegment> discard)
     {
@@ -84,12 +84,12 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
         }
     }
 
-    /// <summary>Forgets where records from an LSN on would have started: they were not written.</summary>
+    /// <summary>Removes the marks from an LSN on, because those records were not written.</summary>
     public void UnmarkFrom(long lsn)
     {
         lock (_gate)
         {
-            // The first one is where the segment begins, whatever comes there.
+            // The first mark is the start of the segment and is always valid.
             int kept = _marks.FindIndex(1, mark => mark.Lsn >= lsn);
             if (kept > 0)
             {
@@ -98,7 +98,7 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
         }
     }
 
-    /// <summary>The nearest known place at or before an LSN: no record before it has that LSN or a later one.</summary>
+    /// <summary>The nearest mark at or before an LSN. All records before the mark have lower LSNs.</summary>
     public SegmentCursor Nearest(long lsn)
     {
         lock (_gate)

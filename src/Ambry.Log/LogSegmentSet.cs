@@ -1,9 +1,9 @@
 namespace Ambry.Log;
 
 /// <summary>
-/// The segments of an open log: the live ones, oldest first, and those that can be read by position beside them (the
-/// sealed target of a rewrite, its sources until they are released). Readers take snapshots; changes replace the
-/// snapshot under <c>_gate</c>. The set holds each of its segments once.
+/// The segments of an open log: the live ones, oldest first, and those readable only by position (a rewrite's sealed
+/// target, and its sources until released). Readers take snapshots; changes replace the snapshot under <c>_gate</c>.
+/// The set holds one reference to each segment.
 /// </summary>
 internal sealed class LogSegmentSet
 {
@@ -22,7 +22,7 @@ internal sealed class LogSegmentSet
 
     public LiveSegment[] Live => _view.Live;
 
-    /// <summary>The tail is sealed with its last LSN, and another segment is the tail.</summary>
+    /// <summary>Seals the tail at its last LSN and makes another segment the tail.</summary>
     public void Roll(LogSegment next, long lastLsn)
     {
         lock (_gate)
@@ -32,9 +32,7 @@ internal sealed class LogSegmentSet
         }
     }
 
-    /// <summary>
-    /// A segment that is not live becomes readable by position; the set takes over the caller's hold.
-    /// </summary>
+    /// <summary>Makes a non-live segment readable by position. The set takes over the caller's reference.</summary>
     public void AddBeside(LogSegment segment)
     {
         lock (_gate)
@@ -44,7 +42,7 @@ internal sealed class LogSegmentSet
         }
     }
 
-    /// <summary>A segment that is not live leaves; its hold is the caller's now. False when it was not there.</summary>
+    /// <summary>Removes a non-live segment and passes its reference to the caller. Returns false if absent.</summary>
     public bool RemoveBeside(LogSegment segment)
     {
         lock (_gate)
@@ -56,8 +54,8 @@ internal sealed class LogSegmentSet
     }
 
     /// <summary>
-    /// Changes which segments are live. Those that no longer are stay readable by position and are returned; a new one
-    /// must have been beside.
+    /// Changes the live set and returns the removed segments, which stay readable by position. A newly live segment
+    /// must already be readable by position.
     /// </summary>
     public IReadOnlyList<LogSegment> Change(Func<LiveSegment[], LiveSegment[]> change)
     {
@@ -74,13 +72,13 @@ internal sealed class LogSegmentSet
         }
     }
 
-    /// <summary>The segment of a number, held for the caller; null when it is gone or was never there.</summary>
+    /// <summary>Acquires a segment by number. Returns null if it was removed or never existed.</summary>
     public LogSegment? Acquire(uint number) =>
         _view.Table.Find(number) is { } segment && segment.TryAcquire() ? segment : null;
 
     /// <summary>
-    /// The first live segment that reaches an LSN, held for the caller: it holds that record or, where a rewrite
-    /// dropped it, the next one. Null when the set has been closed.
+    /// Acquires the first live segment that reaches an LSN. It contains that record or, if a rewrite dropped it, the
+    /// next one. Returns null if the set is closed.
     /// </summary>
     public LiveSegment? AcquireFor(long lsn)
     {
@@ -93,7 +91,7 @@ internal sealed class LogSegmentSet
                 return found;
             }
 
-            // Only a segment that has left the snapshot before can be gone.
+            // A segment is released only after its removal from the snapshot.
             if (ReferenceEquals(view, _view))
             {
                 return null;
@@ -101,7 +99,7 @@ internal sealed class LogSegmentSet
         }
     }
 
-    /// <summary>Bytes of all live segments but the newest, by the measure of the log's capacity.</summary>
+    /// <summary>The capacity used by all live segments except the newest.</summary>
     public long SealedBytes(Func<LiveSegment, long> measure)
     {
         LiveSegment[] live = _view.Live;

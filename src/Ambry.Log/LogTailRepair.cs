@@ -3,15 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Log;
 
-/// <summary>Where a scan starts: a record that is there or the log's end.</summary>
+/// <summary>The start of a scan: an existing record or the log's end.</summary>
 internal readonly record struct TailStart(long Lsn, long Offset);
 
-/// <param name="ProvenLsn">The newest record that was durable for sure.</param>
+/// <param name="ProvenLsn">The newest record proven durable.</param>
 internal readonly record struct TailScan(long End, long LastLsn, long ProvenLsn);
 
 /// <summary>
-/// Makes it safe to append behind the last record of a log that was found: cuts what a crash left behind it, and writes
-/// what is not proven durable once more. It may be run again after a full disk. One user at a time.
+/// Makes it safe to append after the last record of a recovered log: truncates the torn tail and rewrites data not
+/// proven durable. Can be retried after a full disk. Not thread safe.
 /// </summary>
 internal sealed class LogTailRepair(
     IDisk disk,
@@ -28,13 +28,13 @@ internal sealed class LogTailRepair(
 
     public long LastLsn => scan.LastLsn;
 
-    /// <summary>The newest record that is on the disk for sure, also before this has run.</summary>
+    /// <summary>The newest record known to be on disk, even before the repair.</summary>
     public long ProvenLsn => scan.ProvenLsn;
 
-    /// <summary>What follows is no part of the log.</summary>
+    /// <summary>Bytes past this offset do not belong to the log.</summary>
     public required long Keep { get; init; }
 
-    /// <summary>From here on there are zeros alone.</summary>
+    /// <summary>The offset of the file's trailing zeros.</summary>
     public required long ZerosFrom { get; init; }
 
     /// <summary>All records are known to be durable.</summary>
@@ -46,7 +46,7 @@ internal sealed class LogTailRepair(
         Reserve();
         if (ZerosFrom > Keep && tail.File.LengthBytes > Keep)
         {
-            // Records of the lost tail must not come back to life behind the records that take its place.
+            // Records of the lost tail must not reappear after the records that replace it.
             logger.TailCut(tail.Path, End, ZerosFrom - End, LastLsn);
             tail.File.Truncate(Keep);
             Reserve();
@@ -57,7 +57,7 @@ internal sealed class LogTailRepair(
             await RewriteAsync(token);
         }
 
-        // A killed process synced nothing of what it wrote last; from here on it counts as durable.
+        // A killed process may have left its last writes unsynced, and from now on they count as durable.
         await tail.File.SyncAsync(token);
         await disk.SyncDirectoryAsync(folder, token);
     }
@@ -83,7 +83,8 @@ internal sealed class LogTailRepair(
     }
 
     /// <summary>
-    /// The size of the intact record of this LSN at this offset, or 0; and the newest LSN that was durable before it.
+    /// Returns the size of the intact record with this LSN at this offset, or 0, and the durable LSN when it was
+    /// written.
     /// </summary>
     private static async ValueTask<(long Size, long DurableLsn)> MeasureAsync(
         SegmentReader reader, LogSegment tail, long offset, long lsn, CancellationToken token)
@@ -112,12 +113,12 @@ internal sealed class LogTailRepair(
     }
 
     /// <summary>
-    /// A copy of the folder may have lost the reservation, or share its blocks with the original. The space is a
-    /// comfort, not a promise: without it appends may meet the full disk themselves.
+    /// A copied folder may have lost the reservation or share blocks with the original. Reserving is best effort:
+    /// without it, appends may hit a full disk.
     /// </summary>
     private void Reserve()
     {
-        // Some file systems take all there is before they find that to be too little.
+        // Some file systems consume all free space before the allocation fails.
         if (!options.Preallocate || disk.FreeBytes < tail.SizeBytes)
         {
             return;
@@ -134,8 +135,8 @@ internal sealed class LogTailRepair(
     }
 
     /// <summary>
-    /// Writes what is not proven durable over itself: the segment's header and the records from the first unproven one
-    /// on, or from a few before it.
+    /// Rewrites in place the data not proven durable: the segment header and the records from the first unproven one,
+    /// or from slightly before it.
     /// </summary>
     private async ValueTask RewriteAsync(CancellationToken token)
     {
@@ -144,8 +145,8 @@ internal sealed class LogTailRepair(
         TailStart from = near.Lsn > start.Lsn ? new TailStart(near.Lsn, near.Offset) : start;
         await CopyInPlaceAsync(from.Offset, scan.End, token);
 
-        // The system may have dropped a record from its cache after the scan; then the disk's bytes were copied. What
-        // has been written now stays until the sync.
+        // If the kernel evicted a record after the scan, the rewrite copied the bytes on disk instead. The pages just
+        // written stay cached until the sync.
         TailScan again = await ScanAsync(tail, from, token);
         if (again.End != scan.End || again.LastLsn != scan.LastLsn)
         {

@@ -3,13 +3,13 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// The tail of the log: gives records their LSN and place, gathers them, writes and syncs. Owned by the append loop;
-/// not thread safe. After an exception, but for a full disk, it must not be used again.
+/// Writes the log's tail: assigns LSNs and positions, gathers records, writes and syncs. Owned by the append loop; not
+/// thread safe. Unusable after any exception except a full disk.
 /// </summary>
 internal sealed class LogWriter(
     IDisk disk, string folder, AppendLogOptions options, LogSegmentSet segments, RecoveredLog recovered)
 {
-    /// <summary>Records of one gathered write: with up to six pieces each, within a few system calls.</summary>
+    /// <summary>Records per gathered write. At up to six buffers each, they take only a few system calls.</summary>
     public const int MaxBatchRecords = 1024;
 
     private static readonly byte[] Zeros = new byte[64 * 1024];
@@ -22,7 +22,7 @@ internal sealed class LogWriter(
     private long _offset = recovered.TailOffset;
     private long _zeroedTo;
 
-    // Up to here the file may hold parts of records that a full disk has refused: the next write covers them.
+    // The end of possible fragments of records that a full disk refused. The next write overwrites them.
     private long _refusedTo;
     private LogTailRepair? _repair = recovered.Repair;
     private int _gathered;
@@ -31,7 +31,7 @@ internal sealed class LogWriter(
 
     public long LastLsn { get; private set; } = recovered.LastLsn;
 
-    /// <summary>The newest record that is on the disk for sure.</summary>
+    /// <summary>The newest record known to be on disk.</summary>
     public long SyncedLsn => _syncedLsn;
 
     /// <summary>Bytes of the tail segment in use.</summary>
@@ -54,10 +54,10 @@ internal sealed class LogWriter(
         ? UsedBytes + recordBytes <= options.CapacityBytes
         : _sealedBytes + _tail.SizeBytes + SegmentHeader.Bytes + recordBytes <= options.CapacityBytes;
 
-    /// <summary>Until the disk has room to write the tail's last records once more, nothing can follow them.</summary>
+    /// <summary>True until the disk has space to rewrite the tail's last records; appends must wait for that.</summary>
     public bool IsReadOnly => _repair is not null;
 
-    /// <summary>Gives the record, which must fit, the next LSN and place.</summary>
+    /// <summary>Assigns the next LSN and position to the record, which must fit.</summary>
     public void Gather(PendingAppend append)
     {
         LogRecordHeader header = new(append.Record.Kind, LastLsn + 1, append.Lengths, append.Checksums);
@@ -80,9 +80,9 @@ internal sealed class LogWriter(
         LastLsn++;
     }
 
-    /// <summary>Writes what is gathered, and makes everything written durable where that is asked for.</summary>
-    /// <exception cref="DiskFullException">A write found no room, unless it is of a sync: <see cref="TakeBackAsync"/>
-    /// comes next.</exception>
+    /// <summary>Writes the gathered records and, if requested, syncs all writes.</summary>
+    /// <exception cref="DiskFullException">The disk is full. Unless the sync failed, call <see cref="TakeBackAsync"/>
+    /// next.</exception>
     public async ValueTask CommitAsync(bool sync)
     {
         if (_gathered > 0)
@@ -97,10 +97,8 @@ internal sealed class LogWriter(
         }
     }
 
-    /// <summary>
-    /// Writes the records at the end once more that nothing proves durable, if the disk had no room for that yet.
-    /// </summary>
-    /// <exception cref="DiskFullException">It still has none.</exception>
+    /// <summary>Rewrites the last records not proven durable, if a full disk deferred that.</summary>
+    /// <exception cref="DiskFullException">The disk is still full.</exception>
     public async ValueTask RepairAsync()
     {
         if (_repair is { } repair)
@@ -112,9 +110,8 @@ internal sealed class LogWriter(
     }
 
     /// <summary>
-    /// Takes back what was gathered and found no room, and makes durable what was written before. Parts of it may have
-    /// reached the file: the next write covers them, so that they do not come back behind the records that take their
-    /// place.
+    /// Rolls back the gathered records after a full disk, and syncs earlier writes. Fragments may have reached the
+    /// file. The next write overwrites them, so that they cannot reappear after the records that replace them.
     /// </summary>
     public async ValueTask TakeBackAsync()
     {
@@ -152,7 +149,7 @@ internal sealed class LogWriter(
         }
         catch (DiskFullException full) when (!full.IsOfSync && _pieces.Count > least)
         {
-            // The zeros are for speed alone: without them there may be room.
+            // The zeros are only an optimization; the write may fit without them.
             _pieces.RemoveRange(least, _pieces.Count - least);
             _zeroedTo = 0;
             await WritePiecesAsync(sync);
@@ -179,9 +176,9 @@ internal sealed class LogWriter(
     }
 
     /// <summary>
-    /// Lets a small commit that enters unwritten space write zeros behind itself. The commits after it overwrite them:
-    /// their sync needs no change of the file's length and extents, and so no commit of the file system's journal,
-    /// which waits for all that others have in it. Large commits wait for the device itself.
+    /// Appends zeros to a small commit that enters unwritten space. Later commits overwrite them, so their syncs change
+    /// neither file length nor extents. That avoids a file system journal commit, which waits for all other writers'
+    /// changes. Large commits are limited by the device anyway.
     /// </summary>
     private void AddZerosAhead(long from)
     {
@@ -230,7 +227,7 @@ internal sealed class LogWriter(
         _offset = _writtenTo = SegmentHeader.Bytes;
         try
         {
-            // Only now: for a moment the cut gives away the space that the tail would need if there were no next one.
+            // Done after the roll: truncating briefly frees space that the tail would need if the roll failed.
             CutZeros(left, end);
         }
         finally
@@ -240,18 +237,18 @@ internal sealed class LogWriter(
     }
 
     /// <summary>
-    /// Whether appending to the tail takes room again and again, as the file system writes each changed block
-    /// elsewhere; and the capacity allows for another segment.
+    /// Whether the tail is copy-on-write, so that every append needs new space, and the capacity allows another
+    /// segment.
     /// </summary>
     public bool IsTailToBeLeft => !_tail.File.OverwritesInPlace
         && _sealedBytes + _tail.SizeBytes + options.SegmentBytes <= options.CapacityBytes;
 
-    /// <summary>Forgets the bytes of segments that have left the log.</summary>
+    /// <summary>Recomputes the sealed bytes after segments were removed.</summary>
     public void Recount() => _sealedBytes = segments.SealedBytes(options.BytesOf);
 
     /// <summary>
-    /// Leaves a mark behind the last record that proves it durable, so that damage to it is not mistaken for a torn
-    /// tail.
+    /// Writes a closing mark that proves the last record durable, so that damage to the record is not mistaken for a
+    /// torn tail.
     /// </summary>
     public async ValueTask MarkCleanAsync()
     {
@@ -276,18 +273,18 @@ internal sealed class LogWriter(
         }
         catch (DiskFullException full) when (!full.IsOfSync)
         {
-            // Without the mark the next opening looks closer at the last records.
+            // Without the mark, the next opening treats the last records as unproven.
             return;
         }
     }
 
     /// <summary>
-    /// A segment that is left ends with its last record: then a changed byte anywhere in it is found. Zeros that a
-    /// crash leaves behind the end do no harm.
+    /// Truncates a finished segment at its last record, so that a changed byte anywhere in it is detected. Trailing
+    /// zeros left by a crash are harmless.
     /// </summary>
     private void CutZeros(LogSegment segment, long end)
     {
-        // A cut gives the space behind it away, and on a full disk somebody else takes it.
+        // Truncating frees the reserved space, which another writer would take on a full disk.
         if (segment.File.LengthBytes <= end || (options.Preallocate && disk.FreeBytes < segment.SizeBytes))
         {
             return;
@@ -303,7 +300,7 @@ internal sealed class LogWriter(
         }
         catch (DiskFullException)
         {
-            // The space is a comfort: recovery does without it too.
+            // The reservation is best effort, as in recovery.
             return;
         }
     }

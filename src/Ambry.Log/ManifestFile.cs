@@ -2,14 +2,14 @@ using Ambry.Disks;
 
 namespace Ambry.Log;
 
-/// <summary>The manifest's place on the disk. One writer at a time.</summary>
+/// <summary>Reads and replaces the manifest file. One writer at a time.</summary>
 internal sealed class ManifestFile(IDisk disk, string folder)
 {
     private readonly string _path = $"{folder}/{LogManifest.FileName}";
     private readonly string _staged = $"{folder}/{LogManifest.FileName}{DiskExtensions.TemporarySuffix}";
 
-    /// <summary>Null when the log has none, as it was never rewritten.</summary>
-    /// <exception cref="CorruptRecordException">It is damaged.</exception>
+    /// <summary>Returns null if the log was never rewritten and so has no manifest.</summary>
+    /// <exception cref="CorruptRecordException">The manifest is damaged.</exception>
     public async ValueTask<LogManifest?> ReadAsync(CancellationToken token)
     {
         byte[]? bytes;
@@ -27,7 +27,7 @@ internal sealed class ManifestFile(IDisk disk, string folder)
             : throw new CorruptRecordException($"{_path} is not the manifest of a log, or damaged.");
     }
 
-    /// <summary>First step of replacing it: until <see cref="PublishAsync"/> the old one is in force.</summary>
+    /// <summary>Stages a new manifest. The old one stays in force until <see cref="PublishAsync"/>.</summary>
     public async ValueTask StageAsync(LogManifest manifest, CancellationToken token)
     {
         using IDiskFile file = disk.Open(_staged, create: true);
@@ -36,9 +36,7 @@ internal sealed class ManifestFile(IDisk disk, string folder)
         await file.SyncAsync(token);
     }
 
-    /// <summary>
-    /// Second step. After an exception it is unknown which of the two a start would find.
-    /// </summary>
+    /// <summary>Publishes the staged manifest. After an exception, a restart may find either manifest.</summary>
     public async ValueTask PublishAsync()
     {
         disk.Rename(_staged, _path);

@@ -20,10 +20,10 @@ internal sealed class PendingAppend : TaskCompletionSource<AppendedRecord>
         SizeBytes = RecordCodec.SizeOf(lengths);
     }
 
-    /// <summary>Appends nothing: done when all before it is on the disk.</summary>
+    /// <summary>Appends nothing; completes when all earlier records are on disk.</summary>
     public bool IsSync { get; private init; }
 
-    /// <summary>Appends nothing: done when all before it is in a segment that gets no more records.</summary>
+    /// <summary>Appends nothing; completes when all earlier records are in sealed segments.</summary>
     public bool IsSeal { get; private init; }
 
     public LogAppend Record { get; }
@@ -34,17 +34,17 @@ internal sealed class PendingAppend : TaskCompletionSource<AppendedRecord>
 
     public long SizeBytes { get; }
 
-    /// <summary>Set by the loop when the record gets its place.</summary>
+    /// <summary>Set by the loop when it assigns the record's position.</summary>
     public LogRecordHeader Header { get; set; }
 
-    /// <summary>Set by the loop when the record gets its place.</summary>
+    /// <summary>Set by the loop when it assigns the record's position.</summary>
     public LogPosition Position { get; set; }
 
     public static PendingAppend CreateSync() => new(default, default, default) { IsSync = true };
 
     public static PendingAppend CreateSeal() => new(default, default, default) { IsSeal = true };
 
-    /// <summary>Checksums are computed here, by the caller, so that many appenders share that work.</summary>
+    /// <summary>Computes the checksums on the caller's thread, so that appenders do that work in parallel.</summary>
     public static PendingAppend Create(in LogAppend record, long maxBytes)
     {
         ArgumentOutOfRangeException.ThrowIfZero(record.Kind);

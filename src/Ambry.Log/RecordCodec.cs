@@ -10,8 +10,8 @@ internal static class RecordCodec
     public const int Alignment = 8;
 
     /// <summary>
-    /// The kind of a closing mark: a header without parts at the log's end that proves all before it durable. It takes
-    /// no place: the next record overwrites it.
+    /// The kind of a closing mark: a header without parts at the log's end that proves all earlier records durable. It
+    /// uses no space, because the next record overwrites it.
     /// </summary>
     public const byte MarkKind = 0;
 
@@ -26,7 +26,7 @@ internal static class RecordCodec
     public static long BytesOf(in LogPartLengths lengths) =>
         (long)lengths.Part0 + lengths.Part1 + lengths.Part2 + lengths.Part3;
 
-    /// <summary>What ties a segment's records to their log and segment.</summary>
+    /// <summary>The value that binds records to their log and segment.</summary>
     public static uint SegmentIdentity(Guid logId, uint segment)
     {
         Span<byte> key = stackalloc byte[20];
@@ -58,8 +58,8 @@ internal static class RecordCodec
     }
 
     /// <summary>
-    /// False when the bytes are no header of a record, or of one that was written for another place. A later version of
-    /// the format starts a new segment, so an unknown version here is damage too.
+    /// Returns false unless the bytes are a record header written for this position. A later format version starts a
+    /// new segment, so an unknown version here is also damage.
     /// </summary>
     public static bool TryRead(
         ReadOnlySpan<byte> source, uint segmentIdentity, uint offset, out LogRecordHeader header, out long durableLsn)
@@ -133,8 +133,8 @@ internal static class RecordCodec
         return offset;
     }
 
-    // With the offset in it, bytes copied to another place (a misdirected write, a blob that holds a copy of this very
-    // log) are never taken for a record.
+    // Includes the offset, so that bytes copied elsewhere (a misdirected write, a blob that contains a copy of this
+    // log) are never mistaken for a record.
     private static uint Identity(uint segmentIdentity, uint offset)
     {
         Span<byte> place = stackalloc byte[4];

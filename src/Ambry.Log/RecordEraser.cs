@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Log;
 
 /// <summary>
-/// Overwrites records in place under a redo file, and does again at an opening what a crash cut short. Steps in this
-/// order: stage, publish, erase, remove. One user at a time.
+/// Overwrites records in place, protected by a redo file, and replays an interrupted erasure at opening. Order: stage,
+/// publish, erase, remove. Not thread safe.
 /// </summary>
 internal sealed class RecordEraser(IDisk disk, string folder)
 {
@@ -39,7 +39,7 @@ internal sealed class RecordEraser(IDisk disk, string folder)
         await disk.SyncDirectoryAsync(folder, CancellationToken.None);
     }
 
-    /// <summary>Overwrites and syncs; a record of a segment that is not given has left the log.</summary>
+    /// <summary>Overwrites and syncs. Skips records whose segment is not given, as it has left the log.</summary>
     public async ValueTask EraseAsync(
         IReadOnlyList<ErasedRecord> records, IReadOnlyDictionary<uint, LogSegment> segments)
     {
@@ -66,11 +66,11 @@ internal sealed class RecordEraser(IDisk disk, string folder)
     }
 
     /// <summary>
-    /// Finishes an erasure that was begun. Nobody reads or writes yet. A segment that is not live any more was
-    /// rewritten since: its number means no other.
+    /// Finishes an interrupted erasure before any read or write. A segment that is no longer live has been rewritten
+    /// since; its number is never reused.
     /// </summary>
-    /// <exception cref="CorruptRecordException">The redo file is damaged: which records are erased in part is not
-    /// known.</exception>
+    /// <exception cref="CorruptRecordException">The redo file is damaged, so the partly erased records are
+    /// unknown.</exception>
     public async ValueTask<int> RedoAsync(IReadOnlyList<LiveSegment> live, CancellationToken token)
     {
         byte[]? bytes;
@@ -93,7 +93,7 @@ internal sealed class RecordEraser(IDisk disk, string folder)
             throw new CorruptRecordException($"{_path} is not the redo file of this log, or damaged.");
         }
 
-        // A killed process may have left its name in the cache alone, and bytes are about to be overwritten.
+        // A killed process may have left the redo file's directory entry unsynced, and overwriting starts next.
         await disk.SyncDirectoryAsync(folder, CancellationToken.None);
         await EraseAsync(records, live.ToDictionary(one => one.Number, one => one.Segment));
         await RemoveRedoAsync();

@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Ambry.Log;
 
 /// <summary>
-/// The segment a rewrite copies into: frames records anew and gathers them into large writes. Not thread safe; after a
-/// failed write it must not be used again.
+/// The target segment of a rewrite. Reframes records and gathers them into large writes. Not thread safe; unusable
+/// after a failed write.
 /// </summary>
 internal sealed class RewriteTarget(int blockBytes) : IDisposable
 {
@@ -29,7 +29,7 @@ internal sealed class RewriteTarget(int blockBytes) : IDisposable
 
     public bool Fits(int size) => EndOffset + (long)size <= Segment!.SizeBytes;
 
-    /// <summary>Takes a whole record as it lies in its source; answers where it is now.</summary>
+    /// <summary>Adds a whole record as stored in its source and returns its new offset.</summary>
     public async ValueTask<uint> AddAsync(LogRecordHeader header, ReadOnlyMemory<byte> record)
     {
         if (_gathered + record.Length > blockBytes)
@@ -39,7 +39,7 @@ internal sealed class RewriteTarget(int blockBytes) : IDisposable
 
         uint offset = EndOffset;
         Span<byte> framed = _block.AsSpan(_gathered);
-        // All before this record is on the disk when the segment becomes part of the log.
+        // All earlier records are on disk by the time the segment joins the log.
         RecordCodec.Write(framed, header, header.Lsn - 1, Segment!.Identity, offset);
         ReadOnlyMemory<byte> rest = record[RecordCodec.HeaderBytes..];
         if (record.Length <= blockBytes)

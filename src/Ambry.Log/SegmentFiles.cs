@@ -5,10 +5,8 @@ namespace Ambry.Log;
 /// <summary>Creates segments so that a crash leaves either no segment or a whole header.</summary>
 internal static class SegmentFiles
 {
-    /// <summary>
-    /// Creates a segment; its header and its name are durable when this returns.
-    /// </summary>
-    /// <exception cref="DiskFullException">There is no room; no header was written, the log may go on in its
+    /// <summary>Creates a segment. Its header and directory entry are durable on return.</summary>
+    /// <exception cref="DiskFullException">The disk is full. No header was written, so the log can continue in its
     /// tail.</exception>
     public static async ValueTask<LogSegment> CreateAsync(
         IDisk disk,
@@ -37,7 +35,7 @@ internal static class SegmentFiles
         }
     }
 
-    /// <summary>Creates the file of a segment, still without its header; nothing of it is durable.</summary>
+    /// <summary>Creates a segment's file without a header and without syncing.</summary>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public static async ValueTask<LogSegment> CreateBareAsync(
         IDisk disk, string folder, SegmentHeader header, bool preallocate, SegmentPool? pool)
@@ -50,7 +48,7 @@ internal static class SegmentFiles
         {
             if (!isReserved)
             {
-                // What an earlier attempt left under this name must not shine through.
+                // Discards any content left by an earlier attempt.
                 file.Truncate(0);
             }
 
@@ -80,23 +78,23 @@ internal static class SegmentFiles
         }
         catch (DiskFullException)
         {
-            // A file system may have taken all there was before it found that to be too little. Others need it.
+            // A failed allocation may have consumed all free space, which other writers need.
             disk.Delete($"{folder}/{LogSegment.FileName(header.Number)}");
             throw;
         }
     }
 
-    // A full disk here, in the folder too, is a fault like any other: the header may have reached the disk with the
-    // first LSN of records that would then go to the segment before.
+    // Treats a full disk like any other fault, also in the folder sync: the header may be on disk, with a first LSN
+    // that would then be assigned in the previous segment.
     private static async ValueTask CommitHeaderAsync(
         IDisk disk, string folder, IDiskFile file, ReadOnlyMemory<byte> bytes, CancellationToken token)
     {
         try
         {
             await file.WriteAsync(0, [bytes], token);
-            // The header before any record: nothing but zeros after a bad header then proves an unfinished creation.
+            // The header is synced before any record, so a bad header followed by zeros proves an unfinished creation.
             await file.SyncAsync(token);
-            // The name before any record is acknowledged.
+            // The directory entry is synced before any record is acknowledged.
             await disk.SyncDirectoryAsync(folder, token);
         }
         catch (DiskFullException full)

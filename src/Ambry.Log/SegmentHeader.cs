@@ -24,7 +24,7 @@ internal readonly record struct SegmentHeader(Guid LogId, uint Number, long Size
         BinaryPrimitives.WriteUInt32LittleEndian(target[ChecksumAt..], Crc32C.Compute(target[..ChecksumAt]));
     }
 
-    /// <summary>False when the bytes are no segment header of this version.</summary>
+    /// <summary>Returns false unless the bytes are a segment header of this version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out SegmentHeader header)
     {
         header = default;

@@ -4,13 +4,13 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// Empty files in <c>reserve/</c> whose space is taken already: with the live segments they make up <see
-/// cref="AppendLogOptions.ReserveBytes"/>. A new segment is one of them under another name; a segment that leaves the
-/// log becomes one again. Thread safe: names are guarded by <c>_gate</c>, each file has one user.
+/// Empty preallocated files in <c>reserve/</c>. Together with the live segments they make up
+/// <see cref="AppendLogOptions.ReserveBytes"/>. A new segment is a renamed pool file, and a dead segment returns to the
+/// pool. Thread safe: names are guarded by <c>_gate</c>, and each file has one user.
 /// </summary>
 /// <remarks>
-/// After a power cut one file may have a name here and one in the log. That does no harm: a file here is empty or not
-/// used, and a segment has its header only when its name here is gone for good.
+/// After a power cut, a file may be linked in both the pool and the log. That is harmless: a pool file is used only if
+/// empty, and a segment gets its header only after its pool entry is durably removed.
 /// </remarks>
 internal sealed class SegmentPool(IDisk disk, string logFolder, AppendLogOptions options)
 {
@@ -21,11 +21,11 @@ internal sealed class SegmentPool(IDisk disk, string logFolder, AppendLogOptions
     private readonly Queue<string> _free = [];
     private uint _next;
 
-    /// <summary>Segments the reserve is for, the live ones among them.</summary>
+    /// <summary>The number of segments that the reserve covers, including live ones.</summary>
     public long Slots => options.ReserveBytes / options.SegmentBytes;
 
-    /// <summary>Takes the space that is missing; gives back what is too much, all of it without a reserve.</summary>
-    /// <exception cref="DiskFullException">The disk has not got it.</exception>
+    /// <summary>Reserves missing space and frees any excess, or all of it if no reserve is configured.</summary>
+    /// <exception cref="DiskFullException">The disk has too little space.</exception>
     public async ValueTask FillAsync(IReadOnlyList<LiveSegment> live)
     {
         if (Slots == 0 && disk.ListFiles(_folder).Count == 0)
@@ -38,9 +38,7 @@ internal sealed class SegmentPool(IDisk disk, string logFolder, AppendLogOptions
         await disk.SyncDirectoryAsync(_folder, CancellationToken.None);
     }
 
-    /// <summary>
-    /// Moves a file to a place in the log, durably; false when there is none. The file is empty and has its space.
-    /// </summary>
+    /// <summary>Durably moves an empty, preallocated file into the log. Returns false if the pool is empty.</summary>
     public async ValueTask<bool> TryTakeAsync(string path)
     {
         string? free;
@@ -54,20 +52,20 @@ internal sealed class SegmentPool(IDisk disk, string logFolder, AppendLogOptions
 
         using (IDiskFile file = disk.Open(free, create: false))
         {
-            // It was emptied, but until a sync a power cut may bring the bytes of the segment back that it was.
+            // Until the truncation is synced, a power cut may restore the previous segment's bytes.
             await file.SyncAsync(CancellationToken.None);
         }
 
         disk.Rename(free, path);
-        // Before the segment gets its header: see above.
+        // Must precede writing the segment's header: see the class remarks.
         await disk.SyncDirectoryAsync(logFolder, CancellationToken.None);
         await disk.SyncDirectoryAsync(_folder, CancellationToken.None);
         return true;
     }
 
     /// <summary>
-    /// Takes the file of a segment that has left the log; false when the reserve is complete without it. For a moment
-    /// its space is free to others.
+    /// Returns a dead segment's file to the pool, or returns false if the reserve is already complete. The file's space
+    /// is briefly available to other writers.
     /// </summary>
     public bool TryReturn(IDisk on, string path, int liveSegments)
     {
@@ -149,7 +147,7 @@ internal sealed class SegmentPool(IDisk disk, string logFolder, AppendLogOptions
 
     private string NextName() => $"{_folder}/{(_next++).ToString(CultureInfo.InvariantCulture)}";
 
-    /// <summary>Leaves an empty file with its space, or none.</summary>
+    /// <summary>Leaves either an empty, preallocated file or no file.</summary>
     private void Empty(IDisk on, string path)
     {
         bool done = false;

@@ -13,7 +13,7 @@ internal sealed class SegmentReader(IDiskFile file, int blockBytes) : IDisposabl
     private int _count;
     private long _aheadFrom;
 
-    /// <summary>The bytes at an offset: fewer than asked for at the end of the file.</summary>
+    /// <summary>Reads the bytes at an offset. Returns fewer at the end of the file.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken token)
     {
         if (offset < _start || offset + length > _start + _count)
@@ -25,7 +25,7 @@ internal sealed class SegmentReader(IDiskFile file, int blockBytes) : IDisposabl
         return _window.AsMemory(from, Math.Min(length, _count - from));
     }
 
-    /// <summary>The next read asks the disk.</summary>
+    /// <summary>Drops the buffer, so that the next read goes to the disk.</summary>
     public void Forget() => _count = 0;
 
     public void Dispose()
@@ -37,7 +37,7 @@ internal sealed class SegmentReader(IDiskFile file, int blockBytes) : IDisposabl
         }
     }
 
-    /// <summary>A bad sector spoils what lies on it, not what is read on the way there.</summary>
+    /// <summary>A bad sector in the read-ahead range must not fail the read of the bytes before it.</summary>
     private async ValueTask ReadAheadAsync(long offset, int length, CancellationToken token)
     {
         if (length < blockBytes && offset >= _aheadFrom)

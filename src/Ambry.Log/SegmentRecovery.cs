@@ -5,13 +5,13 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Log;
 
 /// <summary>
-/// Finds the segments that are the log: those the manifest lists and the ordinary ones behind them, or without a
-/// manifest all ordinary ones. Whatever else lies in the folder was left by a rewrite or a truncation and is deleted.
-/// Used once, by one task; who asks for the segments owns them.
+/// Finds the log's segments: those in the manifest and the ordinary ones after them, or all ordinary ones if there is
+/// no manifest. Deletes the other segments, which a rewrite or truncation left over. Used once, by one task; the caller
+/// owns the returned segments.
 /// </summary>
 /// <remarks>
-/// A manifest is durable before the first compacted segment is made, and is only ever replaced. So a compacted segment
-/// without one is damage, never a left-over.
+/// A manifest is durable before the first compacted segment is created, and is only ever replaced. A compacted segment
+/// without a manifest is therefore damage, never a left-over.
 /// </remarks>
 internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTruncated, ILogger logger)
 {
@@ -27,8 +27,8 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
     /// <summary>Above every number ever given to a target.</summary>
     public uint NextCompacted { get; private set; } = LogSegmentState.FirstCompactedNumber;
 
-    /// <exception cref="CorruptRecordException">A segment is missing or its header is damaged, or the manifest
-    /// is.</exception>
+    /// <exception cref="CorruptRecordException">A segment is missing, or its header or the manifest is
+    /// damaged.</exception>
     public async ValueTask<LogManifest?> RunAsync(CancellationToken token)
     {
         List<uint> numbers = SegmentNumbers(disk, folder);
@@ -168,8 +168,8 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
     }
 
     /// <summary>
-    /// The first segment that is not listed was there, header and all, when the manifest was written; so was what is
-    /// listed, and its records came before.
+    /// The listed segments and the first unlisted one, including its header, existed when the manifest was written. The
+    /// listed records precede the unlisted ones.
     /// </summary>
     private void CheckOrdinary(LogManifest manifest)
     {
@@ -184,7 +184,7 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         }
     }
 
-    /// <summary>Null, and the file is closed, when its header is not intact.</summary>
+    /// <summary>Closes the file and returns null if its header is damaged.</summary>
     private async ValueTask<LogSegment?> TryOpenAsync(
         IDiskFile file, string path, uint number, CancellationToken token)
     {
@@ -217,8 +217,8 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
     }
 
     /// <summary>
-    /// A header is durable before the first record is written. So a bad one is a creation cut short if nothing follows
-    /// it in the newest segment, and an older one is there; in any other case it is damage.
+    /// A header is durable before the first record is written. A bad header therefore means an interrupted creation if
+    /// the segment is the newest, has no further data, and an older one exists. Otherwise it is damage.
     /// </summary>
     private async ValueTask RemoveUnfinishedAsync(
         string path, bool isNewest, uint number, CancellationToken token)
@@ -257,7 +257,7 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         }
     }
 
-    /// <summary>Only when all of the log is known to be there: a damaged one is left as it is.</summary>
+    /// <summary>Runs only once the log is known to be complete. A damaged log is left unchanged.</summary>
     private async ValueTask DeleteLeftOversAsync(List<uint> numbers, CancellationToken token)
     {
         HashSet<uint> live = [.. _listed.Select(one => one.Number), .. _ordinary.Select(segment => segment.Number)];
@@ -270,8 +270,8 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
             return;
         }
 
-        // The manifest that was read may have its name in the cache alone, from a process that was killed: its sources
-        // go only when no power cut can bring the manifest before it back.
+        // A killed process may have left the manifest's rename unsynced. Sources are deleted only when no power cut can
+        // restore the previous manifest.
         await disk.SyncDirectoryAsync(folder, token);
         foreach (string path in paths)
         {

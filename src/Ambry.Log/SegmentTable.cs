@@ -1,8 +1,8 @@
 namespace Ambry.Log;
 
 /// <summary>
-/// Finds a segment by its number: every read of a record asks. Immutable, so a look-up takes no lock; numbers are
-/// sparse, so it is a hash table, at most half full.
+/// Maps numbers to segments for every record read. Immutable, so lookups take no lock. Numbers are sparse, so it is a
+/// hash table, at most half full.
 /// </summary>
 internal sealed class SegmentTable
 {
