@@ -4,11 +4,11 @@ using Ambry.Store.Records;
 
 namespace Ambry.Store;
 
-/// <summary>What the records of one blob add up to. Immutable.</summary>
-/// <param name="Newest">Decides whether the blob is deleted, and which life it is in.</param>
-/// <param name="Put">The newest PUT; null when the content is not here.</param>
-/// <param name="ExpiresAtMillis">Of the newest record that is no DELETE, or what a DELETE above it says, if that is
-/// later; null where there is no such record.</param>
+/// <summary>The state that results from all records of one blob. Immutable.</summary>
+/// <param name="Newest">Determines whether the blob is deleted, and its life version.</param>
+/// <param name="Put">The newest PUT; null if this store lacks the content.</param>
+/// <param name="ExpiresAtMillis">The expiry of the newest non-DELETE record, or a later expiry carried by a newer
+/// DELETE; null if there is no such record.</param>
 internal readonly record struct BlobState(IndexEntry Newest, IndexEntry? Put, long? ExpiresAtMillis)
 {
     public bool IsDeleted => Newest.Kind == StoreRecordKind.Delete;
@@ -16,7 +16,7 @@ internal readonly record struct BlobState(IndexEntry Newest, IndexEntry? Put, lo
     public ushort LifeVersion => Newest.LifeVersion;
 
     /// <summary>Null when there are no records.</summary>
-    /// <param name="records">All of the blob, newest first.</param>
+    /// <param name="records">All records of the blob, newest first.</param>
     public static BlobState? Of(IReadOnlyList<IndexEntry> records)
     {
         if (records.Count == 0)
@@ -34,9 +34,9 @@ internal readonly record struct BlobState(IndexEntry Newest, IndexEntry? Put, lo
     }
 
     /// <summary>
-    /// When the blob expires. A DELETE says that only where another replica brought a later expiry after it.
+    /// Returns the blob's expiry. A DELETE carries one only if a later expiry was replicated after the deletion.
     /// </summary>
-    /// <param name="records">All of the blob, newest first.</param>
+    /// <param name="records">All records of the blob, newest first.</param>
     public static long? ExpiryOf(IReadOnlyList<IndexEntry> records)
     {
         long? said = null;

@@ -4,7 +4,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Store;
 
-/// <summary>What one store is opened with. Numbers without a reason are the original's.</summary>
+/// <summary>The settings of one store. Defaults without a stated reason are those of LinkedIn's Ambry.</summary>
 public sealed class BlobStoreOptions
 {
     /// <summary>
@@ -20,23 +20,23 @@ public sealed class BlobStoreOptions
 
     public DurabilityMode DurabilityMode { get; init; } = DurabilityMode.Group;
 
-    /// <summary>For what is read.</summary>
+    /// <summary>The pool for read buffers.</summary>
     public MemoryPool<byte> Pool { get; init; } = MemoryPool<byte>.Shared;
 
     /// <summary>How often the log is synced in <see cref="DurabilityMode.Interval"/>.</summary>
     public TimeSpan FlushInterval { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>An index segment with as many entries becomes an immutable file.</summary>
+    /// <summary>The entry count at which an index segment becomes an immutable file.</summary>
     public int IndexRollEntries { get; init; } = 10_000;
 
-    /// <summary>An index segment with as many bytes of entries becomes an immutable file.</summary>
+    /// <summary>The size of its entries at which an index segment becomes an immutable file.</summary>
     public int IndexRollBytes { get; init; } = 20 * 1024 * 1024;
 
     /// <summary>The newest entries kept in memory for replication: twice an index segment.</summary>
     public int JournalEntries { get; init; } = 20_000;
 
     /// <summary>
-    /// How long a deleted blob can be undeleted, and read on request; after it its bytes may go at any time.
+    /// How long a deleted blob can be undeleted, or read on request. Afterwards its bytes may be removed at any time.
     /// </summary>
     public TimeSpan DeletedRetention { get; init; } = TimeSpan.FromDays(7);
 
@@ -47,36 +47,35 @@ public sealed class BlobStoreOptions
     public TimeSpan TtlUpdateBuffer { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// Takes the space of the whole capacity, and of one segment for compaction, when the store is opened: it cannot
-    /// fail for want of space later.
+    /// Reserves the whole capacity and one segment for compaction at opening, so that the store cannot run out of disk
+    /// space later.
     /// </summary>
     public bool ReserveSpace { get; init; }
 
     /// <summary>
-    /// What content must leave free on the disk, so that deletes and compaction have room when it is full; nothing when
-    /// the space is reserved.
+    /// Disk space that content must leave free for deletes and compaction. Does not apply if space is reserved.
     /// </summary>
     public long HeadroomBytes { get; init; }
 
     /// <summary>
-    /// Tombstones up to this LSN have reached every other replica and may go. 0, which lets none go, unless the owner
-    /// knows better: a lost tombstone brings a deleted blob back.
+    /// Tombstones up to this LSN have reached every other replica and may be purged. The default, 0, keeps all of them,
+    /// because a lost tombstone resurrects a deleted blob.
     /// </summary>
     public Func<long> TombstoneFloorLsn { get; init; } = static () => 0;
 
     /// <summary>
-    /// More damaged records in one scrub pass quarantine the store: a hundred are no single bad sector any more, and
-    /// as many as the store remembers.
+    /// More damaged records than this in one scrub pass quarantine the store. A hundred exceed a single bad sector, and
+    /// the store tracks no more.
     /// </summary>
     public int ScrubQuarantineThreshold { get; init; } = Compaction.MaintenanceStatus.DamagedMax;
 
-    /// <summary>Where the store counts; one for all stores of a node.</summary>
+    /// <summary>The metrics, shared by all stores of a node.</summary>
     public StoreMetrics Metrics { get; init; } = StoreMetrics.None;
 
-    /// <summary>Where the incarnation id of a new store comes from.</summary>
+    /// <summary>Generates the incarnation id of a new store.</summary>
     public IIdSource Ids { get; init; } = new RandomIdSource();
 
-    /// <exception cref="ArgumentException">A number makes no sense.</exception>
+    /// <exception cref="ArgumentException">A value is out of range.</exception>
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(CapacityBytes, SegmentBytes);

@@ -5,14 +5,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Store;
 
 /// <summary>
-/// Content of a blob that can be sent straight from its file, and stays readable there until this is disposed,
-/// whatever compaction deletes meanwhile. Properties, user metadata and the checksums were verified; the content was
-/// not: whoever receives it must compare it with <see cref="BlockChecksums"/> before it counts. Content that a hard
-/// delete destroys in the meantime fails that comparison. Not thread safe.
+/// Blob content that can be sent directly from its file. It stays readable until disposal, even if compaction deletes
+/// the segment. Properties, user metadata and checksums are verified, but the content is not: the receiver must check
+/// it against <see cref="BlockChecksums"/> before use. Content erased by a concurrent hard delete fails that check. Not
+/// thread safe.
 /// </summary>
-/// <remarks>
-/// What is leased is whole blocks of 64 KiB around the requested range: that is what checksums cover.
-/// </remarks>
+/// <remarks>The lease covers the whole 64 KiB blocks around the requested range, as the checksums do.</remarks>
 public sealed class ContentLease : IDisposable
 {
     private readonly LogHold? _hold;
@@ -37,9 +35,8 @@ public sealed class ContentLease : IDisposable
     public ReadOnlyMemory<byte> UserMetadata { get; }
 
     /// <summary>
-    /// The file, to be used only at given offsets; null on a simulated disk: read the blob instead. Not the caller's to
-    /// close: a file stream made over it for a socket must not be disposed. What of it is not in
-    /// the page cache the sender waits for, on its own thread.
+    /// The file, for positional access only; null on a simulated disk, where the caller must read the blob instead. Do
+    /// not close it or dispose a file stream that wraps it. A page cache miss blocks the sending thread.
     /// </summary>
     public SafeFileHandle? Handle => _hold?.Handle;
 
@@ -64,6 +61,6 @@ public sealed class ContentLease : IDisposable
     public bool Verify(ReadOnlySpan<byte> received) =>
         received.Length == Length && Records.BlockChecksums.Verify(BlockChecksums.Span, 0, received);
 
-    /// <summary>Lets the segment go.</summary>
+    /// <summary>Releases the segment.</summary>
     public void Dispose() => _hold?.Dispose();
 }

@@ -5,14 +5,14 @@ using Ambry.Store.Records;
 namespace Ambry.Store;
 
 /// <summary>
-/// How long blobs live, and which changes of that are let in: decisions about index entries and times, without I/O. A
-/// blob's state only ever grows: first by life version, within a life from live to deleted, and by expiry. So replicas
-/// that have seen the same changes, in whatever order, agree.
+/// The rules for blob lifetimes and their changes, as functions of index entries and times, without I/O. A blob's state
+/// is monotonic: first by life version, then from live to deleted and by expiry. Replicas that apply the same changes
+/// in any order therefore converge.
 /// </summary>
 internal static class LifetimeRules
 {
     /// <summary>
-    /// An expired blob's content is safe from compaction this long: a clock behind by less may still serve it.
+    /// How long compaction keeps expired content. A node whose clock lags by less may still serve it.
     /// </summary>
     public const long ExpiryGraceMillis = 24L * 60 * 60 * 1000;
 
@@ -20,13 +20,13 @@ internal static class LifetimeRules
         expiresAtMillis is { } expires and not UnixMillis.Never && expires <= nowMillis;
 
     /// <summary>
-    /// A day at least for the metadata blob of a composite, which is deleted before its parts: a delete that stopped
-    /// in between is repeated, and needs the list of parts for that, however short other blobs are kept. So with a
-    /// loan, which says whose holder is to be given back.
+    /// A composite's metadata blob is retained for at least a day, however short the retention of other blobs. It is
+    /// deleted before its parts, and retrying an interrupted delete needs the part list. The same applies to a shared
+    /// part, which names the reference to release.
     /// </summary>
     public const long CompositeRetentionMillis = 24L * 60 * 60 * 1000;
 
-    /// <summary>For how long after its deletion a blob of that kind is kept.</summary>
+    /// <summary>The retention of a deleted blob of this kind.</summary>
     public static long RetentionMillisOf(BlobKind kind, long retentionMillis) =>
         kind is BlobKind.Composite or BlobKind.Loan
             ? Math.Max(retentionMillis, CompositeRetentionMillis)
@@ -38,13 +38,13 @@ internal static class LifetimeRules
         nowMillis - deletion.TimeMillis
             <= RetentionMillisOf(deletion.Id.Kind, (long)retention.TotalMilliseconds);
 
-    /// <summary>The later of two expiries; never is the latest, and none at all the earliest.</summary>
+    /// <summary>Returns the later of two expiries. "Never" is the latest and null the earliest.</summary>
     public static long Later(long? left, long right) =>
         left == UnixMillis.Never || right == UnixMillis.Never ? UnixMillis.Never : Math.Max(left ?? right, right);
 
     /// <summary>
-    /// Whether a record can rely on the content that is here. What compaction may be about to drop does not count: it
-    /// has to come anew.
+    /// Whether a new record can rely on the local content. Content that compaction may soon drop does not count and
+    /// must be fetched again.
     /// </summary>
     public static bool HasContent(in BlobState state, long nowMillis, TimeSpan retention)
     {
@@ -52,7 +52,7 @@ internal static class LifetimeRules
         return state.Put is not null && isKept && !IsExpired(state.ExpiresAtMillis, nowMillis - ExpiryGraceMillis);
     }
 
-    /// <summary>Whether a client may let the blob live until then.</summary>
+    /// <summary>Checks whether a client may set this expiry.</summary>
     /// <param name="newest">The blob's newest record.</param>
     public static StoreError CheckTtlUpdate(
         in IndexEntry newest, long expiresAtMillis, long nowMillis, TimeSpan buffer)
@@ -78,7 +78,7 @@ internal static class LifetimeRules
             : StoreError.None;
     }
 
-    /// <summary>Whether a client may take the deletion back.</summary>
+    /// <summary>Checks whether a client may undelete the blob.</summary>
     public static StoreError CheckUndelete(in BlobState state, long nowMillis, TimeSpan retention)
     {
         bool isExpired = IsExpired(state.ExpiresAtMillis, nowMillis);
@@ -101,12 +101,12 @@ internal static class LifetimeRules
     }
 
     /// <summary>
-    /// What a record of another replica means here. Within a life a DELETE is the last word; but a later expiry is kept
-    /// beside it, so that an undelete gives back all that was ever acknowledged.
+    /// Decides how to merge another replica's record. Within a life version a DELETE is final, but a later expiry is
+    /// stored with it, so that an undelete restores every acknowledged change.
     /// </summary>
     /// <param name="here">Null when the blob has no records here.</param>
-    /// <param name="hasContent">Whether a record can rely on the content that is here.</param>
-    /// <param name="there">The other's record.</param>
+    /// <param name="hasContent">Whether a new record can rely on the local content.</param>
+    /// <param name="there">The other replica's record.</param>
     public static MergeDecision Merge(in BlobState? here, bool hasContent, in StoreEntry there)
     {
         if (here is not { } state)
@@ -149,8 +149,8 @@ internal static class LifetimeRules
     }
 
     /// <summary>
-    /// A later expiry is written with the tombstone once more, which keeps its time: the retention counts from the
-    /// deletion. Without content there is nothing to undelete, and the content comes with its own expiry.
+    /// A later expiry rewrites the tombstone with its original time, because retention counts from the deletion.
+    /// Without content there is nothing to undelete, and replicated content brings its own expiry.
     /// </summary>
     private static MergeDecision MergeIntoTombstone(in BlobState state, bool hasContent, in StoreEntry there)
     {
@@ -164,7 +164,7 @@ internal static class LifetimeRules
             : MergeDecision.Ignore(StoreError.Deleted);
     }
 
-    /// <summary>What a DELETE written here has to say, so that the one it supersedes may go.</summary>
+    /// <summary>The expiry that a new DELETE must carry, so that the DELETE it supersedes can be dropped.</summary>
     private static long SayLater(in BlobState state, in StoreEntry there)
     {
         long? said = ExpirySaidBy(there);
@@ -183,11 +183,11 @@ internal static class LifetimeRules
     }
 }
 
-/// <summary>What to do about a record of another replica.</summary>
-/// <param name="Error">None when there is something to write.</param>
-/// <param name="Kind">What to write, with the life version of the other's record.</param>
+/// <summary>The action for another replica's record.</summary>
+/// <param name="Error">None if a record must be written.</param>
+/// <param name="Kind">The kind of record to write, with the remote record's life version.</param>
 /// <param name="ExpiresAtMillis">For a DELETE in the form of <see cref="TombstoneExpiry"/>.</param>
-/// <param name="DeletedAtMillis">When a DELETE is to have happened; null for the time of the other's record.</param>
+/// <param name="DeletedAtMillis">The deletion time of a DELETE; null for the remote record's time.</param>
 internal readonly record struct MergeDecision(
     StoreError Error, StoreRecordKind Kind, long ExpiresAtMillis, long? DeletedAtMillis = null)
 {

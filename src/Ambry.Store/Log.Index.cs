@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Store;
 
-/// <content>Lines of the index. Ids 3040 to 3049.</content>
+/// <content>Log messages of the index. Ids 3040 to 3049.</content>
 internal static partial class Log
 {
     [LoggerMessage(3040, LogLevel.Warning, "Store {Store} made index file {File} anew from the log: {Reason}")]

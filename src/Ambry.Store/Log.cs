@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Store;
 
-/// <summary>Every line that a store logs. Ids 3000 to 3999.</summary>
+/// <summary>Log messages of the store. Ids 3000 to 3999.</summary>
 internal static partial class Log
 {
     [LoggerMessage(3000, LogLevel.Information,

@@ -11,7 +11,7 @@ internal sealed class PendingTable
     private readonly Lock _gate = new();
     private readonly Dictionary<BlobId, TaskCompletionSource> _pending = [];
 
-    /// <summary>Waits until nobody changes the blob, then holds it until <see cref="Exit"/>.</summary>
+    /// <summary>Acquires the blob's lock, which <see cref="Exit"/> releases.</summary>
     public async ValueTask EnterAsync(BlobId id)
     {
         while (true)

@@ -3,8 +3,8 @@ using Ambry.Store.Records;
 namespace Ambry.Store;
 
 /// <summary>
-/// The wall clock of one store, never earlier than a time that compaction has taken as its reference: what compaction
-/// finds too old to keep stays too old, also when somebody sets the clock back meanwhile. Thread safe, no locks.
+/// The wall clock of one store. It never falls below a reference time of compaction, so data that compaction found too
+/// old stays too old even if the system clock is set back. Thread safe and lock-free.
 /// </summary>
 internal sealed class StoreClock(TimeProvider time)
 {
@@ -14,7 +14,7 @@ internal sealed class StoreClock(TimeProvider time)
 
     public DateTimeOffset Now => UnixMillis.ToTime(NowMillis);
 
-    /// <summary>The present as a reference: from now on the clock never shows less.</summary>
+    /// <summary>Returns the current time and makes it the clock's floor.</summary>
     public DateTimeOffset Freeze()
     {
         long now = NowMillis;

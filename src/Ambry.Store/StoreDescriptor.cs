@@ -5,8 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Store;
 
 /// <summary>
-/// Written once, when a store is created: which partition the folder is a replica of, and an id that no other store
-/// ever had, so that a token of a replica that was replaced is recognised. Layout: docs/formats.md. Immutable.
+/// Written once, at a store's creation: its partition and a unique incarnation id, which identifies tokens of a
+/// replaced replica. Layout: docs/formats.md. Immutable.
 /// </summary>
 internal readonly record struct StoreDescriptor(PartitionId Partition, Guid Incarnation, long CreatedAtMillis)
 {
@@ -51,8 +51,8 @@ internal readonly record struct StoreDescriptor(PartitionId Partition, Guid Inca
         BinaryPrimitives.WriteUInt32LittleEndian(destination[ChecksumOffset..], checksum);
     }
 
-    /// <summary>Null when there is none.</summary>
-    /// <exception cref="StoreFormatException">It is there, but not readable.</exception>
+    /// <summary>Returns null if there is no descriptor.</summary>
+    /// <exception cref="StoreFormatException">The descriptor exists but is unreadable.</exception>
     public static async ValueTask<StoreDescriptor?> ReadAsync(IDisk disk, string folder, CancellationToken token)
     {
         string path = $"{folder}/{FileName}";

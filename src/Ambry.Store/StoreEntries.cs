@@ -3,11 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Store;
 
 /// <summary>
-/// Records above a token, in LSN order; empty when the caller is level or only dropped records follow. Each record that
-/// is still there is among them, up to <paramref name="CoveredTo"/>.
+/// All remaining records above a token and up to <paramref name="CoveredTo"/>, in LSN order. Empty if the caller is in
+/// sync or only dropped records follow.
 /// </summary>
-/// <param name="CoveredTo">
-/// The next token: at least the last entry's LSN, and beyond it where compaction left nothing. The old token when the
-/// store did not answer.
-/// </param>
+/// <param name="CoveredTo">The next token: the last entry's LSN, or higher if compaction left a gap. The old token
+/// after an error.</param>
 public readonly record struct StoreEntries(StoreError Error, IReadOnlyList<StoreEntry> Entries, long CoveredTo);

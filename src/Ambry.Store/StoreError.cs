@@ -1,8 +1,8 @@
 namespace Ambry.Store;
 
 /// <summary>
-/// What a store answers. Expected outcomes only; the cause of the last ones is in the log and in <see
-/// cref="BlobStore.Status"/>.
+/// The expected outcomes of a store operation. The causes of failures are logged and shown in
+/// <see cref="BlobStore.Status"/>.
 /// </summary>
 public enum StoreError : byte
 {
@@ -11,18 +11,16 @@ public enum StoreError : byte
     Deleted = 2,
     Expired = 3,
 
-    /// <summary>The id is taken by other bytes. The same bytes again are <see cref="None"/>.</summary>
+    /// <summary>The id exists with different bytes. Putting the same bytes again returns <see cref="None"/>.</summary>
     AlreadyExists = 4,
 
     /// <summary>Stored bytes fail their checksum.</summary>
     Corrupt = 5,
 
-    /// <summary>
-    /// The store is sealed: it takes no new blobs from clients, but still deletes and replicated blobs.
-    /// </summary>
+    /// <summary>The store is sealed. It refuses clients' new blobs but accepts deletes and replicated blobs.</summary>
     ReadOnly = 6,
 
-    /// <summary>No room in the partition or on its disk. Reads go on.</summary>
+    /// <summary>The partition or its disk is full. Reads continue.</summary>
     Full = 7,
 
     /// <summary>The store is quarantined, failed or closed.</summary>
@@ -34,23 +32,21 @@ public enum StoreError : byte
     /// <summary>The request contradicts itself, or is meant for another partition.</summary>
     BadRequest = 10,
 
-    /// <summary>A replicated change belongs to an earlier life of the blob than the one it has here.</summary>
+    /// <summary>A replicated change has a lower life version than the local blob.</summary>
     LifeVersionConflict = 11,
 
-    /// <summary>The blob lives as long as asked for already, or longer; nothing was written.</summary>
+    /// <summary>The blob already has the requested expiry or a later one; nothing was written.</summary>
     AlreadyUpdated = 12,
 
-    /// <summary>The blob expires too soon to be kept, or would expire sooner than it does.</summary>
+    /// <summary>The blob expires too soon for an update, or the update would shorten its lifetime.</summary>
     TtlUpdateRefused = 13,
 
     /// <summary>Only a deleted blob can be undeleted.</summary>
     NotDeleted = 14,
 
-    /// <summary>The blob was deleted longer ago than deleted blobs are kept.</summary>
+    /// <summary>The deleted blob's retention has expired.</summary>
     UndeleteRefused = 15,
 
-    /// <summary>
-    /// The device did not read the bytes. That says nothing about them: the next read may find them whole.
-    /// </summary>
+    /// <summary>The device failed to read the bytes. They may be intact, and the next read may succeed.</summary>
     Unreadable = 16,
 }

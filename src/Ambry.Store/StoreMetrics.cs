@@ -5,14 +5,14 @@ using System.Diagnostics.Metrics;
 namespace Ambry.Store;
 
 /// <summary>
-/// What the stores of one node count, on one meter. Tags come from closed sets: the node's disks, operations, and the
-/// names of errors. The names of the instruments are listed in docs/metrics.md. Thread safe.
+/// The metrics of one node's stores, on one meter. Tags come from closed sets: the node's disks, operations, and error
+/// names. docs/metrics.md lists the instruments. Thread safe.
 /// </summary>
 public sealed class StoreMetrics
 {
     public const string MeterName = "Ambry.Store";
 
-    /// <summary>Counts where nobody looks: for tests, and for callers without a meter factory.</summary>
+    /// <summary>Unexported metrics, for tests and for callers without a meter factory.</summary>
     public static readonly StoreMetrics None = new(new Meter(MeterName + ".None"));
 
     private readonly ConcurrentDictionary<BlobStore, string> _stores = new();
@@ -70,7 +70,7 @@ public sealed class StoreMetrics
             "Bytes of records that are still needed, as counted last; stores not counted yet give none");
     }
 
-    /// <summary>Whether somebody listens to the times of reads: taking them costs some, too.</summary>
+    /// <summary>Whether read durations have a listener. Timing a read has a cost.</summary>
     internal bool TimesReads => _readDuration.Enabled;
 
     /// <summary>
@@ -117,7 +117,7 @@ public sealed class StoreMetrics
 
     internal void IndexFlushed(string disk) => _indexFlushes.Add(1, Disk(disk));
 
-    /// <summary>From now on the store counts in the sums of its disk.</summary>
+    /// <summary>Includes the store in its disk's totals.</summary>
     internal void Register(BlobStore store, string disk) => _stores[store] = disk;
 
     internal void Unregister(BlobStore store) => _stores.TryRemove(store, out _);

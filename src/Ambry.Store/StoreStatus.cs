@@ -6,11 +6,11 @@ public enum StoreState
     Running,
 
     /// <summary>
-    /// What is on the disk contradicts itself. Nothing is served or changed until the replica is replaced.
+    /// The data on disk is inconsistent. The store refuses reads and writes until the replica is replaced.
     /// </summary>
     Quarantined,
 
-    /// <summary>The disk failed under a running store. Only opening anew tells what is durable.</summary>
+    /// <summary>The disk failed while the store was running. Only reopening determines the durable state.</summary>
     Failed,
 
     Closed,

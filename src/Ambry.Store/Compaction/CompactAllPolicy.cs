@@ -1,12 +1,13 @@
 namespace Ambry.Store.Compaction;
 
 /// <summary>
-/// Every sealed segment from the first one with garbage on, once half of the capacity is used (the original's
-/// threshold): fewer, larger rounds. A round that would free no segment is not begun, or it would never end.
+/// Once half the capacity is used (the threshold of LinkedIn's Ambry), chooses all sealed segments from the first one
+/// with garbage. Rounds are fewer and larger. A round that would free no segment is skipped, or it would repeat
+/// forever.
 /// </summary>
 public sealed class CompactAllPolicy : ICompactionPolicy
 {
-    /// <summary>The original's: below it space is not short.</summary>
+    /// <summary>The threshold of LinkedIn's Ambry. Below it, space is not scarce.</summary>
     public const double UsedShareMin = 0.5;
 
     public CompactionRange? Choose(StoreStatistics statistics)
@@ -16,7 +17,7 @@ public sealed class CompactAllPolicy : ICompactionPolicy
             return null;
         }
 
-        // An excluded segment, and the one being appended to, end a run: LSNs must stay in the order of segments.
+        // An excluded segment or the tail ends a run, because segments must stay in LSN order.
         IReadOnlyList<SegmentUse> segments = statistics.Segments;
         for (int first = 0; first < segments.Count; first++)
         {

@@ -5,15 +5,15 @@ internal enum CompactionDecision : byte
 {
     Keep = 0,
 
-    /// <summary>A newer record says all that this one says.</summary>
+    /// <summary>A newer record supersedes this one.</summary>
     Superseded = 1,
 
-    /// <summary>The blob was deleted longer than the retention ago.</summary>
+    /// <summary>The blob is deleted and its retention has expired.</summary>
     Deleted = 2,
 
-    /// <summary>The blob expired longer than the grace ago.</summary>
+    /// <summary>The blob has expired and the grace period has passed.</summary>
     Expired = 3,
 
-    /// <summary>A tombstone that nobody needs any more, or an update of a blob that is gone.</summary>
+    /// <summary>An obsolete tombstone, or an update of a blob that no longer exists.</summary>
     Orphaned = 4,
 }

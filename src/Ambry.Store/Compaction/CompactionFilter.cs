@@ -4,18 +4,17 @@ using Ambry.Store.Index;
 namespace Ambry.Store.Compaction;
 
 /// <summary>
-/// The rule of what a compaction keeps, as a pure decision about one record from all records that the index has of its
-/// blob. It errs on the side of keeping: nothing is dropped that could let an older record speak again.
+/// Decides whether compaction keeps a record, given all index entries of its blob. Pure and conservative: it never
+/// drops a record if an older one could then take effect again.
 /// </summary>
 /// <remarks>
-/// The state of a blob is its newest record. A DELETE says nothing of the expiry, or repeats a later one that came
-/// after
-/// an older DELETE, so as long as the blob can be undeleted the newest TTL update or undelete below it stays too.
+/// A blob's newest record determines its state. A DELETE carries no expiry, unless a later expiry arrived after an
+/// older DELETE. The newest TTL update or undelete before it is therefore kept while the blob can be undeleted.
 /// </remarks>
 internal static class CompactionFilter
 {
     /// <param name="entry">The record in question, one of <paramref name="records"/>.</param>
-    /// <param name="records">All of the blob, newest first.</param>
+    /// <param name="records">All records of the blob, newest first.</param>
     /// <param name="rules">The cycle's rules.</param>
     public static CompactionDecision Decide(
         in IndexEntry entry, IReadOnlyList<IndexEntry> records, in CompactionRules rules)
@@ -29,9 +28,7 @@ internal static class CompactionFilter
         };
     }
 
-    /// <summary>
-    /// When a blob whose content is kept now becomes garbage by the passing of time alone; null when it never does.
-    /// </summary>
+    /// <summary>Returns when a retained blob becomes garbage without any further change; null if never.</summary>
     public static long? MaturityOf(IReadOnlyList<IndexEntry> records, in CompactionRules rules)
     {
         BlobRecords blob = BlobRecords.Of(records, rules.FirstLsn);
@@ -54,7 +51,7 @@ internal static class CompactionFilter
             return CompactionDecision.Deleted;
         }
 
-        // Without a tombstone an older PUT that this cycle does not reach would be the newest record then.
+        // Without a tombstone, an older PUT outside this cycle would become the newest record.
         return rules.IsLongExpired(blob.ExpiresAtMillis) && !blob.HasPutBelow
             ? CompactionDecision.Expired
             : CompactionDecision.Keep;
@@ -68,7 +65,7 @@ internal static class CompactionFilter
             return CompactionDecision.Superseded;
         }
 
-        // An older undelete that this cycle does not reach would be the newest record then.
+        // An older undelete outside this cycle would become the newest record.
         return !blob.HasRecordBelow
             && !PutRemains(blob, rules)
             && entry.Lsn <= rules.TombstoneFloorLsn
@@ -91,12 +88,12 @@ internal static class CompactionFilter
     private static bool PutRemains(in BlobRecords blob, in CompactionRules rules) =>
         blob.HasPutBelow || (blob.Put is not null && FateOfPut(blob, rules) == CompactionDecision.Keep);
 
-    /// <summary>The records of a blob that matter.</summary>
+    /// <summary>The relevant records of a blob.</summary>
     /// <param name="Put">The newest PUT; null when there is none.</param>
-    /// <param name="State">The newest record that is no DELETE.</param>
-    /// <param name="ExpiresAtMillis">What that says, or a DELETE above it, if that is later.</param>
-    /// <param name="HasPutBelow">Whether a PUT is where the cycle does not reach.</param>
-    /// <param name="HasRecordBelow">Whether any record is.</param>
+    /// <param name="State">The newest non-DELETE record.</param>
+    /// <param name="ExpiresAtMillis">That record's expiry, or a later one carried by a newer DELETE.</param>
+    /// <param name="HasPutBelow">Whether a PUT lies below the cycle's range.</param>
+    /// <param name="HasRecordBelow">Whether any record lies below the cycle's range.</param>
     private readonly record struct BlobRecords(
         IndexEntry Newest,
         IndexEntry? Put,

@@ -1,6 +1,6 @@
 namespace Ambry.Store.Compaction;
 
 /// <summary>
-/// What a policy chose: neighbouring sealed segments, by the LSNs they cover, which no compaction changes.
+/// The adjacent sealed segments that a policy chose, identified by LSN range because compaction preserves LSNs.
 /// </summary>
 public readonly record struct CompactionRange(long FirstLsn, long LastLsn);

@@ -1,9 +1,9 @@
 namespace Ambry.Store.Compaction;
 
-/// <summary>What one cycle of compaction did. Nothing, when <paramref name="Error"/> is set.</summary>
-/// <param name="CompactedThrough">The next cycle of the same range begins above.</param>
-/// <param name="IsRangeDone">Whether the range is finished; a full target ends a cycle before.</param>
-/// <param name="BytesFreed">What the store takes less of its capacity.</param>
+/// <summary>The result of one compaction cycle. If <paramref name="Error"/> is set, the cycle had no effect.</summary>
+/// <param name="CompactedThrough">The next cycle of the same range starts above this LSN.</param>
+/// <param name="IsRangeDone">Whether the range is finished; a full target ends a cycle early.</param>
+/// <param name="BytesFreed">The capacity that the cycle freed.</param>
 /// <param name="RecordsDamaged">Records that were copied with a part that fails its checksum.</param>
 public readonly record struct CompactionResult(
     StoreError Error,

@@ -1,18 +1,17 @@
 namespace Ambry.Store.Compaction;
 
 /// <summary>
-/// Spreads the bytes of background work over time, at a rate that halves each second in which the foreground's latency
-/// is too high and grows back by an eighth of the maximum in each other. A plain state machine over the clock; one for
-/// each disk. Guarded by <c>_gate</c>.
+/// Rate-limits the background work of one disk. Each second, the rate halves if foreground latency is too high and
+/// otherwise grows by an eighth of the maximum. A state machine driven by the clock. Guarded by <c>_gate</c>.
 /// </summary>
 public sealed class CompactionThrottle
 {
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
-    // Shorter waits are saved up: a timer costs more than a small record.
+    // Shorter waits accumulate, because a timer costs more than a small record.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(5);
 
-    // A timer takes no more than seven weeks, which a few bytes a second reach.
+    // Timers are limited to seven weeks, which a rate of a few bytes per second would exceed.
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
     private const int StepsToMax = 8;
@@ -49,7 +48,7 @@ public sealed class CompactionThrottle
         }
     }
 
-    /// <summary>Counts bytes that were read or written, and says how long to wait before the next ones.</summary>
+    /// <summary>Counts bytes read or written and returns the delay before the next ones.</summary>
     public TimeSpan Charge(long bytes)
     {
         lock (_gate)
@@ -62,7 +61,7 @@ public sealed class CompactionThrottle
             TimeSpan now = _time.GetElapsedTime(_start);
             AdaptLocked(now);
 
-            // What was not used while there was nothing to do is not caught up with.
+            // Idle time earns no credit.
             TimeSpan from = _due > now ? _due : now;
             _due = from + TimeSpan.FromSeconds((double)bytes / _rate);
             TimeSpan wait = _due - now;
@@ -70,7 +69,7 @@ public sealed class CompactionThrottle
         }
     }
 
-    /// <summary><see cref="Charge"/>, and the wait.</summary>
+    /// <summary>Calls <see cref="Charge"/> and waits for the returned delay.</summary>
     public async ValueTask SpendAsync(long bytes, CancellationToken token)
     {
         for (TimeSpan wait = Charge(bytes); wait > TimeSpan.Zero; wait -= LongestWait)

@@ -1,6 +1,4 @@
 namespace Ambry.Store.Compaction;
 
-/// <summary>
-/// What one container holds in a store: blobs that a compaction would keep, and their records' bytes.
-/// </summary>
+/// <summary>One container's usage of a store: the blobs that compaction would keep, and their record bytes.</summary>
 public readonly record struct ContainerUse(ushort Account, ushort Container, long Blobs, long ValidBytes);

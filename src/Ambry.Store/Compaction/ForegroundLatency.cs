@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Ambry.Store.Compaction;
 
 /// <summary>
-/// How long reads and writes of clients took lately, so that background work can give way. Callers of any thread
-/// record without waiting; one pacer takes the answer. 64 counters: a bucket is half an octave of microseconds.
+/// A histogram of recent client read and write latencies, used to throttle background work. Any thread records without
+/// blocking; one throttle reads. It has 64 buckets, two per power of two microseconds.
 /// </summary>
 public sealed class ForegroundLatency
 {
@@ -15,8 +15,8 @@ public sealed class ForegroundLatency
     private readonly int[] _counts = new int[Buckets];
 
     /// <summary>
-    /// Remembers one operation. What moves more than a MiB counts as the time of one MiB, as in the original: large
-    /// operations take long on an idle disk too.
+    /// Records one operation. Latencies of operations above 1 MiB are scaled to 1 MiB, as in LinkedIn's Ambry, because
+    /// large operations are slow even on an idle disk.
     /// </summary>
     public void Record(TimeSpan elapsed, long bytes)
     {
@@ -24,7 +24,7 @@ public sealed class ForegroundLatency
         Interlocked.Increment(ref _counts[BucketOf(Math.Max(0, (long)elapsed.TotalMicroseconds) / units)]);
     }
 
-    /// <summary>The 95th percentile of what was recorded since the last call; zero when nothing was.</summary>
+    /// <summary>Returns the 95th percentile since the last call, or zero without samples.</summary>
     public TimeSpan TakePercentile()
     {
         Span<int> counts = stackalloc int[Buckets];
@@ -64,7 +64,7 @@ public sealed class ForegroundLatency
         return Math.Min(Buckets - 1, (2 * octave) + half);
     }
 
-    /// <summary>The longest time that falls into a bucket, or just above it.</summary>
+    /// <summary>The upper bound of a bucket.</summary>
     private static long EndOf(int bucket) =>
         bucket < 2 ? bucket : (3L + (bucket & 1)) << ((bucket / 2) - 1);
 }

@@ -1,8 +1,8 @@
 namespace Ambry.Store.Compaction;
 
-/// <summary>Which segments are worth rewriting. Pure: the same statistics, the same answer.</summary>
+/// <summary>Chooses the segments worth compacting. A pure function of the statistics.</summary>
 public interface ICompactionPolicy
 {
-    /// <summary>Null when the policy is content with the store as it is.</summary>
+    /// <summary>Returns null if no compaction is needed.</summary>
     CompactionRange? Choose(StoreStatistics statistics);
 }

@@ -1,6 +1,6 @@
 namespace Ambry.Store.Compaction;
 
-/// <summary>What a store remembers of its background work. Bounded; guarded by <c>_gate</c>.</summary>
+/// <summary>The results of a store's background work. Bounded; guarded by <c>_gate</c>.</summary>
 internal sealed class MaintenanceState
 {
     private readonly Lock _gate = new();
@@ -77,9 +77,7 @@ internal sealed class MaintenanceState
         }
     }
 
-    /// <summary>
-    /// Whether the segment was not excluded before. Segments that are gone, of no interest any more, are forgotten.
-    /// </summary>
+    /// <summary>Excludes a segment and returns whether it is newly excluded. Drops entries of dead segments.</summary>
     public bool Exclude(uint segment, IEnumerable<uint> live)
     {
         lock (_gate)
@@ -89,7 +87,7 @@ internal sealed class MaintenanceState
         }
     }
 
-    /// <summary>Every record was found whole.</summary>
+    /// <summary>Clears the exclusions after all records were found intact.</summary>
     public void IncludeAll()
     {
         lock (_gate)

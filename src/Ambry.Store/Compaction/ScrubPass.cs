@@ -1,7 +1,7 @@
 namespace Ambry.Store.Compaction;
 
 /// <summary>One pass of the scrubber over a store. Immutable.</summary>
-/// <param name="EndedAt">Null while it goes on.</param>
-/// <param name="LastLsn">The newest record when it began: where it ends.</param>
+/// <param name="EndedAt">Null while the pass is running.</param>
+/// <param name="LastLsn">The end of the pass: the newest record at its start.</param>
 public sealed record ScrubPass(
     DateTimeOffset BeganAt, DateTimeOffset? EndedAt, long LastLsn, long Records, long Bytes, long Damaged);

@@ -1,6 +1,6 @@
 namespace Ambry.Store.Compaction;
 
-/// <summary>What one step of a scrub pass did.</summary>
+/// <summary>The result of one step of a scrub pass.</summary>
 /// <param name="Bytes">Read from the disk and verified.</param>
 /// <param name="IsPassDone">Whether the next step begins a new pass.</param>
 public readonly record struct ScrubStep(

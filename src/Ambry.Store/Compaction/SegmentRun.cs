@@ -2,20 +2,19 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Compaction;
 
-/// <summary>What compacting neighbouring segments costs and frees. Immutable.</summary>
-/// <param name="TargetsAreWhole">
-/// Whether a new segment takes all of its size; otherwise its end is cut off where its records end.
-/// </param>
+/// <summary>The cost and benefit of compacting adjacent segments. Immutable.</summary>
+/// <param name="TargetsAreWhole">Whether a new segment occupies its full size instead of being truncated after its last
+/// record.</param>
 internal readonly record struct SegmentRun(
     long SegmentBytes, bool TargetsAreWhole, long SizeBytes = 0, long ValidBytes = 0)
 {
     // A target's own header, rounded up to a block of the file system.
     private const long TargetOverheadBytes = 4096;
 
-    // What a target may waste at its end: the largest record.
+    // The most that a target wastes at its end: the size of the largest record.
     private const long WastedBytesMax = BlobLimits.MaxContentBytes + BlobLimits.MaxUserMetadataBytes + 4096;
 
-    /// <summary>What the run takes less of the disk afterwards.</summary>
+    /// <summary>The disk space that compacting the run frees.</summary>
     public long FreedBytes => TargetsAreWhole
         ? SizeBytes - (Targets(Math.Max(SegmentBytes - WastedBytesMax, SegmentBytes / 2)) * SegmentBytes)
         : SizeBytes - ValidBytes - (Targets(SegmentBytes) * TargetOverheadBytes);
@@ -26,7 +25,7 @@ internal readonly record struct SegmentRun(
         ValidBytes = ValidBytes + segment.ValidBytes,
     };
 
-    /// <summary>Whether it copies less for what it frees; of equals the one that frees more.</summary>
+    /// <summary>Whether this run copies less per freed byte. On a tie, the run that frees more wins.</summary>
     public bool IsBetterThan(in SegmentRun other)
     {
         // Cross-multiplied, because the cost of a run without valid bytes is 0 however much it frees.

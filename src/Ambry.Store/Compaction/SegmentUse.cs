@@ -1,10 +1,10 @@
 namespace Ambry.Store.Compaction;
 
-/// <summary>What one segment of a store's log holds, at the reference time of its statistics.</summary>
-/// <param name="SizeBytes">What the segment takes of the store's capacity, and of the disk.</param>
+/// <summary>The usage of one log segment at the statistics' reference time.</summary>
+/// <param name="SizeBytes">The store capacity and disk space that the segment uses.</param>
 /// <param name="UsedBytes">Bytes of its live records, kept or not.</param>
 /// <param name="ValidBytes">Bytes of the records that a compaction would keep; never too low.</param>
-/// <param name="IsSealed">Whether nothing is appended to it any more.</param>
+/// <param name="IsSealed">Whether the segment is closed to appends.</param>
 /// <param name="IsExcluded">Whether a damaged record keeps it from being compacted.</param>
 public readonly record struct SegmentUse(
     uint Number,

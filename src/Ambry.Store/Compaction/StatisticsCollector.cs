@@ -6,8 +6,8 @@ using Ambry.Store.Records;
 namespace Ambry.Store.Compaction;
 
 /// <summary>
-/// Adds up what a store holds. Not thread safe. Memory: a few words for each segment and each of at most <see
-/// cref="StoreStatistics.ContainersMax"/> containers.
+/// Sums a store's usage. Not thread safe. Memory: a few words per segment and per container, for at most
+/// <see cref="StoreStatistics.ContainersMax"/> containers.
 /// </summary>
 internal sealed class StatisticsCollector(IReadOnlyList<LogSegmentState> segments, IReadOnlySet<uint> excluded)
 {
@@ -16,9 +16,9 @@ internal sealed class StatisticsCollector(IReadOnlyList<LogSegmentState> segment
     private long _lastLsn;
     private long? _nextGarbageMillis;
 
-    /// <summary>Takes a record. Those of segments that the log has begun meanwhile are left out.</summary>
-    /// <param name="bytes">What the record takes of its segment.</param>
-    /// <param name="garbageAtMillis">When time alone makes it garbage, if it is valid now.</param>
+    /// <summary>Adds a record, unless its segment was created after the collection began.</summary>
+    /// <param name="bytes">The record's size in its segment.</param>
+    /// <param name="garbageAtMillis">When a valid record becomes garbage without any further change.</param>
     public void Add(in IndexEntry entry, long bytes, bool isValid, long? garbageAtMillis)
     {
         _lastLsn = Math.Max(_lastLsn, entry.Lsn);
@@ -54,8 +54,7 @@ internal sealed class StatisticsCollector(IReadOnlyList<LogSegmentState> segment
             segmentBytes,
             usedBytes,
 
-            // One that was too small for the first record that came is sealed without any: its neighbours' cycle takes
-            // it along.
+            // A segment too small for its first record is sealed empty. Compacting its neighbours removes it.
             [.. segments.Where(s => s.IsTail || s.LastLsn >= s.FirstLsn).Select(ToUse)],
             containers,
             _lastLsn,

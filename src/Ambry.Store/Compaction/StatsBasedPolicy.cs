@@ -1,29 +1,26 @@
 namespace Ambry.Store.Compaction;
 
 /// <summary>
-/// The run of neighbouring segments with the least to copy for what it frees, as in the original: cost is what is valid
-/// in the run, benefit what it takes less of the disk afterwards.
+/// Chooses the run of adjacent segments with the best cost-benefit ratio, as LinkedIn's Ambry does. The cost is the
+/// run's valid bytes, and the benefit is the disk space freed.
 /// </summary>
-/// <param name="freedShareMin">
-/// What a run must free, in segments: one, as in the original. Every choice frees as much, so choosing ends.
-/// </param>
-/// <param name="costMax">
-/// Bytes copied at most for each byte freed: 4 lets garbage grow to a fifth of a store before it is worth the wear. No
-/// limit once the store is nearly full.
-/// </param>
+/// <param name="freedShareMin">The minimum that a run must free, in segments; one in LinkedIn's Ambry. It guarantees
+/// that repeated compaction terminates.</param>
+/// <param name="costMax">The most bytes copied per byte freed. With 4, garbage grows to a fifth of a store before it
+/// justifies the disk wear. Ignored once the store is nearly full.</param>
 public sealed class StatsBasedPolicy(double freedShareMin = 1, double costMax = 4) : ICompactionPolicy
 {
     /// <summary>
-    /// Longer runs are not weighed: what frees one segment out of 64 copies 63 for it. Bounds the work to 64 sums for
-    /// each segment.
+    /// Longer runs are not considered: freeing one segment out of 64 copies 63. This bounds the work to 64 sums per
+    /// segment.
     /// </summary>
     public const int RunSegmentsMax = 64;
 
-    /// <summary>Where a sealed store is unsealed: above, space counts more than wear.</summary>
+    /// <summary>The usage at which a store is unsealed. Above it, space matters more than wear.</summary>
     public const double NearlyFull = 0.9;
 
     /// <summary>
-    /// What an operator gets who asks for space: whatever a compaction can give back, an eighth of a segment at least.
+    /// The policy for an operator's request for space: any compaction that frees at least an eighth of a segment.
     /// </summary>
     public static readonly StatsBasedPolicy Thorough = new(freedShareMin: 0.125, costMax: double.PositiveInfinity);
 

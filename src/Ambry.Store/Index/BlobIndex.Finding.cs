@@ -2,10 +2,10 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Index;
 
-/// <content>Look-ups. One that meets a file which has been replaced starts again with the files of now.</content>
+/// <content>Look-ups. A look-up that reaches a replaced file restarts with the current files.</content>
 internal sealed partial class BlobIndex
 {
-    /// <summary>The newest entry of an id, of one kind where one is asked for; null when there is none.</summary>
+    /// <summary>Returns the newest entry of an id, optionally of one kind, or null.</summary>
     /// <exception cref="IOException">The disk failed, or neither a file nor the log can be read.</exception>
     public ValueTask<IndexEntry?> FindAsync(BlobId id, StoreRecordKind? kind, CancellationToken token) =>
         FindAsync(IndexKey.Of(id), kind, budget: null, token);
@@ -35,7 +35,7 @@ internal sealed partial class BlobIndex
             return (found, coveredTo);
         }
 
-        // The journal may move on meanwhile: the segments, seen after it, hold all that it held.
+        // The journal may advance meanwhile. The segments are read afterwards, so they contain all its entries.
         var entries = new List<IndexEntry>();
         coveredTo = await CollectSinceAsync(lsn, max, entries, token);
         found.AddRange(entries.Select(entry => entry.ToStoreEntry()));
@@ -44,8 +44,8 @@ internal sealed partial class BlobIndex
 
     /// <summary>
     /// Adds up to <paramref name="max"/> entries above an LSN to <paramref name="target"/>, in LSN order. Returns the
-    /// LSN up to which the answer is complete: beyond the last entry where there is no record. Reads whole index files:
-    /// ask for as many entries as one holds, not for a few.
+    /// LSN up to which the result is complete, which exceeds the last entry's if a gap follows. Reads whole index
+    /// files, so request about a file's worth of entries.
     /// </summary>
     /// <exception cref="IOException">The disk failed, or neither a file nor the log can be read.</exception>
     public async ValueTask<long> CollectSinceAsync(
@@ -126,7 +126,7 @@ internal sealed partial class BlobIndex
         return null;
     }
 
-    /// <summary>False: start again.</summary>
+    /// <summary>Returns false if the caller must retry.</summary>
     private async ValueTask<bool> TryFindAllAsync(
         IndexKey key, List<IndexEntry> target, RepairBudget budget, CancellationToken token)
     {
@@ -149,7 +149,7 @@ internal sealed partial class BlobIndex
         return true;
     }
 
-    /// <summary>Null: start again.</summary>
+    /// <summary>Returns null if the caller must retry.</summary>
     private async ValueTask<long?> TryCollectSinceAsync(
         long lsn, int max, List<IndexEntry> target, RepairBudget budget, CancellationToken token)
     {
@@ -189,7 +189,9 @@ internal sealed partial class BlobIndex
         return coveredTo;
     }
 
-    /// <summary>Reads a file while holding it. False when it is retired, or was damaged and is made anew now.</summary>
+    /// <summary>
+    /// Acquires and reads a file. Returns false if it is retired, or was damaged and has been rebuilt.
+    /// </summary>
     private async ValueTask<bool> TryReadAsync(
         IndexFile file, Func<IndexFile, ValueTask> read, RepairBudget budget, CancellationToken token)
     {

@@ -3,20 +3,20 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Index;
 
-/// <content>Other files in the place of old ones: after a compaction cycle, and when a file is damaged.</content>
+/// <content>Replaces index files after a compaction cycle or after damage.</content>
 internal sealed partial class BlobIndex
 {
     private int _replacing;
     private long _rebuilt;
 
-    /// <summary>Damaged files that were made anew from the log while the index ran.</summary>
+    /// <summary>The number of damaged files rebuilt from the log since opening.</summary>
     public long RebuiltFiles => Volatile.Read(ref _rebuilt);
 
     /// <summary>
-    /// Begins to replace the entries from an LSN on by those of a compaction cycle, all of them in sealed segments of
-    /// the log. One replacement at a time.
+    /// Starts replacing the entries from an LSN on with those of a compaction cycle. All must be in sealed log
+    /// segments. One replacement runs at a time.
     /// </summary>
-    /// <exception cref="InvalidOperationException">Another one is going on.</exception>
+    /// <exception cref="InvalidOperationException">Another replacement is running.</exception>
     public IndexReplacement BeginReplacement(long firstLsn)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(firstLsn, 1);
@@ -26,8 +26,8 @@ internal sealed partial class BlobIndex
     }
 
     /// <summary>
-    /// Reads every byte of every file again; damaged files are made anew. <paramref name="pace"/> is awaited with the
-    /// bytes about to be read.
+    /// Verifies every byte of every file and rebuilds damaged files. Awaits <paramref name="pace"/> with the size of
+    /// each upcoming read.
     /// </summary>
     /// <exception cref="IOException">The disk failed, or neither a file nor the log can be read.</exception>
     public async ValueTask<IndexScrub> VerifyAsync(
@@ -48,8 +48,8 @@ internal sealed partial class BlobIndex
     }
 
     /// <summary>
-    /// Keeps everybody else from writing files and closing segments, and brings what is in memory up to an LSN into
-    /// files: a segment of the log that is sealed may still be in the active segment here.
+    /// Locks the index against other file writes and segment rolls, and flushes the entries up to an LSN. Entries of a
+    /// sealed log segment may still be in the active index segment.
     /// </summary>
     internal async ValueTask HoldForReplacementAsync(long lastLsn, CancellationToken token)
     {
@@ -78,7 +78,7 @@ internal sealed partial class BlobIndex
         }
     }
 
-    /// <summary>The caller holds the index. What follows an LSN in the file that has it.</summary>
+    /// <summary>Reads the entries after an LSN from the file that covers it. The caller holds the index lock.</summary>
     internal async ValueTask<(IndexRange Range, IndexEntry[] Entries)?> ReadRemainderAsync(
         long lastLsn, CancellationToken token)
     {
@@ -100,7 +100,7 @@ internal sealed partial class BlobIndex
         }
     }
 
-    /// <summary>The caller holds the index. Returns the files replaced, retired already.</summary>
+    /// <summary>Returns the replaced files, already retired. The caller holds the index lock.</summary>
     internal IReadOnlyList<IndexFile> Switch(long firstLsn, long lastLsn, IReadOnlyList<IndexFile> made)
     {
         IndexFile[] replaced;
@@ -145,7 +145,7 @@ internal sealed partial class BlobIndex
         }
     }
 
-    /// <summary>The caller has <c>_writing</c>. Makes a file anew, unless somebody has done so already.</summary>
+    /// <summary>Rebuilds a file unless another task already has. The caller holds <c>_writing</c>.</summary>
     private async ValueTask RebuildAsync(IndexFile file, IndexDamageException damage, CancellationToken token)
     {
         if (!View.Files.Contains(file))

@@ -3,14 +3,14 @@ using Ambry.Protocol;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// Where every record of a store is. Learns of records only once they are durable, one at a time, in LSN order (<see
-/// cref="Add"/>), so it never leads the log. Look-ups take no lock that writing files holds: they walk an immutable
-/// snapshot that is replaced whole, under <c>_gate</c>, and hold the one file they read. Thread safe; disposed when no
-/// operation is left.
+/// Locates every record of a store. <see cref="Add"/> receives only durable records, one at a time in LSN order, so the
+/// index is never ahead of the log. File writes do not block look-ups, which walk an immutable snapshot and acquire
+/// only the file they read. The snapshot is replaced under <c>_gate</c>. Thread safe; dispose it after all operations
+/// have ended.
 /// </summary>
 /// <remarks>
-/// Memory: five bytes an entry of the files, for filters and fences (5 MB a million), and 300 bytes an entry of the
-/// segments that have no file yet.
+/// Memory: five bytes per entry in files, for Bloom filters and fence keys (5 MB per million), and 300 bytes per entry
+/// in unflushed segments.
 /// </remarks>
 internal sealed partial class BlobIndex : IDisposable
 {
@@ -48,7 +48,7 @@ internal sealed partial class BlobIndex : IDisposable
         }
     }
 
-    /// <summary>Records of each kind that the index knows.</summary>
+    /// <summary>The number of indexed records of each kind.</summary>
     public IndexCounts Counts
     {
         get
@@ -67,7 +67,7 @@ internal sealed partial class BlobIndex : IDisposable
     /// <summary>Segments that take no more entries and have no file yet.</summary>
     public int SealedWithoutFile => View.Memory.Length - 1;
 
-    /// <summary>Files that answer look-ups.</summary>
+    /// <summary>The number of files that serve look-ups.</summary>
     public int Files => View.Files.Length;
 
     private IndexSnapshot View => Volatile.Read(ref _view);
@@ -89,9 +89,9 @@ internal sealed partial class BlobIndex : IDisposable
     }
 
     /// <summary>
-    /// Writes the files of all closed segments, oldest first, and with <paramref name="checkpoint"/> also what the
-    /// active one holds now, so that a restart scans only what comes after. Nothing above <paramref name="durableLsn"/>
-    /// is written. One caller writes at a time; the others wait.
+    /// Flushes all closed segments, oldest first. With <paramref name="checkpoint"/> it also writes the active segment,
+    /// so that a restart scans only later records. Entries above <paramref name="durableLsn"/> are never written. Calls
+    /// are serialized.
     /// </summary>
     public async ValueTask FlushAsync(bool checkpoint, long durableLsn, CancellationToken token)
     {
@@ -122,7 +122,7 @@ internal sealed partial class BlobIndex : IDisposable
         _writing.Dispose();
     }
 
-    /// <summary>The caller has <c>_writing</c>. Segments of the view that have no entry above an LSN.</summary>
+    /// <summary>Writes the closed segments that have no entry above an LSN. The caller holds <c>_writing</c>.</summary>
     private async ValueTask WriteClosedAsync(IndexSnapshot view, long lastLsn, CancellationToken token)
     {
         foreach (MemorySegment memory in view.Memory)

@@ -4,9 +4,9 @@ using System.Runtime.Intrinsics;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// Says for certain that an id is not in an index file, or that it may be. An id has all its 16 bits in one block of 64
-/// bytes, so that asking costs one cache line and two instructions. At 36 bits an entry it errs for one absent id in
-/// 400,000: a look-up over a hundred files still reads one page, not two. Filled by one writer, then immutable.
+/// The blocked Bloom filter of an index file. All 16 bits of an id are in one 64-byte block, so a probe costs one cache
+/// line and two instructions. At 36 bits per entry the false positive rate is 1 in 400,000, so a look-up over a hundred
+/// files still reads one page. Filled by one writer, then immutable.
 /// </summary>
 internal readonly struct BloomFilter
 {
@@ -22,7 +22,7 @@ internal readonly struct BloomFilter
     private readonly uint _blocks;
 
     /// <param name="bytes">Made by <see cref="Allocate"/>.</param>
-    /// <param name="start">As it said.</param>
+    /// <param name="start">The offset returned with the bytes.</param>
     public BloomFilter(byte[] bytes, int start, int blocks)
     {
         _bytes = bytes;
@@ -34,7 +34,7 @@ internal readonly struct BloomFilter
         Math.Max(1, (int)((((long)entries * BitsPerEntry) + (BlockBytes * 8) - 1) / (BlockBytes * 8)));
 
     /// <summary>
-    /// Zeros that stay where they are, and the place in them from which blocks coincide with cache lines.
+    /// Allocates a pinned, zeroed array and returns it with the offset that aligns blocks to cache lines.
     /// </summary>
     public static (byte[] Bytes, int Start) Allocate(int length)
     {

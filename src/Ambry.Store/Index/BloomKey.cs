@@ -3,8 +3,8 @@ using System.Runtime.Intrinsics;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// What filters ask of a blob id: the hash that picks a block, and the bits to look for in it, the same in every
-/// filter. Computed once a look-up. Immutable.
+/// A blob id's Bloom filter probe: the hash that selects a block, and the bits to test, which are the same in every
+/// filter. Computed once per look-up. Immutable.
 /// </summary>
 internal readonly struct BloomKey
 {

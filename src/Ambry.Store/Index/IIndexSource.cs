@@ -2,7 +2,7 @@ using Ambry.Log;
 
 namespace Ambry.Store.Index;
 
-/// <summary>The log as the index sees it: what every index file can be made anew from. Thread safe.</summary>
+/// <summary>The index's view of the log, from which any index file can be rebuilt. Thread safe.</summary>
 internal interface IIndexSource
 {
     /// <summary>The newest durable record's LSN.</summary>

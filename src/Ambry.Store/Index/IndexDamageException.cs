@@ -1,4 +1,4 @@
 namespace Ambry.Store.Index;
 
-/// <summary>An index file contradicts its checksums or itself. The log can make it anew.</summary>
+/// <summary>An index file is corrupt or inconsistent. It can be rebuilt from the log.</summary>
 internal sealed class IndexDamageException(string message) : IOException(message);

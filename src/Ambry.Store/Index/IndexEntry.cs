@@ -6,12 +6,12 @@ using Ambry.Store.Records;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// What the index knows of one record: enough to answer for properties without reading the record, and where it is.
+/// The index entry of one record: its position, and enough data to return properties without reading the record.
 /// Layout: docs/formats.md, "Store: index segment". Immutable.
 /// </summary>
 /// <param name="TimeMillis">When the blob was created, changed or deleted.</param>
-/// <param name="ExpiresAtMillis">When the blob expires from this record on; for a DELETE in the form of <see
-/// cref="TombstoneExpiry"/>.</param>
+/// <param name="ExpiresAtMillis">When the blob expires from this record on; for a DELETE in the form of
+/// <see cref="TombstoneExpiry"/>.</param>
 internal readonly record struct IndexEntry(
     BlobId Id,
     StoreRecordKind Kind,

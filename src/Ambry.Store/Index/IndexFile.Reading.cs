@@ -7,11 +7,11 @@ namespace Ambry.Store.Index;
 /// <content>Look-ups and scans. The caller holds the file.</content>
 internal sealed partial class IndexFile
 {
-    // Pages a sequential read asks the disk for at once.
+    // Pages per disk request in a sequential read.
     private const int PagesPerRead = 32;
     private const int LsnOffset = 40;
 
-    /// <summary>The newest entry of an id, of one kind where one is asked for; null when there is none.</summary>
+    /// <summary>Returns the newest entry of an id, optionally of one kind, or null.</summary>
     /// <exception cref="IndexDamageException">A page is damaged.</exception>
     public async ValueTask<IndexEntry?> FindAsync(IndexKey key, StoreRecordKind? kind, CancellationToken token)
     {
@@ -94,8 +94,8 @@ internal sealed partial class IndexFile
         return InOrder(entries);
     }
 
-    /// <summary>Reads every byte again and verifies it.</summary>
-    /// <exception cref="IndexDamageException">Something is damaged.</exception>
+    /// <summary>Rereads and verifies every byte.</summary>
+    /// <exception cref="IndexDamageException">The file is damaged.</exception>
     public async ValueTask VerifyAsync(CancellationToken token)
     {
         byte[] summary = ArrayPool<byte>.Shared.Rent(_header.SummaryBytes);

@@ -7,9 +7,9 @@ using Ambry.Protocol;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// An immutable index segment on disk. In memory are its filter and the first id of each page, five bytes an entry, so
-/// that a look-up reads one page. Those two and the header are verified when the file is opened, each page whenever it
-/// is read. Counted by its readers: a retired file stays open until the last of them lets go. Thread safe.
+/// An immutable index segment on disk. Its Bloom filter and fence keys (each page's first id) stay in memory, at five
+/// bytes per entry, so that a look-up reads one page. They and the header are verified at opening, and each page on
+/// every read. Reference counted: a retired file stays open until its last reader releases it. Thread safe.
 /// </summary>
 internal sealed partial class IndexFile : IDisposable
 {
@@ -48,14 +48,14 @@ internal sealed partial class IndexFile : IDisposable
     /// <summary>Bytes kept in memory for its filter and fences.</summary>
     public int SummaryBytes => _header.SummaryBytes;
 
-    /// <summary>The newest record of the file, which was on the disk before it; LSN 0 when there is none.</summary>
+    /// <summary>The file's newest record, which was synced before the file; LSN 0 if there is none.</summary>
     public LogRecoveryHint Newest => _header.Newest;
 
     public BloomFilter Filter { get; }
 
     private ReadOnlySpan<byte> Fences => _summary.AsSpan(_start + _header.FilterBytes, _header.FenceBytes);
 
-    /// <summary>Opens a file that was just written; what it keeps in memory comes from the image.</summary>
+    /// <summary>Opens a newly written file, taking the in-memory data from its image.</summary>
     public static IndexFile Of(IDiskFile file, IndexFileImage image)
     {
         (byte[] summary, int start) = BloomFilter.Allocate(image.Header.SummaryBytes);
@@ -64,8 +64,8 @@ internal sealed partial class IndexFile : IDisposable
     }
 
     /// <summary>
-    /// Opens a file: reads and verifies header, filter and fences. Null when it is none, or not whole, or those are
-    /// damaged.
+    /// Opens a file and verifies its header, filter and fences. Returns null if it is not an index file, is incomplete,
+    /// or those parts are damaged.
     /// </summary>
     public static async ValueTask<IndexFile?> TryOpenAsync(IDisk disk, string path, CancellationToken token)
     {
@@ -85,7 +85,7 @@ internal sealed partial class IndexFile : IDisposable
         }
     }
 
-    /// <summary>False when the file is retired and nobody reads it any more: another one has taken its place.</summary>
+    /// <summary>Returns false if the file has been replaced and its last reader has ended.</summary>
     public bool TryAcquire()
     {
         int holders = Volatile.Read(ref _holders);
@@ -111,7 +111,7 @@ internal sealed partial class IndexFile : IDisposable
         }
     }
 
-    /// <summary>Its owner lets go: closes the file when no reader is left.</summary>
+    /// <summary>Releases the owner's reference. The file closes after its last reader ends.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _retired, 1) == 0)
@@ -160,8 +160,8 @@ internal sealed partial class IndexFile : IDisposable
     }
 
     /// <summary>
-    /// What the device cannot read counts as missing: the file is made anew elsewhere. A device that reads nothing any
-    /// more fails the log, from which that is done.
+    /// Treats unreadable bytes as missing, so that the file is rebuilt elsewhere. If the whole device has failed,
+    /// reading the log for the rebuild fails too.
     /// </summary>
     private static async ValueTask<int> TryReadAsync(
         IDiskFile file, long offset, Memory<byte> destination, CancellationToken token)

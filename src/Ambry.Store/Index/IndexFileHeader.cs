@@ -4,21 +4,19 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Index;
 
-/// <summary>
-/// The first page of an index file. Layout: docs/formats.md, "Store: index segment". Immutable.
-/// </summary>
-/// <param name="Counts">Of the entries, for counting blobs without reading them.</param>
+/// <summary>The first page of an index file. Layout: docs/formats.md, "Store: index segment". Immutable.</summary>
+/// <param name="Counts">Entry counts, so that blobs can be counted without reading the entries.</param>
 /// <param name="Newest">The newest entry's record; default when there is no entry.</param>
 internal readonly record struct IndexFileHeader(
     IndexRange Range, int Entries, IndexCounts Counts, LogRecoveryHint Newest)
 {
     private const ushort Version = 2;
 
-    // Every record covered was on the disk before the file became valid: a log that ends earlier has lost records. A
-    // file that does not say so is not read.
+    // Flags that every covered record was synced before the file became valid, so a log that ends earlier has lost
+    // records. A file without this flag is rejected.
     private const byte LogWasSynced = 1;
 
-    // Files are far smaller; it keeps the offsets below in range.
+    // Far above any real file. The limit keeps the offsets below from overflowing.
     private const int MaxEntries = 1 << 24;
 
     private static ReadOnlySpan<byte> Magic => "AMBRYIDX"u8;

@@ -46,7 +46,7 @@ internal sealed class IndexFileImage : IDisposable
         }
     }
 
-    /// <summary>Writes the entries in the order of their ids, those of one id by age; returns the ids so.</summary>
+    /// <summary>Writes the entries sorted by id, then by age, and returns the ids in that order.</summary>
     private static Place[] WritePages(in IndexRange range, ReadOnlySpan<IndexEntry> entries, Span<byte> pages)
     {
         var order = new Place[entries.Length];

@@ -3,8 +3,8 @@ using Ambry.Disks;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// The folder of a store's index files: what writes, lists and drops them. Different files at once, one file by one
-/// task at a time.
+/// Writes, lists and deletes a store's index files. Different files may be used concurrently, each by one task at a
+/// time.
 /// </summary>
 internal sealed class IndexFolder(IDisk disk, string folder)
 {
@@ -65,7 +65,7 @@ internal sealed class IndexFolder(IDisk disk, string folder)
         {
             await file.WriteAsync(0, [image.Bytes], token);
 
-            // The bytes are durable before the name is: a name never stands for a torn file.
+            // Syncs before the rename, so that the final name never refers to a torn file.
             await file.SyncAsync(token);
         }
 

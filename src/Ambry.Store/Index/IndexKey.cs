@@ -21,8 +21,10 @@ internal readonly record struct IndexKey(ulong First, ulong Second, ulong Third,
         BinaryPrimitives.ReadUInt64BigEndian(id[16..]),
         BinaryPrimitives.ReadUInt32BigEndian(id[24..]));
 
-    /// <summary>Of <paramref name="count"/> ids in ascending order, one each <paramref name="stride"/> bytes, the
-    /// place of the last one at or below this key; -1 when all are above.</summary>
+    /// <summary>
+    /// Searches <paramref name="count"/> ascending ids, <paramref name="stride"/> bytes apart. Returns the index of the
+    /// last one at or below this key, or -1.
+    /// </summary>
     public int LastAtOrBelow(ReadOnlySpan<byte> ids, int stride, int count)
     {
         int low = 0;
@@ -46,7 +48,7 @@ internal readonly record struct IndexKey(ulong First, ulong Second, ulong Third,
     /// <summary>Compares with the bytes of an id.</summary>
     public int CompareTo(ReadOnlySpan<byte> id)
     {
-        // Ids of one partition begin alike: the second number is the one that tells most of them apart.
+        // Ids of one partition share a prefix, so the second word distinguishes most of them.
         ulong other = BinaryPrimitives.ReadUInt64BigEndian(id);
         if (First != other)
         {

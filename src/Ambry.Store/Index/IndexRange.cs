@@ -1,7 +1,7 @@
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// What an index segment speaks for: every live record from the first to the last LSN, all of them in one segment of
-/// the log. Where it has no entry there is no record. Immutable.
+/// The range that an index segment covers: every live record from the first to the last LSN, all in one log segment. An
+/// LSN without an entry has no record. Immutable.
 /// </summary>
 internal readonly record struct IndexRange(long FirstLsn, long LastLsn, uint LogSegment);

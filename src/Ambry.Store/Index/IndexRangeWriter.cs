@@ -1,9 +1,8 @@
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// Writes the files of a range of the log from its entries, which come in LSN order. Holds the entries of one file at a
-/// time. The files cover the range without a gap, so that no start has to look there for records. Used by one task; the
-/// files are the user's.
+/// Writes the index files of a log range from entries in LSN order, buffering one file at a time. The files cover the
+/// range without gaps, so that recovery need not scan it. Used by one task, which owns the files.
 /// </summary>
 internal sealed class IndexRangeWriter(IndexFolder folder, IndexLimits limits, long firstLsn)
 {
@@ -26,8 +25,8 @@ internal sealed class IndexRangeWriter(IndexFolder folder, IndexLimits limits, l
     }
 
     /// <summary>
-    /// Writes the last file, up to the end of the range. Without any entry it is written only for a
-    /// <paramref name="logSegment"/>, and says that there is none.
+    /// Writes the last file, up to the end of the range. An empty file, which shows that the range has no records, is
+    /// written only if <paramref name="logSegment"/> is given.
     /// </summary>
     public async ValueTask CompleteAsync(long lastLsn, uint? logSegment, CancellationToken token)
     {

@@ -2,13 +2,12 @@ using Ambry.Log;
 
 namespace Ambry.Store.Index;
 
-/// <summary>What recovery found and did, for the log line of a start.</summary>
+/// <summary>The results of recovery, for the startup log message.</summary>
 internal readonly record struct RecoveryReport(int FilesLoaded, int FilesDropped, long RecordsScanned);
 
 /// <summary>
-/// Makes the index of a store that is being opened: loads the files that are intact and speak for live records, fills
-/// the gaps between and after them from the log. A file is only ever a copy of what the log says, so a bad one is
-/// dropped. Used once, by one task.
+/// Builds a store's index at opening: loads the intact files that cover live records, and fills the gaps between and
+/// after them from the log. Index files are derived from the log, so a bad one is dropped. Used once, by one task.
 /// </summary>
 internal sealed class IndexRecovery(IndexServices services) : IDisposable
 {
@@ -21,8 +20,8 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
     private long _checkpointLsn;
 
     /// <summary>
-    /// The newest record that an index file knows, which was on the disk before the file was; else null. Files of
-    /// compacted segments do not count: an unfinished cycle leaves some whose segment was never part of the log.
+    /// The newest record in any index file, or null. It was synced before that file. Files of compacted segments are
+    /// ignored, because an unfinished cycle leaves files whose segment never joined the log.
     /// </summary>
     public LogRecoveryHint? Hint => _files
         .Where(file => file.Count > 0 && file.Range.LogSegment < LogSegmentState.FirstCompactedNumber)
@@ -49,9 +48,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
     }
 
     /// <summary>Completes the index from the log. The index owns the files from then on.</summary>
-    /// <exception cref="CorruptRecordException">
-    /// The log is damaged, or ends before what was durable once: the replica has lost records.
-    /// </exception>
+    /// <exception cref="CorruptRecordException">The log is damaged or has lost durable records at its end.</exception>
     public async ValueTask<(BlobIndex Index, RecoveryReport Report)> RunAsync(
         IIndexSource source, Journal journal, CancellationToken token)
     {
@@ -59,7 +56,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         Sort(source.DurableLsn, live);
         if (_filesDropped > 0)
         {
-            // Before the log takes records: after a power cut no dropped file may speak of their LSNs again.
+            // Must precede appends: a power cut must not restore a dropped file that covers their LSNs.
             await services.Folder.SyncDropsAsync(token);
         }
 
@@ -92,8 +89,8 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
     }
 
     /// <summary>
-    /// Keeps the files whose range is live in their segment and that no older one covers. Of the others a crash within
-    /// a compaction cycle left some: of its target before the log's commit, of its sources after it.
+    /// Keeps the files whose range is live in their segment and not covered by an older file. A crash during compaction
+    /// leaves stale files: the target's before the log's commit, the sources' after it.
     /// </summary>
     private void Sort(long end, IReadOnlyList<LogSegmentState> live)
     {
@@ -123,7 +120,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         }
     }
 
-    /// <summary>Makes anew what no file covers of a sealed segment.</summary>
+    /// <summary>Rebuilds the ranges of a sealed segment that no file covers.</summary>
     private async ValueTask CompleteAsync(IIndexSource source, LogSegmentState segment, CancellationToken token)
     {
         long next = segment.FirstLsn;
@@ -166,7 +163,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
     }
 
     /// <summary>
-    /// Makes anew what no file covers of the tail. Its newest segment stays in memory and goes on being filled, so that
+    /// Rebuilds the ranges of the tail that no file covers. The newest index segment stays active in memory, so that
     /// restarts do not leave many small files.
     /// </summary>
     private async ValueTask OpenTailAsync(IIndexSource source, LogSegmentState tail, CancellationToken token)
@@ -197,7 +194,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         }
     }
 
-    /// <summary>Takes the tail's newest file into memory if it has room; from where to go on.</summary>
+    /// <summary>Loads the tail's newest file into memory if it has room. Returns the LSN to continue from.</summary>
     private async ValueTask<long> ReopenNewestAsync(LogSegmentState tail, long next, CancellationToken token)
     {
         if (_segments.Count == 0 || _segments[^1] is not { } newest || newest.Range.LogSegment != tail.Number
@@ -230,7 +227,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         return next;
     }
 
-    /// <summary>Writes the segment being filled at once, so that a scan of a large log stays small in memory.</summary>
+    /// <summary>Flushes the current segment immediately, so that scanning a large log needs little memory.</summary>
     private async ValueTask CloseOpenAsync(MemorySegment closed, CancellationToken token)
     {
         IndexEntry[] entries = closed.Snapshot();

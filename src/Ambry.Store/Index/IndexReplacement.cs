@@ -3,11 +3,10 @@ using Ambry.Protocol;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// The entries of one compaction cycle on their way into the index: written as files beside the old ones, then put in
-/// their place at once. Steps in this order: add, complete, (the log commits,) commit, (the log releases its sources,)
-/// drop. A crash before the log's commit leaves files of a segment that is not live, one after it leaves files of
-/// sources that are not: the next start drops them. Disposing without a commit deletes what was written. Used by one
-/// task.
+/// Writes the index files of one compaction cycle beside the old ones, then swaps them in atomically. Order: add,
+/// complete, (the log commits,) commit, (the log releases its sources,) drop. A crash leaves stale files, of the target
+/// before the log's commit and of the sources after it; the next start drops them. Disposing without a commit deletes
+/// the new files. Used by one task.
 /// </summary>
 internal sealed class IndexReplacement : IAsyncDisposable
 {
@@ -42,9 +41,9 @@ internal sealed class IndexReplacement : IAsyncDisposable
     }
 
     /// <summary>
-    /// The range ends at <paramref name="lastLsn"/>: writes what is left, and anew what follows it in the old file
-    /// that reaches beyond. Nothing else writes index files until <see cref="Commit"/> or the disposal: do little in
-    /// between. The copies need not be durable yet; the log's commit makes sure of that.
+    /// Ends the range at <paramref name="lastLsn"/>. Writes the remaining entries, and rewrites the rest of an old file
+    /// that extends past the range. Other index writes are blocked until <see cref="Commit"/> or disposal, so keep that
+    /// interval short. The copies need not be durable yet; the log's commit ensures that.
     /// </summary>
     public async ValueTask CompleteAsync(long lastLsn, CancellationToken token)
     {
@@ -59,7 +58,7 @@ internal sealed class IndexReplacement : IAsyncDisposable
         }
     }
 
-    /// <summary>Switches look-ups to the new entries, in memory and at once. After the log's own commit.</summary>
+    /// <summary>Atomically switches look-ups to the new entries, in memory. Call it after the log's commit.</summary>
     public void Commit()
     {
         Invariant.Check(_holdsIndex && !_committed);
@@ -68,7 +67,7 @@ internal sealed class IndexReplacement : IAsyncDisposable
         LetGo();
     }
 
-    /// <summary>Deletes the files that were replaced. After the log has released its sources.</summary>
+    /// <summary>Deletes the replaced files. Call it after the log has released its sources.</summary>
     public async ValueTask DropReplacedAsync(CancellationToken token)
     {
         Invariant.Check(_committed);

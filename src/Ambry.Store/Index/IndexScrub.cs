@@ -1,5 +1,5 @@
 namespace Ambry.Store.Index;
 
-/// <summary>What a pass over the index files found.</summary>
-/// <param name="Rebuilt">Files that were damaged and have been made anew from the log.</param>
+/// <summary>The result of a scrub of the index files.</summary>
+/// <param name="Rebuilt">Damaged files that were rebuilt from the log.</param>
 internal readonly record struct IndexScrub(int Files, long Bytes, int Rebuilt);

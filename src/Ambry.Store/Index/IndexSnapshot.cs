@@ -8,7 +8,7 @@ namespace Ambry.Store.Index;
 /// </summary>
 internal sealed class IndexSnapshot
 {
-    // Beside the files, so that asking all filters walks one array.
+    // Parallel to the files, so that probing all filters walks one array.
     private readonly BloomFilter[] _filters;
 
     public IndexSnapshot(IndexFile[] files, MemorySegment[] memory)
@@ -44,7 +44,7 @@ internal sealed class IndexSnapshot
 
     public IndexSnapshot WithActive(MemorySegment active) => new(Files, [.. Memory, active]);
 
-    /// <summary>The oldest segment in memory has got its file.</summary>
+    /// <summary>Replaces the oldest in-memory segment with its file.</summary>
     public IndexSnapshot WithFileOfOldest(IndexFile file) => new([.. Files, file], Memory[1..]);
 
     public IndexSnapshot With(IndexFile old, IndexFile made)
@@ -54,7 +54,7 @@ internal sealed class IndexSnapshot
         return new IndexSnapshot(files, Memory);
     }
 
-    /// <summary>Other files for those that have LSNs of a range.</summary>
+    /// <summary>Replaces the files that overlap an LSN range.</summary>
     public IndexSnapshot WithRange(long firstLsn, long lastLsn, IReadOnlyList<IndexFile> made) => new(
         [
             .. Files.Where(file => file.LastLsn < firstLsn),

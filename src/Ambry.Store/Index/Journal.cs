@@ -3,7 +3,7 @@ using Ambry.Protocol;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// The newest entries in LSN order, for replicas that are nearly level. At most <c>capacity</c> entries of 72 bytes;
+/// The newest entries in LSN order, for replicas that are nearly in sync. At most <c>capacity</c> entries of 72 bytes;
 /// empty after a start. Guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class Journal(int capacity)
@@ -39,7 +39,7 @@ internal sealed class Journal(int capacity)
     }
 
     /// <summary>Up to <paramref name="max"/> entries above an LSN; false when the journal begins later.</summary>
-    /// <param name="coveredTo">Up to here the answer is complete.</param>
+    /// <param name="coveredTo">The LSN up to which the result is complete.</param>
     public bool TryReadSince(long lsn, int max, List<StoreEntry> target, out long coveredTo)
     {
         coveredTo = lsn;

@@ -3,10 +3,10 @@ using Ambry.Protocol;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// The newest index segment, or an older one until its file is written. One writer at a time adds in LSN order; readers
-/// come at any time. Mutable state is guarded by <c>_gate</c>. At most 300 bytes an entry.
+/// The active index segment, or an older one that is not yet flushed. One writer at a time adds in LSN order,
+/// concurrently with readers. Mutable state is guarded by <c>_gate</c>. At most 300 bytes per entry.
 /// </summary>
-/// <param name="expected">Room for as many entries from the start: at a steady rate what the last segment had.</param>
+/// <param name="expected">The initial capacity: at a steady rate, the previous segment's entry count.</param>
 internal sealed class MemorySegment(long firstLsn, int expected = 0)
 {
     private const int NoOlder = -1;
@@ -14,7 +14,7 @@ internal sealed class MemorySegment(long firstLsn, int expected = 0)
     private readonly Lock _gate = new();
     private readonly List<IndexEntry> _entries = new(expected);
 
-    // For each entry the place of the id's entry before it, so that the records of one id are a chain, newest first.
+    // For each entry, the index of the previous entry with the same id. This chains an id's records, newest first.
     private readonly List<int> _older = new(expected);
     private readonly Dictionary<IndexKey, int> _newest = new(expected);
 
@@ -81,7 +81,7 @@ internal sealed class MemorySegment(long firstLsn, int expected = 0)
         }
     }
 
-    /// <summary>The newest entry of an id, of one kind where one is asked for; null when there is none.</summary>
+    /// <summary>Returns the newest entry of an id, optionally of one kind, or null.</summary>
     public IndexEntry? Find(in IndexKey key, StoreRecordKind? kind)
     {
         lock (_gate)
@@ -110,7 +110,8 @@ internal sealed class MemorySegment(long firstLsn, int expected = 0)
     }
 
     /// <summary>
-    /// Adds up to <paramref name="max"/> entries above an LSN, in LSN order; the LSN up to which they are complete.
+    /// Adds up to <paramref name="max"/> entries above an LSN, in LSN order. Returns the LSN up to which they are
+    /// complete.
     /// </summary>
     public long CollectSince(long lsn, int max, List<IndexEntry> target)
     {

@@ -1,8 +1,8 @@
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// How many damaged files one look-up makes anew before it gives up: on a disk that spoils what it is given there would
-/// be no end. Used by one task.
+/// Limits the files that one look-up rebuilds, since a disk that corrupts writes would cause an endless loop. Used by
+/// one task.
 /// </summary>
 internal sealed class RepairBudget
 {

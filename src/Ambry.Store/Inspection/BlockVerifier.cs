@@ -6,8 +6,8 @@ using Ambry.Store.Records;
 namespace Ambry.Store.Inspection;
 
 /// <summary>
-/// Compares the checksums of a PUT's blocks with its content, block by block: a list that is whole and wrong would make
-/// a good content unreadable. One segment; not thread safe.
+/// Verifies a PUT's block checksums against its content. An intact but wrong checksum list would make good content
+/// unreadable. One instance per segment; not thread safe.
 /// </summary>
 internal sealed class BlockVerifier(IDiskFile file) : IDisposable
 {

@@ -1,6 +1,6 @@
 namespace Ambry.Store.Inspection;
 
-/// <summary>What a pass has found, bounded. Not thread safe.</summary>
+/// <summary>The bounded list of a pass's findings. Not thread safe.</summary>
 internal sealed class FindingList(string folder)
 {
     private readonly List<VerifyFinding> _damage = [];

@@ -4,7 +4,7 @@ using Ambry.Log;
 namespace Ambry.Store.Inspection;
 
 /// <summary>
-/// Goes along the index files while records come in LSN order, and compares. Holds the entries of one file at a time.
+/// Walks the index files and compares them with records given in LSN order. Holds the entries of one file at a time.
 /// Not thread safe.
 /// </summary>
 internal sealed class IndexCursor(
@@ -22,10 +22,10 @@ internal sealed class IndexCursor(
 
     public long EntriesRead { get; private set; }
 
-    /// <summary>Up to here the files seen so far reach: all of it was durable once.</summary>
+    /// <summary>The highest LSN that the files so far cover. All records up to it were once durable.</summary>
     public long CoveredTo { get; private set; }
 
-    /// <summary>Records behind the last file.</summary>
+    /// <summary>The number of records after the last file.</summary>
     public long NotCovered { get; private set; }
 
     private InspectedIndexHeader? Header => _file?.Header;
@@ -54,15 +54,14 @@ internal sealed class IndexCursor(
         CompareInFile(record, path);
     }
 
-    /// <summary>The log has ended: what is left in the index points at nothing.</summary>
-    /// <param name="isClosed">
-    /// Nobody is in the midst of anything. Else files may overlap that a compaction is about to exchange, or was.
-    /// </param>
+    /// <summary>Called at the end of the log. Any remaining index entries have no record.</summary>
+    /// <param name="isClosed">Whether the log is closed. Otherwise a running or interrupted compaction may explain
+    /// overlapping files.</param>
     public async ValueTask FinishAsync(bool isClosed, CancellationToken token)
     {
         while (await MoveNextAsync(token))
         {
-            // Each step reports what the file left behind has too many.
+            // Each step reports the unmatched entries of the previous file.
         }
 
         ReportGap();
@@ -114,11 +113,11 @@ internal sealed class IndexCursor(
     {
         if (record.Entry is not { } wanted)
         {
-            // Not readable: that has been said of the record.
+            // The record has already been reported as unreadable.
             return;
         }
 
-        // An erased content is zeros; the entry keeps the checksum of what was there, so that a retried PUT is known.
+        // Erased content is zeros, but the entry keeps the original checksum to recognize a retried PUT.
         InspectedEntry compared = record.IsErased ? wanted with { ContentCrc = entry.ContentCrc } : wanted;
         if (entry != compared)
         {
@@ -147,7 +146,7 @@ internal sealed class IndexCursor(
         return string.Join(", ", fields.Where(field => !field.IsSame).Select(field => field.Name));
     }
 
-    /// <summary>Loads the next file that is of the live log and does not overlap; false at the end.</summary>
+    /// <summary>Loads the next live, non-overlapping file. Returns false at the end.</summary>
     private async ValueTask<bool> MoveNextAsync(CancellationToken token)
     {
         LeaveFile();
@@ -221,7 +220,7 @@ internal sealed class IndexCursor(
         }
     }
 
-    // A compaction that was cut short leaves files of segments that are gone, or of heads that were rewritten.
+    // An interrupted compaction leaves files of removed segments or of rewritten segment prefixes.
     private bool IsLeftOver(InspectedIndexHeader header) =>
         !live.TryGetValue(header.Newest.Segment, out InspectedSegment? segment)
         || (segment.IsHeaderIntact && header.FirstLsn < segment.LiveFirstLsn);

@@ -16,7 +16,7 @@ internal sealed record IndexFileShape(InspectedIndexHeader Header, string Name, 
 
     public long FileBytes => SummaryOffset + SummaryBytes;
 
-    /// <summary>Null when the bytes are not the first page of an index file that is known.</summary>
+    /// <summary>Returns null unless the bytes are the first page of an index file of a known version.</summary>
     public static IndexFileShape? TryRead(ReadOnlySpan<byte> page) =>
         IndexFileHeader.TryRead(page, out IndexFileHeader header) ? Of(header) : null;
 

@@ -6,8 +6,8 @@ using Ambry.Store.Index;
 namespace Ambry.Store.Inspection;
 
 /// <summary>
-/// Reads index files without changing them, damaged ones as far as they go. Memory is that of one
-/// file's entries. Stateless.
+/// Reads index files without changing them, including the readable parts of damaged ones. Holds one file's entries in
+/// memory. Stateless.
 /// </summary>
 public static class IndexInspector
 {
@@ -18,7 +18,7 @@ public static class IndexInspector
     public static IReadOnlyList<string> List(IDisk disk, string folder) =>
         [.. disk.ListFiles(folder).Where(name => name.EndsWith(Suffix, StringComparison.Ordinal))];
 
-    /// <exception cref="FileNotFoundException">It is gone.</exception>
+    /// <exception cref="FileNotFoundException">The file no longer exists.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
     public static async ValueTask<InspectedIndexFile> ReadAsync(
         IDisk disk, string folder, string name, CancellationToken token)
@@ -177,7 +177,7 @@ public static class IndexInspector
             _entries.Add(InspectedEntry.From(entry));
         }
 
-        /// <summary>What the header says of all entries; only of a file without other faults.</summary>
+        /// <summary>Checks the header against all entries, if the file has no other faults.</summary>
         private void CheckWhole()
         {
             if (_faults.Count > 0)

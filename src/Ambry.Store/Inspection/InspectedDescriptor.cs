@@ -4,7 +4,7 @@ using Ambry.Store.Records;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>What the descriptor of a store says.</summary>
+/// <summary>The contents of a store's descriptor.</summary>
 public sealed record InspectedDescriptor(PartitionId Partition, Guid Incarnation, DateTimeOffset CreatedAt)
 {
     /// <summary>Null when it is missing.</summary>

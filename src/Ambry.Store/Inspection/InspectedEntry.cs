@@ -5,9 +5,7 @@ using Ambry.Store.Records;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>
-/// What the index keeps of a record, or would: read from an index file, or made from the record itself.
-/// </summary>
+/// <summary>An index entry, read from an index file or derived from its record.</summary>
 /// <param name="Time">When the operation happened.</param>
 /// <param name="ContentCrc">CRC-32C of the content; 0 for all but a PUT.</param>
 public sealed record InspectedEntry(

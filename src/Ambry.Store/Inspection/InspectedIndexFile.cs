@@ -16,10 +16,10 @@ public sealed record InspectedIndexHeader(
     long TtlUpdates,
     long Undeletes);
 
-/// <summary>An index file and what is wrong with it.</summary>
+/// <summary>An index file and its faults.</summary>
 /// <param name="Name">Within the folder of the index.</param>
 /// <param name="Header">Null when it cannot be read; then there are no entries either.</param>
-/// <param name="Entries">Those of intact pages, by LSN.</param>
+/// <param name="Entries">The entries of intact pages, by LSN.</param>
 public sealed record InspectedIndexFile(
     string Name,
     long FileBytes,
@@ -27,5 +27,5 @@ public sealed record InspectedIndexFile(
     IReadOnlyList<InspectedEntry> Entries,
     IReadOnlyList<InspectedIndexFault> Faults);
 
-/// <summary>A part of an index file that is not as it was written.</summary>
+/// <summary>A damaged part of an index file.</summary>
 public sealed record InspectedIndexFault(long Offset, string Message);

@@ -8,19 +8,17 @@ using Ambry.Store.Records;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>
-/// The records of a log segment with what they mean. Reads only; memory is that of the largest record. Stateless.
-/// </summary>
+/// <summary>Decodes the records of a log segment. Read-only; needs memory for the largest record. Stateless.</summary>
 public static class RecordInspector
 {
     // docs/formats.md, "Log record": part 0 follows the header.
     internal const int HeaderBytes = 64;
 
-    // docs/formats.md, "Mapping: node log entry".
+    // docs/formats.md, "Metadata: node log entry".
     private const byte BatchKind = 1;
     private const int BatchHeadBytes = 4;
 
-    /// <summary>More than any head of a store's record has.</summary>
+    /// <summary>Larger than the head of any store record.</summary>
     private const int MaxHeadBytes = 256;
 
     /// <param name="verify">Reads every part and checks it; else only headers and part 0 are read.</param>

@@ -4,9 +4,9 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>What a segment must hold, by what is known beside it.</summary>
-/// <param name="IsTail">The newest one: its end is found by content alone.</param>
-/// <param name="LastLsn">Its last record; null when nothing beside it says so.</param>
+/// <summary>The expected contents of a segment, according to information outside it.</summary>
+/// <param name="IsTail">Whether it is the newest segment, whose end only its content determines.</param>
+/// <param name="LastLsn">The segment's last record; null if unknown.</param>
 /// <param name="Records">How many live records a compacted one has; null for an ordinary one, whose LSNs are
 /// dense.</param>
 /// <param name="EndOffset">Where the records of a compacted one end.</param>
@@ -29,7 +29,7 @@ internal sealed class SegmentVerifier(
     VerifyTally tally,
     FindingList findings)
 {
-    // In the tail it turns on the records that follow, and on the index, whether a record was ever durable.
+    // In the tail, later records and the index determine whether a record was ever durable.
     private readonly List<(long Lsn, VerifyFinding Finding)> _undecided = [];
 
     private long _nextLsn = segment.LiveFirstLsn;
@@ -38,7 +38,7 @@ internal sealed class SegmentVerifier(
     private bool _hasHole;
     private long _holeOffset;
 
-    /// <summary>The newest record that something in the segment proves durable.</summary>
+    /// <summary>The newest record that the segment's contents prove durable.</summary>
     public long ProvenLsn { get; private set; }
 
     public async ValueTask RunAsync(CancellationToken token)
@@ -79,7 +79,7 @@ internal sealed class SegmentVerifier(
         }
     }
 
-    /// <summary>Says what was damage and what was never finished, once all that could prove it has been read.</summary>
+    /// <summary>Classifies findings as damage or unfinished writes, after all evidence has been read.</summary>
     public void Decide(long provenLsn)
     {
         foreach ((long lsn, VerifyFinding finding) in _undecided)
@@ -126,7 +126,7 @@ internal sealed class SegmentVerifier(
         }
     }
 
-    /// <summary>False when the record cannot be one of this place.</summary>
+    /// <summary>Returns false if the LSN is impossible at this position.</summary>
     private bool CheckOrder(long lsn, long offset)
     {
         if (lsn < _nextLsn)
@@ -197,7 +197,7 @@ internal sealed class SegmentVerifier(
             return;
         }
 
-        // It was written when all before it was durable.
+        // The mark was written after all earlier records were durable.
         ProvenLsn = Math.Max(ProvenLsn, mark.Header.Lsn - 1);
         if (mark.Header.Lsn > _nextLsn)
         {
@@ -273,7 +273,7 @@ internal sealed class SegmentVerifier(
         }
     }
 
-    /// <summary>Bytes that form no record: an append that a crash cut short, or the last record, damaged.</summary>
+    /// <summary>Checks trailing bytes that form no record: a torn append or a damaged last record.</summary>
     private async ValueTask CheckBytesBehindAsync(IDiskFile file, CancellationToken token)
     {
         byte[] block = new byte[64 * 1024];

@@ -2,6 +2,6 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>What the records of a log are held against.</summary>
+/// <summary>The context against which a log's records are checked.</summary>
 /// <param name="Partition">Null when the store's descriptor cannot be read.</param>
 internal sealed record StoreContext(bool IsStore, PartitionId? Partition);

@@ -3,18 +3,18 @@ using Ambry.Disks;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>What a folder is to whoever inspects it.</summary>
+/// <summary>The kind of an inspected folder.</summary>
 public enum StorePlaceKind
 {
     Store,
 
-    /// <summary>A log that belongs to no store: the mapping's.</summary>
+    /// <summary>A log outside any store: the metadata store's.</summary>
     Log,
 }
 
-/// <summary>A store or a lone log below the folder that was asked about.</summary>
-/// <param name="Folder">On the disk.</param>
-/// <param name="Name">Relative to the folder that was asked about, "." for itself.</param>
+/// <summary>A store or standalone log below the inspected folder.</summary>
+/// <param name="Folder">The path on the disk.</param>
+/// <param name="Name">The path relative to the inspected folder; "." for that folder.</param>
 public sealed record StorePlace(StorePlaceKind Kind, string Folder, string Name)
 {
     // A data folder: disk, "partitions", partition.
@@ -26,12 +26,12 @@ public sealed record StorePlace(StorePlaceKind Kind, string Folder, string Name)
     /// <summary>The folder of the log.</summary>
     public string LogFolder => Kind == StorePlaceKind.Store ? $"{Folder}/{BlobStore.LogFolderName}" : Folder;
 
-    /// <summary>The folder of the index; null for a lone log.</summary>
+    /// <summary>The folder of the index; null for a standalone log.</summary>
     public string? IndexFolder => Kind == StorePlaceKind.Store ? $"{Folder}/{BlobStore.IndexFolderName}" : null;
 
     /// <summary>
-    /// A folder itself, when it is a store or a log; else all below it, so that a data folder gives every partition and
-    /// the mapping's log. Empty when there is none. The log of a store is found as part of its store.
+    /// Returns the folder itself if it is a store or log, and otherwise all stores and logs below it, if any. A data
+    /// folder yields every partition and the metadata store's log. A store's log is not listed separately.
     /// </summary>
     public static IReadOnlyList<StorePlace> Find(IDisk disk, string folder)
     {
@@ -60,7 +60,7 @@ public sealed record StorePlace(StorePlaceKind Kind, string Folder, string Name)
         }
     }
 
-    // Also when the descriptor is lost: that is what somebody wants to be told.
+    // Also recognizes a store without a descriptor, so that the loss is reported.
     private static bool IsStore(IDisk disk, string folder, IReadOnlyList<string> below) =>
         disk.FileExists($"{folder}/{StoreDescriptor.FileName}")
         || (below.Contains(BlobStore.LogFolderName) && below.Contains(BlobStore.IndexFolderName));

@@ -3,13 +3,13 @@ using Ambry.Disks;
 namespace Ambry.Store.Inspection;
 
 /// <summary>
-/// Holds a store's log, manifest and index against each other, byte by byte, without changing or locking anything. Only
-/// what is found twice is damage: beside a running process a record may be read half written, or a segment be
-/// compacted away under the reading. Memory: the largest record, the largest index file, and bounded lists. Stateless.
+/// Cross-checks a store's log, manifest and index byte by byte, without changing or locking anything. A finding counts
+/// as damage only if it occurs twice, because a running process may be writing a record or compacting a segment.
+/// Memory: the largest record, the largest index file, and bounded lists. Stateless.
 /// </summary>
 public static class StoreVerifier
 {
-    // A first look, and some more while there is something to confirm that was not there before.
+    // One pass, and further passes while there are new findings to confirm.
     private const int MaxPasses = 4;
 
     /// <exception cref="IOException">The disk failed.</exception>

@@ -3,7 +3,7 @@ using Ambry.Log;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>One reading of a store or a log from end to end. Used once.</summary>
+/// <summary>One full pass over a store or a log. Used once.</summary>
 internal sealed class VerifyPass(IDisk disk, StorePlace place, IProgress<VerifyProgress>? progress)
 {
     private readonly FindingList _findings = new(place.Folder);
@@ -120,7 +120,7 @@ internal sealed class VerifyPass(IDisk disk, StorePlace place, IProgress<VerifyP
         }
     }
 
-    /// <summary>Without a manifest the numbers alone say which segments belong to the log.</summary>
+    /// <summary>Without a manifest, only the numbers determine which segments belong to the log.</summary>
     private void ReportGaps(LogInspection log, InspectedSegment[] live)
     {
         for (int i = 1; i < live.Length && log.Manifest is null; i++)
@@ -186,7 +186,7 @@ internal sealed class VerifyPass(IDisk disk, StorePlace place, IProgress<VerifyP
             return new SegmentExpectation(isTail, listed.LastLsn, null, null);
         }
 
-        // A segment ends where the next one begins; a head that was rewritten changes nothing in what its header says.
+        // A segment ends where the next one begins. Rewriting a segment's first records does not change its header.
         InspectedSegment? next = isTail ? null : live[at + 1];
         bool follows = next is { IsHeaderIntact: true } && next.Number == segment.Number + 1;
         return new SegmentExpectation(isTail, follows ? next!.HeaderFirstLsn - 1 : null, null, null);
@@ -224,7 +224,7 @@ internal sealed class VerifyPass(IDisk disk, StorePlace place, IProgress<VerifyP
         }
     }
 
-    /// <summary>The index speaks only of what was durable.</summary>
+    /// <summary>The index covers only durable records, so the log must reach as far.</summary>
     private void CheckReach(InspectedSegment[] live, long coveredTo)
     {
         long last = Math.Max(_tally.LastLsn, live.Length > 0 ? live[^1].HeaderFirstLsn - 1 : 0);

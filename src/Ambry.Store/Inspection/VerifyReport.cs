@@ -1,34 +1,34 @@
 namespace Ambry.Store.Inspection;
 
-/// <summary>What kind of thing is not as it should be.</summary>
+/// <summary>The kind of a finding.</summary>
 public enum VerifyFault
 {
-    /// <summary>Nothing is wrong; somebody may want to know.</summary>
+    /// <summary>Informational only.</summary>
     None,
 
     Descriptor,
 
-    /// <summary>The log is not there, though it was.</summary>
+    /// <summary>The log existed and is now missing.</summary>
     LogMissing,
 
     Manifest,
 
-    /// <summary>What an unfinished erasure was about cannot be read.</summary>
+    /// <summary>The redo file of an unfinished erasure is unreadable.</summary>
     EraseRedo,
 
     SegmentMissing,
     SegmentHeader,
 
-    /// <summary>No record can be read where one was.</summary>
+    /// <summary>An expected record cannot be read.</summary>
     RecordMissing,
 
     /// <summary>A record whose header is intact and whose parts or padding are not.</summary>
     RecordDamaged,
 
-    /// <summary>A record that is whole and does not belong where it is, or means nothing.</summary>
+    /// <summary>An intact record that is misplaced or cannot be decoded.</summary>
     RecordForeign,
 
-    /// <summary>The checksums of a content's blocks are not those of its bytes.</summary>
+    /// <summary>The block checksums do not match the content.</summary>
     BlockChecksum,
 
     IndexFile,
@@ -42,29 +42,29 @@ public enum VerifyFault
     /// <summary>A record has no entry in the file that covers it.</summary>
     EntryMissing,
 
-    /// <summary>An entry does not say what its record says.</summary>
+    /// <summary>An entry does not match its record.</summary>
     EntryWrong,
 
     /// <summary>An entry points at no intact record.</summary>
     EntryWithoutRecord,
 
-    /// <summary>The index knows newer records than the log holds.</summary>
+    /// <summary>The index has newer records than the log.</summary>
     LogEndsEarly,
 
     Tokens,
 }
 
-/// <summary>One thing that a verification has to say.</summary>
-/// <param name="File">Relative to the place that was verified.</param>
-/// <param name="Offset">In the file; null when it is not about one place in it.</param>
-/// <param name="Lsn">Of the record that it is about; null when there is none or it is not known.</param>
+/// <summary>One finding of a verification.</summary>
+/// <param name="File">Relative to the verified folder.</param>
+/// <param name="Offset">The offset in the file; null if none applies.</param>
+/// <param name="Lsn">The affected record's LSN; null if none applies or it is unknown.</param>
 public sealed record VerifyFinding(VerifyFault Fault, string File, long? Offset, long? Lsn, string Message);
 
-/// <summary>What was read.</summary>
-/// <param name="LastLsn">Of the newest intact record; 0 in an empty log.</param>
-/// <param name="Records">Live and intact ones.</param>
+/// <summary>The counts of a verification.</summary>
+/// <param name="LastLsn">The LSN of the newest intact record; 0 in an empty log.</param>
+/// <param name="Records">Live, intact records.</param>
 /// <param name="NotIndexed">The newest records that no index file covers yet: the next start adds them.</param>
-/// <param name="IsClosed">The log ends with a closing mark: nobody has written since it was closed.</param>
+/// <param name="IsClosed">Whether the log ends with a closing mark, and so is unchanged since closing.</param>
 public sealed record VerifyCounts(
     int Segments,
     long FirstLsn,
@@ -82,10 +82,10 @@ public sealed record VerifyCounts(
     bool IsClosed);
 
 /// <summary>The outcome of verifying one store or one log.</summary>
-/// <param name="Descriptor">Null for a lone log, or when it cannot be read.</param>
-/// <param name="Damage">What contradicts what was once durable; at most <see cref="MaxFindings"/>.</param>
-/// <param name="MoreDamage">Findings beyond those.</param>
-/// <param name="Notes">What is not damage: left-overs, an unfinished append, records that are not indexed yet.</param>
+/// <param name="Descriptor">Null for a standalone log, or if unreadable.</param>
+/// <param name="Damage">Damage to data that was once durable; at most <see cref="MaxFindings"/> findings.</param>
+/// <param name="MoreDamage">The number of further findings.</param>
+/// <param name="Notes">Harmless findings: left-overs, an unfinished append, records not yet indexed.</param>
 public sealed record VerifyReport(
     StorePlace Place,
     InspectedDescriptor? Descriptor,
@@ -99,5 +99,5 @@ public sealed record VerifyReport(
     public bool IsRight => Damage.Count == 0;
 }
 
-/// <summary>How far a verification is.</summary>
+/// <summary>The progress of a verification.</summary>
 public readonly record struct VerifyProgress(long BytesRead, long BytesTotal);

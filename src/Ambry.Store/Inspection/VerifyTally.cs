@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Inspection;
 
-/// <summary>Counts what a pass meets, and tells how far it is. Not thread safe.</summary>
+/// <summary>Keeps the counts of a pass and reports its progress. Not thread safe.</summary>
 internal sealed class VerifyTally(IProgress<VerifyProgress>? progress, long bytesTotal)
 {
     private const long ReportEveryBytes = 1024 * 1024;

@@ -4,21 +4,21 @@ using Ambry.Store.Index;
 
 namespace Ambry.Store.Records;
 
-/// <summary>Tells the index of one PUT once it is durable.</summary>
+/// <summary>Adds one PUT to the index once it is durable.</summary>
 internal sealed class PutObserver(BlobIndex index, PutHead head) : ILogAppendObserver
 {
     public void OnDurable(in LogRecordHeader header, LogPosition position) =>
         index.Add(IndexEntry.ForPut(head, header, position));
 }
 
-/// <summary>Tells the index of one TTL UPDATE or UNDELETE once it is durable.</summary>
+/// <summary>Adds one TTL UPDATE or UNDELETE to the index once it is durable.</summary>
 internal sealed class UpdateObserver(BlobIndex index, StoreRecordKind kind, UpdateHead head) : ILogAppendObserver
 {
     public void OnDurable(in LogRecordHeader header, LogPosition position) =>
         index.Add(IndexEntry.ForUpdate(kind, head, header, position));
 }
 
-/// <summary>Tells the index of one DELETE once it is durable.</summary>
+/// <summary>Adds one DELETE to the index once it is durable.</summary>
 internal sealed class DeleteObserver(BlobIndex index, DeleteHead head) : ILogAppendObserver
 {
     public void OnDurable(in LogRecordHeader header, LogPosition position) =>

@@ -4,8 +4,9 @@ using Ambry.Protocol;
 namespace Ambry.Store.Records;
 
 /// <summary>
-/// Part 2 of a PUT record: one CRC-32C for each 64 KiB of content, so that a range read verifies only what it touches.
-/// 64 KiB keeps the list under 256 bytes for the largest content and the surplus of a small range read bearable.
+/// Part 2 of a PUT record: one CRC-32C per 64 KiB of content, so that a range read verifies only the blocks it touches.
+/// That size keeps the list under 256 bytes for the largest content, with acceptable read amplification for small
+/// ranges.
 /// </summary>
 internal static class BlockChecksums
 {

@@ -6,11 +6,11 @@ namespace Ambry.Store.Records;
 /// <summary>
 /// Part 0 of a DELETE record, its only part. Layout: docs/formats.md, "Store: record parts". Immutable.
 /// </summary>
-/// <param name="ExpiresAtMillis">In the form of <see cref="TombstoneExpiry"/>; a client's DELETE says none.</param>
+/// <param name="ExpiresAtMillis">Encoded by <see cref="TombstoneExpiry"/>; a client's DELETE has none.</param>
 internal readonly record struct DeleteHead(
     BlobId Id, ushort LifeVersion, long DeletedAtMillis, long ExpiresAtMillis = TombstoneExpiry.Unsaid)
 {
-    /// <summary>Of a DELETE that says nothing of the expiry.</summary>
+    /// <summary>The length of a DELETE without an expiry.</summary>
     public const int EncodedLength = 40;
 
     private const int LengthWithExpiry = EncodedLength + sizeof(long);

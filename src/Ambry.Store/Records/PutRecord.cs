@@ -6,8 +6,8 @@ using Ambry.Store.Index;
 namespace Ambry.Store.Records;
 
 /// <summary>
-/// The one place where a blob becomes the parts of a PUT record: what encrypts or compresses contents would do it here.
-/// Owns pooled memory until the append is done. Not thread safe.
+/// The only place that turns a blob into the parts of a PUT record; encryption or compression would belong here. Owns
+/// pooled memory until the append completes. Not thread safe.
 /// </summary>
 internal sealed class PutRecord : IDisposable
 {

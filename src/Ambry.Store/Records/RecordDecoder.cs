@@ -4,11 +4,11 @@ using Ambry.Store.Index;
 
 namespace Ambry.Store.Records;
 
-/// <summary>What the index keeps of a record that was read back from the log.</summary>
+/// <summary>Derives an index entry from a log record.</summary>
 internal static class RecordDecoder
 {
-    /// <exception cref="CorruptRecordException">Not a record of this version of the store, though its checksums
-    /// hold.</exception>
+    /// <exception cref="CorruptRecordException">The record is intact but unknown to this version of the
+    /// store.</exception>
     public static IndexEntry ToEntry(LogRecord record)
     {
         var kind = (StoreRecordKind)record.Header.Kind;

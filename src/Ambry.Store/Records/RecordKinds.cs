@@ -6,8 +6,8 @@ namespace Ambry.Store.Records;
 internal static class RecordKinds
 {
     /// <summary>
-    /// A PUT whose metadata and content were overwritten with zeros. Only a log header says so: the index keeps the
-    /// PUT, and who reads the record learns it.
+    /// A PUT whose metadata and content were overwritten with zeros. Only the log header has this kind. The index still
+    /// lists a PUT, so only reading the record reveals the erasure.
     /// </summary>
     public const byte ErasedPut = 5;
 }

@@ -1,6 +1,6 @@
 namespace Ambry.Store.Records;
 
-/// <summary>Stored times: milliseconds since 1970, and one value that no time has for "never".</summary>
+/// <summary>Stored times: milliseconds since 1970, with a sentinel for "never".</summary>
 internal static class UnixMillis
 {
     public const long Never = long.MinValue;
