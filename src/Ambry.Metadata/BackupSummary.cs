@@ -1,6 +1,6 @@
 namespace Ambry.Metadata;
 
-/// <summary>What was backed up.</summary>
-/// <param name="Items">Keys of all shards: names, parts, holders, settings.</param>
-/// <param name="Bytes">Of the backup.</param>
+/// <summary>The totals of a backup.</summary>
+/// <param name="Items">The state keys of all shards: objects, parts, references and settings.</param>
+/// <param name="Bytes">The size of the backup.</param>
 public readonly record struct BackupSummary(int Shards, long Items, long Bytes);

@@ -1,6 +1,4 @@
 namespace Ambry.Metadata;
 
-/// <summary>
-/// Numbers a bucket; never given twice, so that a bucket made anew under an old name is another bucket.
-/// </summary>
+/// <summary>A bucket's id. Ids are never reused, so a bucket recreated under the same name is distinct.</summary>
 public readonly record struct BucketId(uint Value);

@@ -1,8 +1,8 @@
 namespace Ambry.Metadata;
 
 /// <summary>
-/// What one owner may take of the system shard, which every process follows. Who is above a limit keeps what is there
-/// and gets no more. Immutable.
+/// Per-owner quotas in the system shard, which every process caches. An owner above a limit keeps existing data but
+/// cannot add more. Immutable.
 /// </summary>
 public sealed record BucketLimits
 {
@@ -10,7 +10,8 @@ public sealed record BucketLimits
     public int BucketsPerOwner { get; init; } = 10_000;
 
     /// <summary>
-    /// Long settings of all buckets of an owner together, as CORS rules and tags: 6 KB for each of as many buckets.
+    /// The total size of an owner's long bucket settings, such as CORS rules and tags: 6 KB per bucket at the bucket
+    /// limit.
     /// </summary>
     public long DocumentBytesPerOwner { get; init; } = 64 * 1024 * 1024;
 }

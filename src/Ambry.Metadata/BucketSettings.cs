@@ -9,7 +9,7 @@ public static class BucketSettings
     /// <summary>Absent for a bucket that never had versioning; else the text Enabled or Suspended.</summary>
     public const string Versioning = "versioning";
 
-    /// <summary>Who owns the bucket, in UTF-8; absent while that is who made it.</summary>
+    /// <summary>The bucket's owner in UTF-8; absent while the creator owns it.</summary>
     public const string Owner = "owner";
 
     public const int MaxCount = 64;
@@ -18,7 +18,7 @@ public static class BucketSettings
 
     public const int MaxValueBytes = 256 * 1024;
 
-    /// <summary>All of a bucket together: its record is one value of the state, and travels as one.</summary>
+    /// <summary>Bounds all settings of a bucket, because its record is stored and sent as one value.</summary>
     public const int MaxTotalBytes = 2 * 1024 * 1024;
 
     /// <summary>Settings up to this length are kept in memory with their bucket, as are the two above.</summary>
@@ -41,7 +41,7 @@ public static class BucketSettings
         _ => (ReadOnlyMemory<byte>?)null,
     };
 
-    /// <summary>A value that is not known keeps versions: that loses nothing.</summary>
+    /// <summary>An unknown value enables versioning, so that no data is lost.</summary>
     internal static VersioningMode ModeOf(ImmutableSortedDictionary<string, ReadOnlyMemory<byte>> settings)
     {
         if (settings.IsEmpty || !settings.TryGetValue(Versioning, out var value))
@@ -63,7 +63,7 @@ public static class BucketSettings
         && Encoding.UTF8.GetByteCount(name) <= MaxNameBytes
         && (value is not { } bytes || bytes.Length <= MaxValueBytes);
 
-    /// <summary>Whether a bucket may have these together.</summary>
+    /// <summary>Whether the settings together are within a bucket's bounds.</summary>
     internal static bool IsInBounds(ImmutableSortedDictionary<string, ReadOnlyMemory<byte>> settings) =>
         settings.Count <= MaxCount && settings.Sum(setting => setting.Value.Length) <= MaxTotalBytes;
 
@@ -71,7 +71,7 @@ public static class BucketSettings
     internal static bool IsDocument(string name, int length) =>
         length > ShortBytesMax && name is not (Versioning or Owner);
 
-    /// <summary>The record as it is kept in memory. Every process has those of all buckets.</summary>
+    /// <summary>Returns the record in its cached form. Every process caches all buckets.</summary>
     internal static BucketRecord WithoutDocuments(BucketRecord bucket)
     {
         if (!bucket.Settings.Any(setting => IsDocument(setting.Key, setting.Value.Length)))

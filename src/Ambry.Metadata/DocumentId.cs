@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Ambry.Metadata;
 
 /// <summary>
-/// Names the text of a long setting by its content, so that equal texts are one and a changed one is another. A digest
-/// that nobody can find a second text for: users choose the texts.
+/// Identifies a long setting by its content, so equal texts share an id and a change gives a new one. The digest is
+/// collision-resistant because users choose the texts.
 /// </summary>
 public readonly record struct DocumentId(int Length, UInt128 Left, UInt128 Right)
 {

@@ -2,42 +2,42 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata;
 
-/// <summary>What holds a blob.</summary>
+/// <summary>The kind of record that references a blob.</summary>
 public enum HoldKind
 {
-    /// <summary>Nothing at its home: no name, no upload, no holder set, no entry of the reclaim queue.</summary>
+    /// <summary>No version, upload, reference set or garbage queue entry at the owning key.</summary>
     Free,
 
-    /// <summary>A version, current or older, of the name.</summary>
+    /// <summary>A current or older version of the key.</summary>
     Version,
 
-    /// <summary>A part of an upload under way.</summary>
+    /// <summary>A part of an upload in progress.</summary>
     Part,
 
-    /// <summary>A holder set: copies elsewhere hold it.</summary>
+    /// <summary>A reference set: copies elsewhere use the blob.</summary>
     ReferenceSet,
 
-    /// <summary>It is queued for deletion.</summary>
+    /// <summary>The blob is queued for deletion.</summary>
     Queued,
 }
 
-/// <param name="Kind">Meaningful when there is no error; on an error the blob has to be taken for held.</param>
+/// <param name="Kind">Valid only without an error. After an error, treat the blob as referenced.</param>
 public readonly record struct HoldResult(MetadataError Error, HoldKind Kind);
 
-/// <param name="Blobs">Each once: of versions, parts of uploads, and holder sets whose home is the name.</param>
+/// <param name="Blobs">The distinct blobs of the key's versions, upload parts and reference sets.</param>
 public sealed record ReferencesResult(MetadataError Error, IReadOnlyList<BlobId> Blobs);
 
 /// <summary>
-/// Tells one mapping from every other one, and from itself at another time: each process that writes blobs for it has
-/// an id of its own, so that a mapping that was put back to an earlier state does not know the ids that came later, and
-/// judges no blob that has one. Immutable.
+/// Distinguishes a metadata store from other stores and from its own earlier states. Each process that writes blobs
+/// registers its own id. A store that was rolled back lacks the later ids and never garbage-collects blobs that carry
+/// them. Immutable.
 /// </summary>
-/// <param name="Id">Of this process.</param>
-/// <param name="BornAt">When it first had an id: what was written before may not be its own.</param>
-/// <param name="Known">Every id that it knows.</param>
+/// <param name="Id">This process's id.</param>
+/// <param name="BornAt">When the store got its first id. Older blobs may not belong to it.</param>
+/// <param name="Known">All registered ids.</param>
 public sealed record MetadataIdentity(Guid Id, DateTimeOffset BornAt, IReadOnlyList<Guid> Known)
 {
-    /// <summary>Whether a blob with this id was written for this mapping, and in a life that it remembers.</summary>
+    /// <summary>Whether a blob with this id was written by a process that this metadata store has on record.</summary>
     public bool Covers(Guid id) => Known.Contains(id);
 
     public bool Equals(MetadataIdentity? other) => other is not null && (Id, BornAt) == (other.Id, other.BornAt);

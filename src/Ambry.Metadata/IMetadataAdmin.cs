@@ -3,21 +3,19 @@ using Ambry.Protocol;
 namespace Ambry.Metadata;
 
 /// <summary>
-/// What an operator does to the members of a replicated mapping. Each call may be repeated: it takes up what an
-/// interrupted one left. One change at a time. Thread safe.
+/// Operator actions on the Raft members of a replicated metadata store. Repeating a call resumes an interrupted one.
+/// One change runs at a time. Thread safe.
 /// </summary>
 public interface IMetadataAdmin
 {
     ValueTask<MetadataOverview> StatusAsync(CancellationToken token);
 
-    /// <summary>
-    /// Brings a member into every shard's group, one after the other; each step is over when the newcomer is level.
-    /// </summary>
-    /// <param name="progress">Told of every shard.</param>
+    /// <summary>Adds a member to each shard's group in turn. Each step ends when the member is in sync.</summary>
+    /// <param name="progress">Receives a report per shard.</param>
     ValueTask<MetadataChange> AddMemberAsync(
         DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token);
 
-    /// <summary>Takes a member out of every shard's group; it need not be alive. The last one stays.</summary>
+    /// <summary>Removes a member, which may be down, from every shard's group. Never removes the last one.</summary>
     ValueTask<MetadataChange> RemoveMemberAsync(
         DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token);
 
@@ -25,14 +23,14 @@ public interface IMetadataAdmin
     ValueTask<MetadataChange> BalanceLeadersAsync(IProgress<MetadataProgress>? progress, CancellationToken token);
 }
 
-/// <summary>What became of a change.</summary>
-/// <param name="DoneShards">Those that are as asked now.</param>
-/// <param name="Failure">Null when all are; else why the others are not, for a human.</param>
+/// <summary>The result of a change.</summary>
+/// <param name="DoneShards">The shards that are now in the requested state.</param>
+/// <param name="Failure">A readable reason why the other shards failed; null if none did.</param>
 public sealed record MetadataChange(IReadOnlyList<int> DoneShards, string? Failure)
 {
     public bool IsDone => Failure is null;
 }
 
-/// <param name="Shard">The one that is done.</param>
-/// <param name="Done">How many are.</param>
+/// <param name="Shard">The shard that just finished.</param>
+/// <param name="Done">The number of finished shards.</param>
 public readonly record struct MetadataProgress(int Shard, int Done, int Total);

@@ -1,15 +1,13 @@
 namespace Ambry.Metadata;
 
-/// <summary>A mapping that can be backed up while it serves. Thread safe.</summary>
+/// <summary>A metadata store that supports online backup. Thread safe.</summary>
 public interface IMetadataBackup
 {
     /// <summary>
-    /// Writes all shards to a stream, each as it was at one moment; a restore reads it. Held while
-    /// it
-    /// is read, a shard costs disk space for what changes meanwhile.
+    /// Writes a snapshot of each shard to a stream, for a later restore. While a snapshot is read, changes to its shard
+    /// take extra disk space.
     /// </summary>
-    /// <param name="name">What the operator calls the mapping; null says nothing.</param>
-    /// <exception cref="IOException">A shard cannot be read, or the stream failed: what was written is no
-    /// backup.</exception>
+    /// <param name="name">The operator's name for the metadata store, or null.</param>
+    /// <exception cref="IOException">A shard or the stream failed. The output is not a valid backup.</exception>
     ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token);
 }

@@ -1,20 +1,20 @@
 namespace Ambry.Metadata;
 
 /// <summary>
-/// The ordered bytes a shard's state machine works on: keys in unsigned byte order, up to 1,200 bytes each. Changes
-/// come in through <see cref="Apply"/> alone, by one caller at a time, and are visible at once to every later read;
-/// reads come from any thread.
+/// The key-value state of a shard's state machine. Keys have up to 1,200 bytes and sort in unsigned byte order. Only
+/// <see cref="Apply"/> changes it, one caller at a time, and every later read sees the change. Any thread may read.
 /// </summary>
 internal interface IShardState : IAsyncDisposable
 {
-    /// <summary>Of a value, what is there of it after a <see cref="PeekAsync"/>, if it is that long.</summary>
+    /// <summary>The length of the value prefix that <see cref="PeekAsync"/> guarantees.</summary>
     const int PeekedBytes = 2;
 
     /// <summary>The index of the newest applied log entry; 0 when empty.</summary>
     long AppliedIndex { get; }
 
     /// <summary>
-    /// The newest index that is durable in this state itself: the log may be cut below it, and replay starts behind it.
+    /// The newest index that is durable in the state itself. The log may be truncated below it, and replay starts after
+    /// it.
     /// </summary>
     long FlushedIndex { get; }
 
@@ -25,9 +25,7 @@ internal interface IShardState : IAsyncDisposable
     ValueTask<IReadOnlyList<ShardItem>> ScanAsync(
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, int limit, CancellationToken token);
 
-    /// <summary>
-    /// Scans items that may be large. Each item comes as it is stored or as the scan's projection leaves it.
-    /// </summary>
+    /// <summary>Scans items that may be large. Returns each item either as stored or projected.</summary>
     async ValueTask<ScannedPage> ScanPageAsync(PageScan scan, CancellationToken token)
     {
         var items = await ScanAsync(scan.From, scan.To, scan.Limit, token);
@@ -35,8 +33,8 @@ internal interface IShardState : IAsyncDisposable
     }
 
     /// <summary>
-    /// The first item with <paramref name="from"/> ≤ key &lt; <paramref name="to"/>, null when there is none; its value
-    /// may be cut short behind <see cref="PeekedBytes"/>. Cheaper than a scan for who steps far at a time.
+    /// The first item with <paramref name="from"/> ≤ key &lt; <paramref name="to"/>, or null. Its value may be
+    /// truncated to <see cref="PeekedBytes"/>. Cheaper than a scan for callers that seek far.
     /// </summary>
     async ValueTask<ShardItem?> PeekAsync(
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, CancellationToken token)
@@ -50,23 +48,21 @@ internal interface IShardState : IAsyncDisposable
     /// </summary>
     void Apply(long index, IReadOnlyList<ShardChange> changes);
 
-    /// <summary>It has stopped for good and answers nothing any more.</summary>
+    /// <summary>Whether the state has stopped permanently and serves no requests.</summary>
     bool HasFailed { get; }
 
-    /// <summary>Some of it cannot be read any more: it takes no changes, and such a read fails.</summary>
+    /// <summary>Whether part of the state is unreadable. Reads of that part and all changes fail.</summary>
     bool IsDamaged { get; }
 
-    /// <summary>
-    /// Completes when the overlay is small enough to take more; called before an entry with changes is appended.
-    /// </summary>
+    /// <summary>Completes when the memtable has room. Called before an entry with changes is appended.</summary>
     /// <returns>None, or why waiting would not help now.</returns>
     ValueTask<MetadataError> WaitForRoomAsync(CancellationToken token);
 
     /// <summary>
-    /// Makes everything applied so far durable here, and overwrites what files have left of earlier states beside the
-    /// present one. What a snapshot held until now goes at a later call, if something was applied since.
+    /// Makes all applied changes durable and overwrites the remains of earlier states in the files. Data that a
+    /// snapshot pinned until now is erased by a later call, if an entry was applied in between.
     /// </summary>
-    /// <returns>False when it is busy with changes: ask again.</returns>
+    /// <returns>False if the state is busy with changes; the caller should retry.</returns>
     ValueTask<bool> TryForgetAsync(CancellationToken token) => ValueTask.FromResult(true);
 }
 

@@ -1,48 +1,50 @@
 namespace Ambry.Metadata;
 
 /// <summary>
-/// Small named values that belong to the whole mapping (the cluster map, credentials, the mapping's identity), kept in
-/// the system shard. Every change is one command, durable when it answers; reads see every change that was answered
-/// before they began. Thread safe.
+/// Small named values in the system shard that apply to the whole metadata store: the cluster map, credentials and the
+/// store's identity. Every change is one command and is durable on return. Reads see every change acknowledged before
+/// they began. Thread safe.
 /// </summary>
 public interface ISystemSettings
 {
     /// <summary>A name has 1 to 255 bytes of UTF-8.</summary>
     const int MaxNameBytes = 255;
 
-    /// <summary>What fits a command together with a name.</summary>
+    /// <summary>A value of this size fits in one command with its name.</summary>
     const int MaxValueBytes = 6 * 1024 * 1024;
 
     /// <summary>The setting that holds the cluster map: the only one that data nodes read and change.</summary>
     const string ClusterMap = "cluster-map";
 
-    /// <summary>How many settings a mapping may have.</summary>
+    /// <summary>The maximum number of settings.</summary>
     const int MaxSettings = 1_000_000;
 
-    /// <summary>Null when there is none of that name.</summary>
-    /// <exception cref="IOException">The system shard cannot answer now.</exception>
+    /// <summary>Returns the setting, or null if it is absent.</summary>
+    /// <exception cref="IOException">The system shard is unavailable.</exception>
     ValueTask<Setting?> FindAsync(string name, CancellationToken token);
 
     /// <summary>
-    /// Sets a value. PreconditionFailed, with the version that is there (0 when none is), unless the present version is
-    /// <paramref name="expectedVersion"/>; TooLarge for a name or value out of bounds, or one setting too many.
+    /// Sets a value. Returns PreconditionFailed with the current version (0 if absent) unless that is
+    /// <paramref name="expectedVersion"/>. Returns TooLarge if the name, the value or the number of settings is out of
+    /// bounds.
     /// </summary>
-    /// <param name="expectedVersion">Null sets it whatever is there; 0 only when there is none.</param>
-    /// <returns>The new version: versions of a name rise in order of commit, even across its removal.</returns>
+    /// <param name="expectedVersion">Null sets the value unconditionally; 0 only if it is absent.</param>
+    /// <returns>The new version. A setting's versions increase in commit order, even across a removal.</returns>
     ValueTask<SettingResult> PutAsync(
         string name, ReadOnlyMemory<byte> value, ulong? expectedVersion, CancellationToken token);
 
-    /// <summary>Removes a setting; None too when there is none. PreconditionFailed as for <see cref="PutAsync"/>.
+    /// <summary>
+    /// Removes a setting; succeeds if it is absent. Returns PreconditionFailed like <see cref="PutAsync"/>.
     /// </summary>
     ValueTask<SettingResult> DeleteAsync(string name, ulong? expectedVersion, CancellationToken token);
 
     /// <summary>All settings whose names begin with <paramref name="prefix"/>, in ordinal order of UTF-8.</summary>
-    /// <exception cref="IOException">The system shard cannot answer now.</exception>
+    /// <exception cref="IOException">The system shard is unavailable.</exception>
     ValueTask<IReadOnlyList<Setting>> ListAsync(string prefix, CancellationToken token);
 
     /// <summary>
-    /// Completes when settings may have changed behind a position, at once when they already have. Who reads what is of
-    /// interest, waits from 0, reads again what is named, and waits from the position answered, misses nothing.
+    /// Completes as soon as settings may have changed after a position. To miss no change, read the settings, wait from
+    /// 0, reread the reported names, and wait from the returned position.
     /// </summary>
     ValueTask<SettingChanges> WaitForChangeAsync(ulong since, CancellationToken token);
 }
@@ -50,10 +52,9 @@ public interface ISystemSettings
 /// <param name="Version">Commit order; never 0.</param>
 public sealed record Setting(string Name, ulong Version, ReadOnlyMemory<byte> Value);
 
-/// <param name="Version">The version that is there afterwards; 0 for none.</param>
+/// <param name="Version">The setting's version after the call; 0 if it is absent.</param>
 public readonly record struct SettingResult(MetadataError Error, ulong Version);
 
 /// <param name="Position">Where to wait from next.</param>
-/// <param name="Names">What changed, removed ones too, at least; null when that is not known and all have to be read
-/// again.</param>
+/// <param name="Names">At least all changed and removed settings; null if unknown, so that all must be reread.</param>
 public sealed record SettingChanges(ulong Position, IReadOnlyList<string>? Names);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata;
 
-/// <summary>Log messages of the mapping; ids 5500 to 5999 are the state machine's.</summary>
+/// <summary>Log messages of the metadata store; ids 5500 to 5999 are the state machine's.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

@@ -1,6 +1,6 @@
 namespace Ambry.Metadata;
 
-/// <summary>Expected outcomes of the mapping.</summary>
+/// <summary>Expected outcomes of the metadata store.</summary>
 public enum MetadataError
 {
     None,
@@ -16,18 +16,19 @@ public enum MetadataError
     /// <summary>The caller's condition does not hold.</summary>
     PreconditionFailed,
 
-    /// <summary>More work than the shard admits; try again later.</summary>
+    /// <summary>The shard is overloaded; retry later.</summary>
     Busy,
 
-    /// <summary>The disk has no room for the change, which certainly had no effect; try again when there is.</summary>
+    /// <summary>The disk is full. The change had no effect; retry when there is space.</summary>
     Full,
 
-    /// <summary>The shard cannot answer now: it is opening, stopping, has lost its leader, or its log failed. Whether a
-    /// change took effect is not known.</summary>
+    /// <summary>
+    /// The shard is unavailable: it is opening, stopping, has lost its leader, or its log failed. Whether a change took
+    /// effect is not known.
+    /// </summary>
     Unavailable,
 
-    /// <summary>The shard has no leader just now, or none that could be reached; a change certainly had no effect. Try
-    /// again in a second.</summary>
+    /// <summary>The shard has no reachable leader. A change had no effect; retry in a second.</summary>
     NoLeader,
 
     /// <summary>The key has no such version.</summary>
@@ -36,9 +37,9 @@ public enum MetadataError
     /// <summary>A setting or a set of tags is beyond its bounds.</summary>
     TooLarge,
 
-    /// <summary>Others hold the version's blob too, so that it cannot be taken over.</summary>
+    /// <summary>The version's blob has other references, so it cannot be taken over.</summary>
     Shared,
 
-    /// <summary>The owner has as many buckets as one may have.</summary>
+    /// <summary>The owner has reached the bucket limit.</summary>
     TooManyBuckets,
 }

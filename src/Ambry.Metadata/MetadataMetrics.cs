@@ -4,14 +4,14 @@ using System.Diagnostics.Metrics;
 namespace Ambry.Metadata;
 
 /// <summary>
-/// What the mapping of a process counts, on one meter. Tags come from closed sets: outcomes, and what memory is used
-/// for. The names of the instruments are listed in docs/metrics.md. Thread safe.
+/// The metadata store's metrics in one process, on one meter. Tags come from closed sets: outcomes and memory uses.
+/// docs/metrics.md lists the instruments. Thread safe.
 /// </summary>
 public sealed class MetadataMetrics
 {
     public const string MeterName = "Ambry.Metadata";
 
-    /// <summary>Counts where nobody looks: for tests, and for callers without a meter factory.</summary>
+    /// <summary>An unobserved instance, for tests and callers without a meter factory.</summary>
     public static readonly MetadataMetrics None = new(new Meter(MeterName + ".None"), TimeProvider.System);
 
     private readonly ConcurrentDictionary<Watched, MetadataGauge> _watched = new();
@@ -68,7 +68,7 @@ public sealed class MetadataMetrics
             "Shards for which this process knows no leader");
     }
 
-    /// <summary>For the durations below.</summary>
+    /// <summary>The start timestamp for the durations below.</summary>
     internal long Now => _time.GetTimestamp();
 
     internal void Answered(long begun, MetadataError outcome) => _commandDuration.Record(
@@ -86,7 +86,7 @@ public sealed class MetadataMetrics
 
     internal void LeaderChanged() => _leaderChanges.Add(1);
 
-    /// <summary>From now on the value is part of a gauge, until the result is disposed.</summary>
+    /// <summary>Adds a value to a gauge until the result is disposed.</summary>
     internal IDisposable Watch(MetadataGauge gauge, Func<long> value)
     {
         var watched = new Watched(this, value);
@@ -121,17 +121,17 @@ public sealed class MetadataMetrics
     }
 }
 
-/// <summary>What can be watched while it is open.</summary>
+/// <summary>The gauges to which open components contribute.</summary>
 internal enum MetadataGauge
 {
     MemtableBytes,
     CacheBytes,
 
-    /// <summary>1 for a shard that is led here.</summary>
+    /// <summary>1 for each shard that this process leads.</summary>
     Leading,
     LogBytes,
 
-    /// <summary>Entries behind, of a member as a whole.</summary>
+    /// <summary>A Raft member's overall lag in log entries.</summary>
     Lag,
     Shards,
     Leaderless,

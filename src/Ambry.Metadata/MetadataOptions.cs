@@ -2,22 +2,23 @@ using Ambry.Log;
 
 namespace Ambry.Metadata;
 
-/// <summary>How a node keeps its part of the mapping. Immutable.</summary>
+/// <summary>Options for a node's part of the metadata store. Immutable.</summary>
 public sealed record MetadataOptions
 {
-    /// <summary>Shards of the mapping; fixed when the folder is created, ignored afterwards. 4 serve one process
-    /// well.</summary>
+    /// <summary>
+    /// The shard count; fixed when the folder is created, ignored afterwards. 4 serve one process well.
+    /// </summary>
     public int ShardCount { get; init; } = 4;
 
-    /// <summary>How many shards a bucket spans when its creator does not say; 0 for all.</summary>
+    /// <summary>The default shard count of a bucket; 0 for all shards.</summary>
     public int DefaultBucketWidth { get; init; }
 
     public DurabilityMode Durability { get; init; } = DurabilityMode.Group;
 
-    /// <summary>Bytes of one segment of the node log: the unit in which folded entries are given back.</summary>
+    /// <summary>The segment size of the node log, which is the unit in which flushed entries are freed.</summary>
     public int LogSegmentBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>Commands that may wait in one shard; the next is Busy. About a tenth of a second of work.</summary>
+    /// <summary>The queue limit of a shard, about a tenth of a second of work. Further commands get Busy.</summary>
     public int QueueMaxCommands { get; init; } = 4096;
 
     /// <summary>Bytes of commands that may wait in one shard.</summary>
@@ -26,25 +27,25 @@ public sealed record MetadataOptions
     /// <summary>Commands in one log entry, so that one sync serves many and an apply stays short.</summary>
     public int BatchMaxCommands { get; init; } = 1024;
 
-    /// <summary>Bytes of commands in one log entry; a larger command travels alone.</summary>
+    /// <summary>Bytes of commands in one log entry; a larger command gets its own entry.</summary>
     public int BatchMaxBytes { get; init; } = 2 * 1024 * 1024;
 
     /// <summary>
-    /// Memory for what was read lately, shared by all shards. A name takes some 150 bytes of it and comes with its
-    /// neighbours; one that is not there is read from the disk.
+    /// The size of the read cache that all shards share. A key takes about 150 bytes and is cached with its neighbours.
+    /// A miss reads from disk.
     /// </summary>
     public long CacheBytes { get; init; } = 40 * 1024 * 1024;
 
-    /// <summary>What an owner may have, as this process sees to it.</summary>
+    /// <summary>The per-owner quotas that this process enforces.</summary>
     public BucketLimits Limits { get; init; } = new();
 
-    /// <summary>How often folded log is given back.</summary>
+    /// <summary>How often the flushed part of the log is freed.</summary>
     public TimeSpan MaintenancePeriod { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Where it counts what it does.</summary>
+    /// <summary>Receives the store's metrics.</summary>
     public MetadataMetrics Metrics { get; init; } = MetadataMetrics.None;
 
-    /// <exception cref="ArgumentOutOfRangeException">A bound is outside its own bounds.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(ShardCount, 1);

@@ -1,9 +1,9 @@
 namespace Ambry.Metadata;
 
-/// <summary>Shorter ways to ask a mapping.</summary>
+/// <summary>Convenience overloads for the metadata store.</summary>
 public static class MetadataStoreExtensions
 {
-    /// <summary>Makes a bucket without settings.</summary>
+    /// <summary>Creates a bucket without settings.</summary>
     /// <param name="width">0 for the store's default.</param>
     public static ValueTask<BucketResult> CreateBucketAsync(
         this IMetadataStore store,
@@ -15,7 +15,7 @@ public static class MetadataStoreExtensions
         CancellationToken token) =>
         store.CreateBucketAsync(new BucketSeed(name, owner, region, width, now), token);
 
-    /// <summary>Deletes a name of a bucket that never had versioning; of one that has it, Busy.</summary>
+    /// <summary>Deletes a key in a bucket that never had versioning. Returns Busy for a versioned bucket.</summary>
     public static ValueTask<ObjectResult> DeleteObjectAsync(
         this IMetadataStore store,
         BucketRecord bucket,

@@ -3,8 +3,8 @@ using System.Text;
 namespace Ambry.Metadata;
 
 /// <summary>
-/// The name of an object: 1 to 1,024 bytes, taken as they are and compared as bytes. Immutable; the memory given must
-/// not change afterwards.
+/// The key of an object: 1 to 1,024 bytes, taken verbatim and compared as bytes. Immutable; the memory given must not
+/// change afterwards.
 /// </summary>
 public readonly struct ObjectKey(ReadOnlyMemory<byte> bytes) : IEquatable<ObjectKey>, IComparable<ObjectKey>
 {

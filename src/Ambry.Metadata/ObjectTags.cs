@@ -1,6 +1,6 @@
 namespace Ambry.Metadata;
 
-/// <summary>Bounds of the tags of a version, as S3 has them.</summary>
+/// <summary>S3's limits on the tags of a version.</summary>
 public static class ObjectTags
 {
     public const int MaxCount = 10;
@@ -10,7 +10,7 @@ public static class ObjectTags
 
     public const int MaxValueChars = 256;
 
-    /// <summary>Few enough, short enough, and no name empty or twice.</summary>
+    /// <summary>Whether count and lengths are within the limits and no name is empty or repeated.</summary>
     internal static bool AreInBounds(IReadOnlyList<NameValue> tags) =>
         tags.Count <= MaxCount
         && tags.All(tag => tag.Name.Length is > 0 and <= MaxNameChars && tag.Value.Length <= MaxValueChars)

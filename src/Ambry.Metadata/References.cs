@@ -2,11 +2,11 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata;
 
-/// <summary>A holder of a blob that several names may share.</summary>
+/// <summary>One reference to a blob that several keys may share.</summary>
 public readonly record struct ReferenceKey(BlobId Blob, Guid ReferenceId);
 
-/// <summary>A part of a walk over a shard.</summary>
-/// <param name="References">Without meaning on an error.</param>
-/// <param name="Next">Where the walk goes on; empty at its end.</param>
+/// <summary>One page of a shard scan.</summary>
+/// <param name="References">Undefined on an error.</param>
+/// <param name="Next">The cursor of the next page; empty at the end.</param>
 public sealed record ReferencePage(
     MetadataError Error, IReadOnlyList<ReferenceKey> References, ReadOnlyMemory<byte> Next);

@@ -5,19 +5,19 @@ using Ambry.Metadata.State;
 namespace Ambry.Metadata;
 
 /// <summary>
-/// Buckets. Deleting one takes several steps over several shards: the record is marked, each shard closes the bucket if
-/// it is empty there, then the record goes; if a shard is not empty, the closed ones open again and the mark goes. Each
-/// step is durable and may be repeated, so an interrupted deletion is taken up again, at opening and from time to time.
-/// Several processes may do that at once: each begins an attempt, which ends the older ones.
+/// Bucket operations. A deletion marks the record, closes the bucket in each shard where it is empty, and removes the
+/// record. If a shard is not empty, it reopens the closed shards and clears the mark. Each step is durable and
+/// idempotent, so interrupted deletions are resumed on opening and periodically. Several processes may do that at once:
+/// each starts an attempt, which fences off older ones.
 /// </summary>
 public abstract partial class ShardedMetadataStore
 {
-    /// <summary>Bucket creations and deletions are rare and wait for each other; more than these are Busy.</summary>
+    /// <summary>Bucket creations and deletions are rare and serialized. Further waiters get Busy.</summary>
     private const int MaxBucketWaiters = 256;
 
     private const int MaxResumedAtOnce = 64;
 
-    /// <summary>For texts of settings: each of them is asked for by many requests, or by none.</summary>
+    /// <summary>The cache size for long settings. A setting is typically read by many requests or by none.</summary>
     private const long DocumentCacheBytes = 16 * 1024 * 1024;
 
     private readonly DocumentCache _documents = new(DocumentCacheBytes);
@@ -35,7 +35,7 @@ public abstract partial class ShardedMetadataStore
             return new BucketResult(MetadataError.TooLarge, null);
         }
 
-        // Who asks for a name that is taken is told that, however much there is.
+        // BucketExists takes precedence over quota errors.
         var more = new OwnerTotals(1, seed.Settings.Sum(setting => DocumentBytes(setting.Key, setting.Value.Length)));
         if (_bucketCache.Find(seed.Name) is not null)
         {
@@ -89,7 +89,7 @@ public abstract partial class ShardedMetadataStore
         var present = page.Rows is [{ Value: { } stored }] ? StoredValues.Bucket(stored).Record : null;
         if (present is null || present.Id != bucket.Id || !present.Settings.TryGetValue(name, out value))
         {
-            // The bucket or its setting has gone since the record was found.
+            // The bucket or its setting was removed after the record was looked up.
             return null;
         }
 
@@ -143,13 +143,13 @@ public abstract partial class ShardedMetadataStore
             return error;
         }
 
-        // The common refusal must not make the bucket vanish for a moment.
+        // Check first, so that the common BucketNotEmpty does not hide the bucket briefly.
         error = _bucketCache.Contains(bucket) ? await CheckEmptyAsync(bucket, token) : MetadataError.None;
         return error == MetadataError.None ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: false) : error;
     }
 
     /// <summary>
-    /// Ends deletions that a crash or a shard without an answer interrupted, one way or the other; some at a time.
+    /// Completes or rolls back a batch of deletions that a crash or an unavailable shard interrupted.
     /// </summary>
     private protected async ValueTask<List<(BucketRecord Bucket, MetadataError Outcome)>> ResumeDeletionsAsync()
     {
@@ -168,8 +168,7 @@ public abstract partial class ShardedMetadataStore
         return outcome.Error;
     }
 
-    /// <summary>Brings what this process changed into its own catalogue, where that does not happen by
-    /// itself.</summary>
+    /// <summary>Refreshes the bucket cache with this process's changes, where that is not automatic.</summary>
     private protected virtual ValueTask BucketsChangedAsync() => ValueTask.CompletedTask;
 
     private static long DocumentBytes(string setting, int length) =>
@@ -187,7 +186,7 @@ public abstract partial class ShardedMetadataStore
             await _bucketGate.WaitAsync(CancellationToken.None);
             try
             {
-                // Whoever had the gate before may have ended this deletion, and not by deleting.
+                // The previous owner of the gate may have rolled this deletion back.
                 if (onlyIfMarked && !_bucketCache.IsDeleting(bucket))
                 {
                     return MetadataError.NoSuchBucket;
@@ -228,8 +227,8 @@ public abstract partial class ShardedMetadataStore
             return error == MetadataError.None ? MetadataError.BucketNotEmpty : MetadataError.Unavailable;
         }
 
-        // Else the mark stays and the deletion is taken up again, or somebody else has it: nobody may hear that it had
-        // no effect.
+        // On other errors the deletion is resumed later, or another attempt owns it. The result must not claim that it
+        // had no effect.
         return error is MetadataError.None or MetadataError.NoSuchBucket ? error : MetadataError.Unavailable;
     }
 

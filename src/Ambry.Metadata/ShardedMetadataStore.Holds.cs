@@ -6,13 +6,13 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata;
 
-/// <summary>What holds a blob, for those who look for blobs that nothing holds.</summary>
+/// <summary>Finds the references to a blob, for the garbage scan.</summary>
 public abstract partial class ShardedMetadataStore
 {
-    /// <summary>Each further try means that the name changed while it was read.</summary>
+    /// <summary>Bounds the retries for a key that changes while it is read.</summary>
     private const int MaxHoldTries = 8;
 
-    /// <summary>Each further try means that another process was faster.</summary>
+    /// <summary>Bounds the retries after losing a race with another process.</summary>
     private const int MaxIdentityTries = 64;
 
     private OwnId _ownId;
@@ -66,8 +66,10 @@ public abstract partial class ShardedMetadataStore
     public async ValueTask<bool> IsRebuiltAsync(CancellationToken token) =>
         await Settings.FindAsync(MetadataIdentityRecord.Rebuilt, token) is not null;
 
-    /// <remarks>The id is this process's until the mapping does not know it any more: then it was put back to an
-    /// earlier state, and another one is made.</remarks>
+    /// <remarks>
+    /// The process keeps its id until the store no longer lists it. That indicates a rollback, and the process
+    /// generates a new id.
+    /// </remarks>
     public async ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token)
     {
         for (int i = 0; i < MaxIdentityTries; i++)
@@ -92,7 +94,7 @@ public abstract partial class ShardedMetadataStore
             var put = await Settings.PutAsync(
                 MetadataIdentityRecord.Setting, MetadataIdentityRecord.Encode(known), setting?.Version ?? 0, token);
 
-            // Another process may have been first: then this one comes behind it.
+            // If another process won the race, the retry appends this id after the other's.
             if (put.Error is not (MetadataError.None or MetadataError.PreconditionFailed))
             {
                 throw new IOException($"The metadata store's identity cannot be written: {put.Error}.");
@@ -102,8 +104,7 @@ public abstract partial class ShardedMetadataStore
         throw new IOException("Too many processes write the metadata store's identity at once.");
     }
 
-    /// <summary>The shard of a name; when its bucket is gone, and with it how many shards it had, all that it may
-    /// have been.</summary>
+    /// <summary>The shard of a key, or every possible shard if the bucket and its shard count are gone.</summary>
     private IEnumerable<IShard> OwningShardsOf(BucketId bucket, ObjectKey key) =>
         SlotMap.OwningShardsOf(bucket, key, _bucketCache.Find(bucket)?.Width, ShardCount)
             .Select(number => _shards[number]);
@@ -172,7 +173,7 @@ public abstract partial class ShardedMetadataStore
         return (page.Error, page.Rows.Count > 0 ? StoredValues.Entry(page.Rows[0].Value!.Value).Version : 0);
     }
 
-    /// <summary>Asked only of what nothing holds, so the walk over the queue is rare.</summary>
+    /// <summary>Called only for unreferenced blobs, so the queue is rarely scanned.</summary>
     private static async ValueTask<(MetadataError Error, bool IsQueued)> IsQueuedAsync(
         IShard shard, BlobId blob, CancellationToken token)
     {
@@ -197,8 +198,10 @@ public abstract partial class ShardedMetadataStore
         }
     }
 
-    /// <summary>Of this process. Once the mapping knew it, it is never given to it again: what was written with it may
-    /// be newer than the mapping.</summary>
+    /// <summary>
+    /// This process's id. It is never registered twice, because blobs that carry it may be newer than a rolled-back
+    /// store.
+    /// </summary>
     private sealed class OwnId(Guid value)
     {
         private volatile bool _isKnown;

@@ -5,7 +5,7 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata;
 
-/// <summary>Names of objects.</summary>
+/// <summary>Object operations.</summary>
 public abstract partial class ShardedMetadataStore
 {
     public async ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token)
@@ -76,8 +76,8 @@ public abstract partial class ShardedMetadataStore
     }
 
     /// <summary>
-    /// How the bucket keeps versions now. The caller's record may be as old as a long upload: by that, what it replaces
-    /// would be lost although versioning was enabled meanwhile.
+    /// The bucket's current versioning mode. The caller's record may date from the start of a long upload; using it
+    /// would lose the replaced version if versioning was enabled since.
     /// </summary>
     private VersioningMode ModeOf(BucketRecord bucket) => (_bucketCache.Find(bucket.Id) ?? bucket).Versioning;
 

@@ -5,8 +5,9 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata;
 
-/// <summary>Holders of blobs and the reclaim queues. They are kept where a blob's first name was, even when its bucket
-/// is gone.</summary>
+/// <summary>
+/// Blob references and garbage queues. They stay in the owning key's shard even after its bucket is deleted.
+/// </summary>
 public abstract partial class ShardedMetadataStore
 {
     public ValueTask<MetadataError> AddReferenceAsync(

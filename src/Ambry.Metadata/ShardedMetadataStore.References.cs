@@ -4,7 +4,7 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata;
 
-/// <summary>Who holds blobs, all over a shard, for those who look for holders that no name has.</summary>
+/// <summary>Shard-wide scans of references, used to find references that belong to no key.</summary>
 public abstract partial class ShardedMetadataStore
 {
     private const int ReferencesOfPage = 1000;
@@ -20,8 +20,10 @@ public abstract partial class ShardedMetadataStore
                 page.IsTruncated ? (byte[])[.. page.Rows[^1].Key.Span, 0] : default);
     }
 
-    /// <remarks>An older version of a name may become the current one, whose place is before it. So a page that ends
-    /// within a name is followed by all of that name.</remarks>
+    /// <remarks>
+    /// An older version may become current and so move before the cursor. A page that ends within a key is therefore
+    /// followed by all versions of that key.
+    /// </remarks>
     public async ValueTask<ReferencePage> ListNamedAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token)
     {
         var page = await ScanTableAsync(shard, StateKeys.ObjectTable, from, token);

@@ -6,7 +6,7 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata;
 
-/// <summary>Multipart uploads; they live in the shard of the name they will become.</summary>
+/// <summary>Multipart uploads, which are stored in the shard of their target key.</summary>
 public abstract partial class ShardedMetadataStore
 {
     public ValueTask<MetadataError> CreateUploadAsync(
@@ -32,7 +32,7 @@ public abstract partial class ShardedMetadataStore
         var upload = error == MetadataError.None ? await FindUploadAsync(bucket, key, uploadId, token) : null;
         if (upload is null)
         {
-            // A shard has nothing of a bucket that is closed there, and the catalogue knows why by now.
+            // A shard has no data for a closed bucket, and the bucket cache has the reason by now.
             error = CheckBucket(bucket);
             error = error == MetadataError.None ? MetadataError.NoSuchUpload : error;
             return new PartListPage(error, null, [], IsTruncated: false);

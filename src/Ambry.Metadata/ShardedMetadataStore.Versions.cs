@@ -81,8 +81,8 @@ public abstract partial class ShardedMetadataStore
         && name.Row.Key.Span[suffix] == StateKeys.CurrentVersion;
 
     /// <summary>
-    /// Where the walk goes on behind a version; null for behind the whole key. A marker whose version is gone and has
-    /// no number shows the key again rather than leave some out.
+    /// The position at which a scan resumes after a version; null to skip the whole key. If the marker's version is
+    /// gone and has no number, the key is listed again so that no version is missed.
     /// </summary>
     private async ValueTask<(MetadataError Error, ReadOnlyMemory<byte>? From)> VersionStartAsync(
         BucketRecord bucket, VersionListQuery query, CancellationToken token)

@@ -6,8 +6,8 @@ using Ambry.Protocol;
 namespace Ambry.Metadata;
 
 /// <summary>
-/// The mapping over its shards: routes each command to the shard that decides it, and reads shards directly. Holds no
-/// state of its own besides the catalogue of buckets. Thread safe.
+/// The sharded metadata store. Routes each command to its shard and reads shards directly. Its only state is the bucket
+/// cache. Thread safe.
 /// </summary>
 public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
 {
@@ -17,8 +17,8 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
     private readonly IIdSource _ids;
     private readonly TimeProvider _time;
 
-    /// <param name="limits">What an owner may have; null for the defaults.</param>
-    /// <param name="gate">Null for a mapping that has no members but this process.</param>
+    /// <param name="limits">Per-owner quotas; null for the defaults.</param>
+    /// <param name="gate">Null for a single-process store.</param>
     /// <param name="ids">Gives this process the id that its blobs carry; null for random ids.</param>
     private protected ShardedMetadataStore(
         IReadOnlyList<IShard> shards,
@@ -39,15 +39,15 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
         _defaultWidth = defaultWidth is > 0 && defaultWidth < shards.Count ? defaultWidth : shards.Count;
     }
 
-    /// <summary>The settings of the mapping as a whole.</summary>
+    /// <summary>The store-wide settings.</summary>
     public ISystemSettings Settings { get; }
 
     public int ShardCount => _shards.Count;
 
-    /// <summary>Every shard answers.</summary>
+    /// <summary>Whether every shard is available.</summary>
     public virtual bool IsReady => _shards.All(shard => shard.IsOpen);
 
-    /// <summary>Answers what is queued, then closes the shards.</summary>
+    /// <summary>Completes the queued commands, then closes the shards.</summary>
     public virtual async ValueTask DisposeAsync()
     {
         foreach (var shard in _shards)
@@ -73,7 +73,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
         return outcome.Error;
     }
 
-    /// <summary>For answers that cannot say Unavailable.</summary>
+    /// <summary>Reads or throws, for methods whose result cannot express Unavailable.</summary>
     private static async ValueTask<ShardPage> RequireAsync(IShard shard, ShardQuery query, CancellationToken token)
     {
         var page = await shard.ReadAsync(query, token);
@@ -82,7 +82,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
             : throw new IOException($"Shard {shard.Number} of the metadata store cannot answer: {page.Error}.");
     }
 
-    /// <summary>None when the bucket is there.</summary>
+    /// <summary>Returns None if the bucket exists.</summary>
     private MetadataError CheckBucket(BucketRecord bucket) => _bucketCache.Contains(bucket)
         ? MetadataError.None
         : IsReady ? MetadataError.NoSuchBucket : MetadataError.Unavailable;

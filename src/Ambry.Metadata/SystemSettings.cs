@@ -5,8 +5,8 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata;
 
-/// <summary>The settings of the mapping, over the system shard and the journal of its changes. Thread safe.</summary>
-/// <param name="gate">Null for a mapping that has no members but this process.</param>
+/// <summary>System settings, backed by the system shard and its change journal. Thread safe.</summary>
+/// <param name="gate">Null for a single-process store.</param>
 internal sealed class SystemSettings(IShard system, SystemChanges changes, ICommandGate? gate) : ISystemSettings
 {
     private const int ListPage = 256;
@@ -84,8 +84,8 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
     }
 
     /// <summary>
-    /// Whether there may be more settings than the first releases take: noted in the mapping when it is first asked
-    /// for, and true from then on.
+    /// Whether the store may have more settings than the first releases allow. Recorded in the store on first need, and
+    /// true from then on.
     /// </summary>
     private async ValueTask<bool> MayBeManyAsync(CancellationToken token)
     {

@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata;
 
-/// <summary>A multipart upload under way. Immutable.</summary>
+/// <summary>A multipart upload in progress. Immutable.</summary>
 public sealed record UploadRecord
 {
     public required Guid Id { get; init; }
@@ -17,10 +17,10 @@ public sealed record UploadRecord
 
     public IReadOnlyList<NameValue> UserMetadata { get; init; } = [];
 
-    /// <summary>Of the version it will become.</summary>
+    /// <summary>The tags of the resulting version.</summary>
     public IReadOnlyList<NameValue> Tags { get; init; } = [];
 
-    /// <summary>As <see cref="ObjectVersion.Fields"/>, of the version it will become.</summary>
+    /// <summary>The <see cref="ObjectVersion.Fields"/> of the resulting version.</summary>
     public IReadOnlyList<EntryField> Fields { get; init; } = [];
 
     /// <summary>The algorithm named at Create; null when none was.</summary>

@@ -1,20 +1,20 @@
 namespace Ambry.Metadata;
 
 /// <summary>
-/// What must hold of the current version, or of the version named, for a change to take effect, decided inside the
-/// shard. A delete marker counts as absent. ETags without quotes.
+/// A precondition on the current or specified version, evaluated inside the shard. A delete marker counts as absent.
+/// ETags have no quotes.
 /// </summary>
-/// <param name="IfMatch">Null for no condition, "*" for any version. On an absent key it answers NoSuchKey.</param>
+/// <param name="IfMatch">Null for no condition, "*" for any version. An absent key gives NoSuchKey.</param>
 /// <param name="IfNoneMatch">Null for no condition, "*" for no version at all.</param>
-/// <param name="IfLastModified">That it was last modified then, to the second; of an absent one NoSuchKey.</param>
-/// <param name="IfSizeBytes">That it has this many bytes; of an absent one NoSuchKey.</param>
+/// <param name="IfLastModified">The required modification time, to the second. An absent key gives NoSuchKey.</param>
+/// <param name="IfSizeBytes">The required size. An absent key gives NoSuchKey.</param>
 public readonly record struct WriteCondition(
     string? IfMatch = null,
     string? IfNoneMatch = null,
     DateTimeOffset? IfLastModified = null,
     long? IfSizeBytes = null)
 {
-    /// <summary>Whether only an object that is there can meet it.</summary>
+    /// <summary>Whether only an existing object can meet the condition.</summary>
     public bool RequiresOne => IfMatch is not null || IfLastModified is not null || IfSizeBytes is not null;
 
     /// <summary>

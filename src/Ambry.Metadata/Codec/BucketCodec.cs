@@ -4,11 +4,11 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Codec;
 
-/// <summary>A bucket as the system shard keeps it.</summary>
-/// <param name="IsDeleting">A deletion is under way: nobody new finds the bucket, its name is not free yet.</param>
+/// <summary>A bucket as stored in the system shard.</summary>
+/// <param name="IsDeleting">A deletion is in progress: look-ups miss the bucket, but its name is not free yet.</param>
 internal sealed record StoredBucket(BucketRecord Record, bool IsDeleting)
 {
-    /// <summary>As it is kept in memory; the same when there is nothing to leave out.</summary>
+    /// <summary>Returns the cached form, or this instance if it has no documents.</summary>
     public StoredBucket WithoutDocuments()
     {
         var record = BucketSettings.WithoutDocuments(Record);
@@ -16,18 +16,18 @@ internal sealed record StoredBucket(BucketRecord Record, bool IsDeleting)
     }
 }
 
-/// <summary>Bucket records; docs/formats.md, "Mapping: keys and values of a shard".</summary>
+/// <summary>Bucket records; docs/formats.md, "Metadata: keys and values of a shard".</summary>
 internal static class BucketCodec
 {
     public const int MaxWidth = 1024;
 
-    /// <summary>Names are keys of the state too; S3 allows 63 bytes, once 255.</summary>
+    /// <summary>Bucket names are also state keys. S3 allows 63 bytes, formerly 255.</summary>
     public const int MaxNameBytes = 255;
 
     // Version 1 is reserved: data older than format 1 has it.
     private const byte Version = 2;
 
-    /// <summary>Where a bucket is, without its settings.</summary>
+    /// <summary>Writes a bucket record without its settings.</summary>
     public static void Write(RecordWriter writer, BucketRecord bucket)
     {
         ArgumentOutOfRangeException.ThrowIfZero(bucket.Width, nameof(bucket));
@@ -49,7 +49,7 @@ internal static class BucketCodec
         return new BucketRecord(id, name, created, owner, region, ReadWidth(ref reader));
     }
 
-    /// <summary>With its settings.</summary>
+    /// <summary>Writes a bucket record with its settings.</summary>
     public static void WriteFull(RecordWriter writer, BucketRecord bucket)
     {
         Write(writer, bucket);
@@ -116,7 +116,7 @@ internal static class BucketCodec
 
     private static void WriteSettings(RecordWriter writer, BucketRecord bucket)
     {
-        // A record from memory would take the long ones away from whoever reads it.
+        // A cached record lacks its long settings, so the reader would lose them.
         Invariant.Check(bucket.Documents.IsEmpty);
         WriteSettings(writer, bucket.Settings);
     }

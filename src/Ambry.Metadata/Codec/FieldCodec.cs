@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Codec;
 
-/// <summary>Fields that several records share: pairs, checksums, handles, conditions.</summary>
+/// <summary>Fields that several records share: pairs, checksums, blob references, conditions.</summary>
 internal static class FieldCodec
 {
     public static void WritePairs(RecordWriter writer, IReadOnlyList<NameValue> pairs)
@@ -39,7 +39,7 @@ internal static class FieldCodec
         }
     }
 
-    /// <exception cref="ArgumentException">The numbers do not rise.</exception>
+    /// <exception cref="ArgumentException">The field numbers are not ascending.</exception>
     public static void WriteFields(RecordWriter writer, IReadOnlyList<EntryField> fields)
     {
         writer.Count(fields.Count, RecordLimits.Fields);

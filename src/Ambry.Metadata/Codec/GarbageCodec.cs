@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Codec;
 
-/// <summary>Entries of the reclaim queue; docs/formats.md, "Mapping: keys and values of a shard".</summary>
+/// <summary>Entries of the garbage queue; docs/formats.md, "Metadata: keys and values of a shard".</summary>
 internal static class GarbageCodec
 {
     private const byte Version = 1;

@@ -2,8 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Codec;
 
-/// <summary>Rows of an answer that says what is held at a name: a byte with the kind and the blob id. Not stored.
-/// </summary>
+/// <summary>Rows that list the blobs referenced at a key: a kind byte and a blob id. Never stored.</summary>
 internal static class HoldCodec
 {
     public static byte[] Encode(HoldKind kind, BlobId blob)

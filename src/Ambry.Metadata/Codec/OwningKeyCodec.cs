@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Codec;
 
-/// <summary>Where a holder set's home is; docs/formats.md, "Mapping: keys and values of a shard".</summary>
+/// <summary>The owning key of a reference set; docs/formats.md, "Metadata: keys and values of a shard".</summary>
 internal static class OwningKeyCodec
 {
     private const byte Version = 1;

@@ -5,8 +5,8 @@ using Ambry.Log;
 namespace Ambry.Metadata.Codec;
 
 /// <summary>
-/// The parts of an object as they are stored, thousands maybe: decoded when somebody looks at one, and most requests
-/// never do. Immutable; thread safe.
+/// The encoded parts of an object, possibly thousands. Decoded lazily, because most requests never read them.
+/// Immutable; thread safe.
 /// </summary>
 internal sealed class PackedParts : IReadOnlyList<PartSummary>
 {
@@ -21,12 +21,12 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
 
     public int Count { get; }
 
-    /// <summary>Without their number in front.</summary>
+    /// <summary>The encoded parts without the count prefix.</summary>
     public ReadOnlySpan<byte> Stored => _stored.Span;
 
     public PartSummary this[int index] => All()[index];
 
-    /// <summary>Checks them all; whoever looks at them later finds them sound.</summary>
+    /// <summary>Validates all parts, so that lazy decoding cannot fail.</summary>
     public static IReadOnlyList<PartSummary> Read(ref RecordReader reader)
     {
         int count = reader.Count(RecordLimits.Parts);
@@ -53,7 +53,7 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
         return count == 0 || reader.Failed ? [] : new PackedParts(stored[..^reader.Remaining][^bytes..], count);
     }
 
-    /// <summary>Moves behind the parts and returns their number.</summary>
+    /// <summary>Skips the parts and returns their count.</summary>
     public static int Skip(ref RecordReader reader, out int bytes)
     {
         int count = reader.Count(RecordLimits.Parts);
@@ -80,8 +80,8 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>
-    /// Counts the parts behind the first one whose fields have the same lengths, as nearly all of an upload's have.
-    /// That takes one masked comparison a part: the continuation bits of both numbers, and the flag.
+    /// Counts the parts after the first one whose fields have the same lengths, as nearly all of an upload's have. That
+    /// takes one masked comparison per part: the continuation bits of both numbers, and the flag.
     /// </summary>
     private static int CountAlike(ReadOnlySpan<byte> parts, int flag, int stride, int max)
     {

@@ -10,7 +10,7 @@ internal static class RecordLimits
 
     public const int Checksums = 8;
 
-    /// <summary>Fields of an entry that are kept and not read.</summary>
+    /// <summary>The maximum number of opaque fields of an object version.</summary>
     public const int Fields = 16;
 
     public const int FieldBytes = 16 * 1024;
@@ -21,11 +21,11 @@ internal static class RecordLimits
     public const int Sequences = 10_000;
 
     /// <summary>
-    /// The largest that occurs is a Complete of 10,000 parts with their summaries, below 2 MiB. It stays below what a
-    /// value of the state may have: what a command carries always fits its shard.
+    /// The largest real command is a Complete of 10,000 parts with their summaries, below 2 MiB. The limit is below the
+    /// maximum size of a state value, so a command's payload always fits its shard.
     /// </summary>
     public const int CommandBytes = 7 * 1024 * 1024;
 
-    /// <summary>A batch numbers its commands with 16 bits of an entry's version.</summary>
+    /// <summary>A command's position in its batch takes 16 bits of the version number.</summary>
     public const int BatchCommands = 65_535;
 }

@@ -5,9 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Codec;
 
 /// <summary>
-/// Reads what <see cref="RecordWriter"/> wrote. The first field that is cut short, out of bounds or not minimal makes
-/// the reader fail for good: from then on every field is empty, and <see cref="AtEnd"/> is false. Never throws on bad
-/// input.
+/// Reads the output of <see cref="RecordWriter"/>. The first truncated, out-of-bounds or non-minimal field fails the
+/// reader permanently: all later fields are empty, and <see cref="AtEnd"/> is false. Never throws on bad input.
 /// </summary>
 internal ref struct RecordReader(ReadOnlySpan<byte> source)
 {
@@ -15,13 +14,13 @@ internal ref struct RecordReader(ReadOnlySpan<byte> source)
 
     public bool Failed { get; private set; }
 
-    /// <summary>Everything was read, and all of it was sound.</summary>
+    /// <summary>Whether all input was read and was valid.</summary>
     public readonly bool AtEnd => !Failed && _rest.IsEmpty;
 
     /// <summary>Bytes that were not read yet; 0 after a failure.</summary>
     public readonly int Remaining => _rest.Length;
 
-    /// <summary>What was not read yet; nothing after a failure.</summary>
+    /// <summary>The unread input; empty after a failure.</summary>
     public readonly ReadOnlySpan<byte> Rest => _rest;
 
     public void Fail()
@@ -152,7 +151,7 @@ internal ref struct RecordReader(ReadOnlySpan<byte> source)
         return Encoding.UTF8.GetString(span);
     }
 
-    /// <summary>Passes over a text, which has to be one.</summary>
+    /// <summary>Validates and skips a string.</summary>
     public void SkipText()
     {
         if (!Utf8.IsValid(Bytes(RecordLimits.TextBytes)))

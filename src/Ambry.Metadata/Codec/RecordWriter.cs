@@ -5,8 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Codec;
 
 /// <summary>
-/// Writes the fields of the mapping's records: numbers as minimal LEB128, lengths before bytes, ids big-endian. There
-/// is one way only to write a value, so that equal records are equal bytes. Not thread safe.
+/// Writes the fields of metadata records: minimal LEB128 numbers, length-prefixed bytes and big-endian ids. The
+/// encoding is canonical, so equal records have equal bytes. Not thread safe.
 /// </summary>
 internal sealed class RecordWriter
 {
@@ -71,10 +71,10 @@ internal sealed class RecordWriter
         _buffer.Write(value);
     }
 
-    /// <summary>What was written by another writer, as it is.</summary>
+    /// <summary>Copies already encoded bytes.</summary>
     public void Stored(ReadOnlySpan<byte> value) => _buffer.Write(value);
 
-    /// <summary>A name of 1 to 1,024 bytes.</summary>
+    /// <summary>Writes a key of 1 to 1,024 bytes.</summary>
     public void Key(ObjectKey key)
     {
         ArgumentOutOfRangeException.ThrowIfZero(key.Bytes.Length, nameof(key));

@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Codec;
 
-/// <summary>Settings of the mapping; docs/formats.md, "Mapping: keys and values of a shard".</summary>
+/// <summary>System settings; docs/formats.md, "Metadata: keys and values of a shard".</summary>
 internal static class SettingCodec
 {
     private const byte Version = 1;

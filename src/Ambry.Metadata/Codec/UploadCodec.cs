@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Codec;
 
-/// <summary>Uploads and their parts; docs/formats.md, "Mapping: keys and values of a shard".</summary>
+/// <summary>Uploads and their parts; docs/formats.md, "Metadata: keys and values of a shard".</summary>
 internal static class UploadCodec
 {
     // Version 1 is reserved: data older than format 1 has it.

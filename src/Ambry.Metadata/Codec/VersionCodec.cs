@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Codec;
 
-/// <summary>Versions of names; docs/formats.md, "Mapping: keys and values of a shard".</summary>
+/// <summary>Object versions; docs/formats.md, "Metadata: keys and values of a shard".</summary>
 internal static class VersionCodec
 {
     // Version 1 is reserved: data older than format 1 has it.
@@ -24,7 +24,8 @@ internal static class VersionCodec
         return reader.AtEnd;
     }
 
-    /// <summary>Decodes without copying or decoding the parts. The entry refers to the bytes, which must not change.
+    /// <summary>
+    /// Decodes without copying or decoding the parts. The result refers to the bytes, which must not change.
     /// </summary>
     public static bool TryDecodeInPlace(ReadOnlyMemory<byte> stored, out ObjectVersion entry)
     {
@@ -34,11 +35,11 @@ internal static class VersionCodec
         return reader.AtEnd;
     }
 
-    /// <summary>Whether a stored entry is a delete marker; decodes no more than that.</summary>
+    /// <summary>Decodes only whether a stored version is a delete marker.</summary>
     public static bool IsDeleteMarker(ReadOnlySpan<byte> stored) =>
         stored.Length > 1 && stored[1] == (byte)EntryKind.DeleteMarker;
 
-    /// <summary>The number of a stored entry; decodes no more than that.</summary>
+    /// <summary>Decodes only the version number.</summary>
     public static bool TryReadVersion(ReadOnlySpan<byte> stored, out ulong version)
     {
         var reader = new RecordReader(stored);
@@ -48,7 +49,7 @@ internal static class VersionCodec
         return !reader.Failed;
     }
 
-    /// <summary>The blob of a stored entry, null for a delete marker; decodes no more than that.</summary>
+    /// <summary>Decodes only the blob id, which is null for a delete marker.</summary>
     public static bool TryReadBlob(ReadOnlySpan<byte> stored, out BlobId? blob)
     {
         var reader = new RecordReader(stored);
@@ -60,8 +61,7 @@ internal static class VersionCodec
         return !reader.Failed;
     }
 
-    /// <summary>The holder and the handle of a stored entry, no handle for a delete marker; decodes no more than that.
-    /// </summary>
+    /// <summary>Decodes only the reference id and the blob reference. A delete marker has no blob reference.</summary>
     public static bool TryReadBlobReference(ReadOnlySpan<byte> stored, out Guid referenceId, out BlobReference? handle)
     {
         var reader = new RecordReader(stored);
@@ -74,10 +74,10 @@ internal static class VersionCodec
     }
 
     /// <summary>
-    /// Cuts a stored entry to the fields that a listing shows: no parts, upload, tags or fields. An entry that does
+    /// Trims a stored version to the fields that a listing shows: no parts, upload, tags or fields. A version that does
     /// not decode is returned unchanged, so that its reader reports the damage.
     /// </summary>
-    /// <param name="withVersion">Keeps the flag of the null version, which is stored behind the parts.</param>
+    /// <param name="withVersion">Keeps the flag of the null version, which is stored after the parts.</param>
     public static ReadOnlyMemory<byte> ForListing(ReadOnlyMemory<byte> stored, bool withVersion = false)
     {
         var reader = new RecordReader(stored.Span);
@@ -150,7 +150,7 @@ internal static class VersionCodec
     public static ObjectVersion Read(ref RecordReader reader) =>
         Read(ref reader, ReadKind(ref reader), stored: default);
 
-    // In the order of the fields. Made in one go: every look-up and every row of a listing comes by here.
+    // Reads the fields in order and builds the result once: every look-up and listing row runs this.
     private static ObjectVersion Read(
         ref RecordReader reader, EntryKind kind, ReadOnlyMemory<byte> stored) => new()
         {

@@ -3,7 +3,7 @@ using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
 
-/// <summary>Many commands as one log entry; docs/formats.md, "Mapping: node log entry".</summary>
+/// <summary>Many commands as one log entry; docs/formats.md, "Metadata: node log entry".</summary>
 internal static class BatchCodec
 {
     private const byte Version = 1;

@@ -57,7 +57,7 @@ internal static class BucketCommandCodec
         var settings = kind == CommandKind.CreateBucket ? null : BucketCodec.ReadSettings(ref reader);
         if (settings is { IsEmpty: true })
         {
-            // Without settings it is the other kind: there is one encoding for a command.
+            // A command has one encoding: without settings it must use the other kind.
             reader.Fail();
         }
 

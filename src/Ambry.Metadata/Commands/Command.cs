@@ -26,7 +26,8 @@ internal enum CommandKind : byte
     PutSetting = 50,
     DeleteSetting = 51,
 
-    /// <summary>As PutSetting, where there are more than the first releases take; see <see cref="CommandLevel"/>.
+    /// <summary>
+    /// PutSetting beyond the number of settings that the first releases allow; see <see cref="CommandLevel"/>.
     /// </summary>
     PutSettingOfMany = 52,
     BeginDeletion = 60,
@@ -36,13 +37,12 @@ internal enum CommandKind : byte
     ReopenAfterDeletion = 64,
     ExchangeVersion = 70,
 
-    /// <summary>The same, but the new version gets the tags of the old one.</summary>
+    /// <summary>Like ExchangeVersion, but the new version inherits the old one's tags.</summary>
     ExtendVersion = 71,
 }
 
 /// <summary>
-/// One change of one shard, with all that is needed to decide it: applied to equal state, equal commands have equal
-/// outcomes. Immutable.
+/// A self-contained change to one shard. Equal commands applied to equal states have equal outcomes. Immutable.
 /// </summary>
 internal abstract record Command(CommandKind Kind);
 
@@ -59,20 +59,22 @@ internal sealed record CreateBucketCommand(
         : CommandKind.CreateBucketWithSettings);
 
 /// <summary>
-/// Marks a bucket as being deleted, in the system shard, by a new attempt whose number is the outcome's version: older
-/// attempts can do nothing from then on.
+/// Marks a bucket as being deleted in the system shard. Starts a new attempt, which fences off older ones; its number
+/// is the outcome's version.
 /// </summary>
-/// <param name="OnlyIfBegun">Only takes over what another attempt began.</param>
+/// <param name="OnlyIfBegun">Only takes over a deletion that another attempt began.</param>
 internal sealed record BeginDeletionCommand(BucketId Bucket, string Name, bool OnlyIfBegun)
     : Command(CommandKind.BeginDeletion);
 
-/// <summary>Removes the record, or takes the mark away, if the attempt is still the newest; in the system
-/// shard.</summary>
+/// <summary>
+/// Removes the bucket record or its deletion mark from the system shard, if the attempt is still the newest.
+/// </summary>
 internal sealed record EndDeletionCommand(CommandKind Kind, BucketId Bucket, string Name, ulong Attempt)
     : Command(Kind);
 
-/// <summary>Closes a bucket in one shard if it is empty there, or opens it again, if no newer attempt was
-/// here.</summary>
+/// <summary>
+/// Closes a bucket in one shard if it is empty there, or reopens it, unless the shard has seen a newer attempt.
+/// </summary>
 internal sealed record CloseForDeletionCommand(CommandKind Kind, BucketId Bucket, ulong Attempt) : Command(Kind);
 
 /// <summary>Sets a setting of a bucket in the system shard, or removes it.</summary>
@@ -80,7 +82,7 @@ internal sealed record SetBucketSettingCommand(
     BucketId Bucket, string Name, string Setting, ReadOnlyMemory<byte>? Value)
     : Command(CommandKind.SetBucketSetting);
 
-/// <param name="Mode">Of the bucket, as the process knew it when it made the command.</param>
+/// <param name="Mode">The bucket's versioning mode as known to the process that created the command.</param>
 internal sealed record CommitObjectCommand(
     BucketId Bucket,
     ObjectKey Key,
@@ -104,11 +106,10 @@ internal sealed record SetTagsCommand(
     BucketId Bucket, ObjectKey Key, VersionRef? Version, IReadOnlyList<NameValue> Tags)
     : Command(CommandKind.SetTags);
 
-/// <summary>Puts an entry in the place of one certain version, or takes that away, in a bucket without versioning.
-/// </summary>
-/// <param name="Present">The holder of the version that has to be the current one.</param>
-/// <param name="Entry">Null to take it away.</param>
-/// <param name="Absorbs">The entry's blob has taken over what the other's is made of: that is not deleted.</param>
+/// <summary>Replaces or removes a specific version in an unversioned bucket.</summary>
+/// <param name="Present">The reference id of the version that must be current.</param>
+/// <param name="Entry">The replacement; null to remove the version.</param>
+/// <param name="Absorbs">The new blob has taken over the old blob's content, which is therefore not deleted.</param>
 internal sealed record ExchangeCommand(
     BucketId Bucket,
     ObjectKey Key,
@@ -135,10 +136,10 @@ internal sealed record CompleteUploadCommand(
     WriteCondition Condition,
     VersioningMode Mode = VersioningMode.Off) : Command(CommandKind.CompleteVersion);
 
-/// <summary>A part a Complete was built from; its blob tells it from another upload of the same number.</summary>
+/// <summary>A part used by a Complete. The blob id distinguishes it from a re-upload of that part.</summary>
 internal readonly record struct UsedPart(int Number, BlobId Blob);
 
-/// <param name="Version">Of the source when it is the blob's first name; 0 for the current one.</param>
+/// <param name="Version">The source's version if the source is the owning key; 0 for the current version.</param>
 internal sealed record AddReferenceCommand(
     BlobId Blob,
     BucketId OwningBucket,
@@ -152,7 +153,7 @@ internal sealed record ReleaseReferenceCommand(BlobId Blob, Guid ReferenceId) : 
 internal sealed record AcknowledgeGarbageCommand(IReadOnlyList<ulong> Sequences)
     : Command(CommandKind.AcknowledgeGarbage);
 
-/// <summary>Sets a setting of the mapping if its version is the expected one.</summary>
+/// <summary>Sets a system setting if its version is the expected one.</summary>
 /// <param name="Kind">PutSetting or PutSettingOfMany.</param>
 internal sealed record PutSettingCommand(
     string Name, ReadOnlyMemory<byte> Value, ulong? Expected, CommandKind Kind = CommandKind.PutSetting)
@@ -160,8 +161,8 @@ internal sealed record PutSettingCommand(
 
 internal sealed record DeleteSettingCommand(string Name, ulong? Expected) : Command(CommandKind.DeleteSetting);
 
-/// <summary>What applying a command answers. Errors change nothing.</summary>
-/// <param name="Version">Of a setting, after the command; 0 when there is none.</param>
+/// <summary>The result of a command. A command that fails changes nothing.</summary>
+/// <param name="Version">The setting's version after the command; 0 if it is absent.</param>
 internal readonly record struct CommandOutcome(
     MetadataError Error, ObjectVersion? Entry = null, BucketRecord? Bucket = null, ulong Version = 0)
 {

@@ -2,7 +2,7 @@ using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
 
-/// <summary>Commands as bytes; docs/formats.md, "Mapping: node log entry".</summary>
+/// <summary>Encodes commands; docs/formats.md, "Metadata: node log entry".</summary>
 internal static class CommandCodec
 {
     private const byte Version = 1;
@@ -67,7 +67,7 @@ internal static class CommandCodec
     }
 
     /// <summary>
-    /// Whether an encoded command takes all parts of an upload away: that is up to 20,000 changes, however short it is.
+    /// Whether an encoded command removes all parts of an upload. Even a short one can cause 20,000 changes.
     /// </summary>
     public static bool EndsUpload(ReadOnlySpan<byte> command) =>
         command.Length > 1 && (CommandKind)command[1] is CommandKind.AbortUpload or CommandKind.CompleteVersion;

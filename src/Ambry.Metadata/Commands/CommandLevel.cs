@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Commands;
 
-/// <summary>Which commands a release knows: a number that rises with each addition.</summary>
+/// <summary>Numbers the command set of a release. Each addition raises the level.</summary>
 internal static class CommandLevel
 {
     /// <summary><see cref="CommandKind.PutSettingOfMany"/>.</summary>
@@ -8,13 +8,13 @@ internal static class CommandLevel
 
     public const int Newest = ManySettings;
 
-    /// <summary>The setting that says that the mapping's logs may hold commands of a level, in decimal.</summary>
+    /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";
 }
 
-/// <summary>Keeps commands from members that do not know them. Thread safe.</summary>
+/// <summary>Withholds commands until all metadata replicas support them. Thread safe.</summary>
 internal interface ICommandGate
 {
-    /// <summary>False also when one of them does not answer.</summary>
+    /// <summary>Also returns false if a replica does not respond.</summary>
     ValueTask<bool> IsKnownToAllAsync(int level, CancellationToken token);
 }

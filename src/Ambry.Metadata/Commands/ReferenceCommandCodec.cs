@@ -3,7 +3,7 @@ using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
 
-/// <summary>The bodies of the holder and reclaim commands.</summary>
+/// <summary>The bodies of the reference and garbage queue commands.</summary>
 internal static class ReferenceCommandCodec
 {
     public static void Write(RecordWriter writer, Command command)

@@ -3,7 +3,7 @@ using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
 
-/// <summary>The bodies of the commands for settings of the mapping.</summary>
+/// <summary>The bodies of the commands for system settings.</summary>
 internal static class SettingCommandCodec
 {
     public static void Write(RecordWriter writer, Command command)

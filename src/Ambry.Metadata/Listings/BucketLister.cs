@@ -4,10 +4,9 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Listings;
 
-/// <summary>What a listing walks over: a table of a bucket, narrowed by a prefix, rolled up at a delimiter.</summary>
-/// <param name="After">The marker by name; empty for none.</param>
-/// <param name="From">Overrides where the walk begins behind the marker, when that is not simply behind the
-/// name.</param>
+/// <summary>The range of a listing: one table of a bucket, narrowed by a prefix and rolled up at a delimiter.</summary>
+/// <param name="After">The key marker; empty for none.</param>
+/// <param name="From">Overrides the start position when it is not simply after the marker's key.</param>
 internal sealed record ListRange(
     byte Table,
     BucketId Bucket,
@@ -17,12 +16,12 @@ internal sealed record ListRange(
     ReadOnlyMemory<byte>? From = null,
     bool WithVersions = false);
 
-/// <summary>A name with its row, or a common prefix whose row has no value.</summary>
+/// <summary>A key with its row, or a common prefix whose row has no value.</summary>
 internal readonly record struct ListedKey(byte[] Name, ShardRow Row);
 
 internal sealed record ListedKeys(MetadataError Error, List<ListedKey> Names, bool IsTruncated);
 
-/// <summary>Lists the names of a bucket in byte order over all its shards. Stateless.</summary>
+/// <summary>Lists the keys of a bucket in byte order over all its shards. Stateless.</summary>
 internal static class BucketLister
 {
     public static async ValueTask<ListedKeys> ListAsync(
@@ -98,7 +97,7 @@ internal static class BucketLister
         return new RowMerge(shards, query);
     }
 
-    /// <summary>Where the walk begins behind a marker; null when nothing can follow it.</summary>
+    /// <summary>The start position after a marker; null if nothing can follow it.</summary>
     private static ReadOnlyMemory<byte>? Behind(ListRange range)
     {
         var after = range.After.Span;

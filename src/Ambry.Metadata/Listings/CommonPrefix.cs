@@ -1,9 +1,9 @@
 namespace Ambry.Metadata.Listings;
 
-/// <summary>How names are rolled up at a delimiter.</summary>
+/// <summary>Rolls keys up at a delimiter.</summary>
 internal static class CommonPrefix
 {
-    /// <summary>Bytes up to and with the first delimiter behind the prefix; 0 when there is none.</summary>
+    /// <summary>The length up to and including the first delimiter after the prefix; 0 if there is none.</summary>
     public static int Length(ReadOnlySpan<byte> name, int prefixBytes, ReadOnlySpan<byte> delimiter)
     {
         if (delimiter.IsEmpty || name.Length < prefixBytes)

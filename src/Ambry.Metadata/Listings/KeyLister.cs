@@ -6,21 +6,21 @@ using Ambry.Metadata.State;
 namespace Ambry.Metadata.Listings;
 
 /// <summary>
-/// Lists the names of one shard. Cost follows the page: a common prefix is one seek, however many names share it.
-/// Stateless.
+/// Lists the keys of one shard. The cost is proportional to the page: a common prefix is one seek, however many keys
+/// share it. Stateless.
 /// </summary>
 internal static class KeyLister
 {
-    /// <summary>Behind a common prefix the next item is likely to be another one, so little is read ahead.</summary>
+    /// <summary>After a common prefix the next item is likely to be another one, so little is read ahead.</summary>
     private const int PageWithDelimiter = 8;
 
-    /// <summary>Older versions of one name that are stepped over before the walk seeks past all of them.</summary>
+    /// <summary>How many older versions of a key the scan steps over before it seeks past the rest.</summary>
     private const int StepsOverVersions = 4;
 
-    /// <summary>Room made for rows before there are any.</summary>
+    /// <summary>The initial capacity of the row list.</summary>
     private const int RowsAtFirst = 512;
 
-    /// <summary>Rows that one page may look at: a long run of delete markers is walked in several.</summary>
+    /// <summary>The most rows that one page examines. A long run of delete markers takes several pages.</summary>
     public const int LooksMax = 8192;
 
     public static async ValueTask<ShardPage> ListAsync(
@@ -77,7 +77,7 @@ internal static class KeyLister
         }
     }
 
-    /// <summary>Moves on when the item is not one to be listed.</summary>
+    /// <summary>Advances the cursor if the listing omits the item.</summary>
     private static bool TryPassOver(ShardCursor cursor, KeysQuery query, ShardItem item, ref int stepped)
     {
         if (!StateKeys.TryFindSuffix(item.Key.Span, out int suffix))
@@ -100,9 +100,7 @@ internal static class KeyLister
         return false;
     }
 
-    /// <summary>
-    /// Adds the item, or the common prefix it stands for, and moves behind it; false when nothing can follow.
-    /// </summary>
+    /// <summary>Adds the item or its common prefix and advances past it. Returns false if nothing can follow.</summary>
     private static bool TryTake(
         ShardCursor cursor, KeysQuery query, ShardItem item, byte[]? prefix, List<ShardRow> rows)
     {
@@ -134,8 +132,7 @@ internal static class KeyLister
     private static bool IsOlderVersion(KeysQuery query, ReadOnlySpan<byte> key, int suffix) =>
         query.Table == StateKeys.ObjectTable && !query.WithVersions && key[suffix] != StateKeys.CurrentVersion;
 
-    /// <summary>A name whose current version is a delete marker is not there, for who does not ask for versions.
-    /// </summary>
+    /// <summary>A key whose current version is a delete marker appears only in version listings.</summary>
     private static bool IsHidden(KeysQuery query, ShardItem item) =>
         query.Table == StateKeys.ObjectTable && !query.WithVersions && VersionCodec.IsDeleteMarker(item.Value.Span);
 

@@ -3,9 +3,9 @@ using Ambry.Metadata.Shards;
 namespace Ambry.Metadata.Listings;
 
 /// <summary>
-/// The rows of several shards in key order. Each shard is asked for its likely share of the page, all at once; one that
-/// turns out to hold more is asked for its next share while the current one is consumed, so at most one page a shard is
-/// on its way. Used by one listing; disposing gives up what is on its way.
+/// Merges the rows of several shards in key order. Requests each shard's expected share of the page concurrently. If a
+/// shard has more, its next share is prefetched, with at most one page in flight per shard. Used by one listing;
+/// disposing abandons the reads in flight.
 /// </summary>
 internal sealed class RowMerge : IDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class RowMerge : IDisposable
     /// <summary>Null at the end, or after an error. A common prefix comes once from each shard that has it.</summary>
     public async ValueTask<ShardRow?> NextAsync(CancellationToken token)
     {
-        // A page may be empty and yet not the last: what it looked at was all hidden.
+        // An empty page need not be the last: all the rows it examined may be hidden.
         while (AnyNeedsPage())
         {
             await FillAsync(token);
@@ -90,8 +90,7 @@ internal sealed class RowMerge : IDisposable
     private int Expected() => _isRolledUp ? _wanted : (_wanted + _sources.Length - 1) / _sources.Length;
 
     /// <summary>
-    /// Names are dealt to shards as by dice: three standard deviations above the expected, so that a second page is
-    /// rare.
+    /// Keys are spread randomly over shards. Three standard deviations above the mean make a second page rare.
     /// </summary>
     private int Share()
     {

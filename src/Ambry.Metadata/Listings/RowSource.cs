@@ -3,7 +3,7 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Listings;
 
-/// <summary>The rows of one shard, a page at a time, the next page possibly on its way. Used by one listing.</summary>
+/// <summary>Reads the rows of one shard page by page, with read-ahead. Used by one listing.</summary>
 internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
 {
     private ShardPage _page = new(MetadataError.None, [], IsTruncated: true, query.From);
@@ -24,7 +24,7 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
 
     public ShardRow Take() => _page.Rows[_at++];
 
-    /// <summary>Asks for the page behind the current one, when there may be one and it was not asked for yet.</summary>
+    /// <summary>Requests the next page, if there may be one and it is not already in flight.</summary>
     public void ReadAhead(int rows, CancellationToken token)
     {
         if (_ahead is null && _page.IsTruncated && Behind() is { } from)
@@ -35,7 +35,7 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
         }
     }
 
-    /// <summary>Goes on to the next page.</summary>
+    /// <summary>Advances to the next page.</summary>
     public async Task FillAsync(int rows, CancellationToken token)
     {
         ReadAhead(rows, token);
@@ -54,7 +54,7 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
         }
 
         _aheadStop?.Cancel();
-        // Nobody waits for it any more; what becomes of it is of no interest, so its fault counts as seen.
+        // The read is abandoned, so mark any fault as observed.
         _ = _ahead.ContinueWith(
             static (ahead, stop) =>
             {
@@ -67,7 +67,7 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
             TaskScheduler.Default);
     }
 
-    /// <summary>Where the walk goes on; null when nothing can follow.</summary>
+    /// <summary>The position at which the scan resumes; null if nothing can follow.</summary>
     private ReadOnlyMemory<byte>? Behind()
     {
         if (_page.Next is { } next)
@@ -77,7 +77,7 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
 
         if (_page.Rows.Count == 0)
         {
-            // An empty page that does not say how far it came: from its own beginning once more.
+            // An empty page without a cursor: retry from its start.
             return _from;
         }
 

@@ -19,18 +19,17 @@ internal sealed class ShardCursor(IShardState state, KeysQuery query, int firstP
 
     public ShardItem Current => _page[_at];
 
-    /// <summary>False when the value may be cut short: see <see cref="ReadWholeAsync"/>.</summary>
+    /// <summary>False when the value may be truncated: see <see cref="ReadWholeAsync"/>.</summary>
     public bool IsWhole { get; private set; } = true;
 
-    /// <summary>There may be more, and it has to be read first.</summary>
+    /// <summary>Whether the next page must be read before the cursor can advance.</summary>
     public bool NeedsFill => !HasCurrent && !_isEnded;
 
-    /// <summary>With a delimiter, whoever seeks is likely to seek again from where it comes to, so no more is read
-    /// there.</summary>
+    /// <summary>With a delimiter, one seek is usually followed by another, so a seek reads only one item.</summary>
     public Task FillAsync(CancellationToken token) =>
         _isBehindSeek && !query.Delimiter.IsEmpty ? PeekAsync(token) : FillPageAsync(token);
 
-    /// <summary>Reads the current item again, with all of its value and those behind it.</summary>
+    /// <summary>Rereads the current item with its full value, and the items after it.</summary>
     public Task ReadWholeAsync(CancellationToken token)
     {
         _next = Current.Key;
@@ -39,7 +38,7 @@ internal sealed class ShardCursor(IShardState state, KeysQuery query, int firstP
 
     public void Advance() => _at++;
 
-    /// <summary>Skips everything below a key, without reading it when it is not yet read.</summary>
+    /// <summary>Skips all items below a key without fetching them.</summary>
     public void Seek(ReadOnlyMemory<byte> key)
     {
         while (HasCurrent && Current.Key.Span.SequenceCompareTo(key.Span) < 0)

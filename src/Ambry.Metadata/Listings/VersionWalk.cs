@@ -3,21 +3,23 @@ using Ambry.Metadata.State;
 namespace Ambry.Metadata.Listings;
 
 /// <summary>
-/// Reads versions of names page by page while they change. The newest version of a name has a key of its own, before
-/// all older ones, and the next one moves there when it goes: so a walk goes on behind the number of the version that
-/// it saw last, wherever the next one is by now. Stateless.
+/// Pages through object versions under concurrent changes. The current version has its own state key, before all older
+/// ones, and the next newest moves there when it is deleted. A scan therefore resumes after the last version number it
+/// saw, wherever the next version is now stored. Stateless.
 /// </summary>
 internal static class VersionWalk
 {
-    /// <summary>Each further try means that the name changed within a read; after so many the page counts.</summary>
+    /// <summary>Bounds the retries for a key that changes during a read. The last page is accepted as it is.</summary>
     private const int MaxTries = 16;
 
-    /// <summary>Where a walk goes on behind a version.</summary>
+    /// <summary>The position at which a scan resumes after a version.</summary>
     public static byte[] Behind(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
         [.. PlaceOf(key, value).Span, 0];
 
-    /// <summary>As a scan of the state; from among the older versions of a name, with its current one if that belongs
-    /// there.</summary>
+    /// <summary>
+    /// Scans the state. A scan that starts among a key's older versions includes the current version if its number is
+    /// in range.
+    /// </summary>
     public static async ValueTask<ScannedPage> ReadAsync(IShardState state, PageScan scan, CancellationToken token)
     {
         if (StateKeys.CurrentOf(scan.From.Span) is not { } at)
@@ -32,7 +34,7 @@ internal static class VersionWalk
             var before = current;
             current = await state.GetAsync(at, token);
 
-            // With the same one before and after, none that the walk has not passed moved out of the page's way.
+            // If the current version is unchanged, no unvisited version moved out of the page's range.
             if (NumberOf(before) == NumberOf(current) || i == MaxTries)
             {
                 return current is { } value && !IsIn(page.Items, PlaceOf(at, value).Span, scan.From.Span)
@@ -43,8 +45,8 @@ internal static class VersionWalk
     }
 
     /// <summary>
-    /// Whether the walk has passed a version, or finds it in the page: the current version is an older one for a moment
-    /// when a newer one comes and goes within the read. The newest that is left to the walk is first in a page.
+    /// Whether the scan has passed a version or the page contains it. The current version is briefly an older one if a
+    /// newer one is added and deleted during the read. The newest unvisited version is first in a page.
     /// </summary>
     private static bool IsIn(IReadOnlyList<ShardItem> page, ReadOnlySpan<byte> place, ReadOnlySpan<byte> from) =>
         place.SequenceCompareTo(from) < 0 || (page.Count > 0 && page[0].Key.Span.SequenceEqual(place));
@@ -52,7 +54,7 @@ internal static class VersionWalk
     private static ulong? NumberOf(ReadOnlyMemory<byte>? version) =>
         version is { } value ? StoredValues.Version(value) : null;
 
-    /// <summary>The key of a version if it is an older one, or would be if it was.</summary>
+    /// <summary>The state key that a version has, or would have, as an older version.</summary>
     private static ReadOnlyMemory<byte> PlaceOf(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
         StateKeys.CurrentOf(key.Span) is null ? StateKeys.OlderOf(key.Span, StoredValues.Version(value)) : key;
 }

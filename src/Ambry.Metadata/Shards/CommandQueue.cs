@@ -4,8 +4,8 @@ using Ambry.Metadata.Commands;
 namespace Ambry.Metadata.Shards;
 
 /// <summary>
-/// Commands that wait for their shard, bounded in number and bytes, and how many of them go into one log entry. Any
-/// thread hands in; one loop takes.
+/// A shard's command queue, bounded in count and bytes. Forms the batch for each log entry. Any thread may submit; one
+/// loop consumes.
 /// </summary>
 internal sealed class CommandQueue
 {
@@ -20,9 +20,10 @@ internal sealed class CommandQueue
             new BoundedChannelOptions(limits.QueueCommands) { SingleReader = true });
     }
 
-    /// <summary>Hands a command in and waits for its outcome: Busy when there is no room, <paramref name="closed"/>
-    /// when
-    /// nothing is taken any more.</summary>
+    /// <summary>
+    /// Submits a command and waits for its outcome. Returns Busy if the queue is full, and <paramref name="closed"/> if
+    /// it is closed.
+    /// </summary>
     public async ValueTask<CommandOutcome> SubmitAsync(
         ReadOnlyMemory<byte> command, MetadataError closed, CancellationToken token)
     {
@@ -59,11 +60,10 @@ internal sealed class CommandQueue
         return await AnswerAsync(pending, begun);
     }
 
-    /// <summary>False when nothing is left and nothing will come.</summary>
+    /// <summary>Returns false when the queue is closed and empty.</summary>
     public ValueTask<bool> WaitAsync() => _queue.Reader.WaitToReadAsync(CancellationToken.None);
 
-    /// <summary>What goes into the next entry; commands that were cancelled meanwhile are answered and left
-    /// out.</summary>
+    /// <summary>Takes the commands for the next log entry. Cancelled commands are completed and left out.</summary>
     public void TakeBatch(List<PendingCommand> batch)
     {
         Take(batch);
@@ -73,10 +73,10 @@ internal sealed class CommandQueue
         }
     }
 
-    /// <summary>Takes nothing any more; what is queued is still taken.</summary>
+    /// <summary>Closes the queue. Queued commands still run.</summary>
     public void Complete() => _queue.Writer.TryComplete();
 
-    /// <summary>Takes nothing any more, and answers what is queued.</summary>
+    /// <summary>Closes the queue and fails the queued commands.</summary>
     public void Abandon(MetadataError error)
     {
         Complete();
@@ -94,8 +94,8 @@ internal sealed class CommandQueue
     }
 
     /// <summary>
-    /// One end of an upload at most: room is waited for once an entry, and applying it has to end well before the next
-    /// is given up.
+    /// Takes at most one command that ends an upload: backpressure applies once per log entry, and an entry must be
+    /// applied well before the next one times out.
     /// </summary>
     private void Take(List<PendingCommand> batch)
     {
@@ -125,7 +125,7 @@ internal sealed class CommandQueue
     }
 }
 
-/// <summary>A command on its way; an empty one only moves the shard's index forward.</summary>
+/// <summary>A queued command. An empty one only advances the shard's index.</summary>
 internal sealed record PendingCommand(ReadOnlyMemory<byte> Command, CancellationToken Token)
 {
     public TaskCompletionSource<CommandOutcome> Completion { get; } =

@@ -6,15 +6,15 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Shards;
 
 /// <summary>
-/// What is held at a name: first the parts of its uploads, then its versions, then holder sets. A blob moves in that
-/// order only, part to version to set, so a walk behind it misses nothing; but an older version may become current
-/// behind the walk's back, so who asks compares the current version before and after. Stateless.
+/// Finds the blobs referenced at a key: upload parts first, then versions, then reference sets. A blob only moves in
+/// that order, so the scan cannot miss it. However, an older version may become current and move before the cursor, so
+/// the caller compares the current version before and after. Stateless.
 /// </summary>
 internal static class HoldQueries
 {
     private const int ScanPage = 128;
 
-    /// <summary>Rows that one answer may look at.</summary>
+    /// <summary>The most rows that one query examines.</summary>
     private const int LooksMax = 4096;
 
     public static async ValueTask<ShardPage> ListAsync(IShardState state, HoldsQuery query, CancellationToken token)

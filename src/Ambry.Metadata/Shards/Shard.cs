@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Shards;
 
 /// <summary>
-/// One shard: a bounded queue of commands, and one loop that takes many of them into a log entry, waits until it is
-/// durable, applies it and answers. While one entry is on its way the next collects: that is the group commit. Thread
-/// safe; the machine belongs to the loop.
+/// A local shard: a bounded command queue and a loop that batches commands into a log entry, waits until it is durable,
+/// applies it and completes the commands. The next batch fills meanwhile (group commit). Thread safe; only the loop
+/// uses the state machine.
 /// </summary>
 internal sealed class Shard : IShard
 {
@@ -48,12 +48,12 @@ internal sealed class Shard : IShard
             return;
         }
 
-        // Without room too: the entry was answered, and as much was in memory before the stop.
+        // Apply even without room: the entry was acknowledged, and as much was in memory before the restart.
         await State.WaitForRoomAsync(token);
         await _machine.ApplyAsync(entry.Index, entry.Batch, token);
     }
 
-    /// <summary>Gives up a shard that cannot be brought up to date: it will answer nothing.</summary>
+    /// <summary>Fails a shard that cannot be brought up to date. It will serve no requests.</summary>
     public void Abandon(Exception cause)
     {
         _isAbandoned = true;
@@ -74,8 +74,8 @@ internal sealed class Shard : IShard
     }
 
     /// <summary>
-    /// Hands a command in and waits for its outcome. Cancelling counts only until the command is taken into an entry:
-    /// from then on its effect is certain to be known.
+    /// Submits a command and waits for its outcome. Cancellation works only until the command is batched into a log
+    /// entry; after that the caller always receives the outcome.
     /// </summary>
     public async ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token)
     {
@@ -91,8 +91,7 @@ internal sealed class Shard : IShard
         _queue.SubmitWithRetryAsync(command, MetadataError.Unavailable);
 
     /// <summary>
-    /// Appends an entry without commands, so that the folded index of a shard that nobody writes to follows the log and
-    /// the log can be cut.
+    /// Appends a no-op entry, so that an idle shard's flushed index advances and the log can be truncated.
     /// </summary>
     public async ValueTask WakeAsync() => await SubmitWithRetryAsync(ReadOnlyMemory<byte>.Empty);
 
@@ -101,7 +100,7 @@ internal sealed class Shard : IShard
             ? await ShardQueries.AnswerAsync(State, query, token)
             : ShardPage.Refused(MetadataError.Unavailable);
 
-    /// <summary>Whether the state may be read now so that every answered change is seen.</summary>
+    /// <summary>Whether a read now would see every acknowledged change.</summary>
     private async ValueTask<bool> CanReadAsync(CancellationToken token)
     {
         if (!IsOpen)
@@ -112,11 +111,11 @@ internal sealed class Shard : IShard
         return _log.HasLease || await _log.ReadBarrierAsync(token) is { } index && State.AppliedIndex >= index;
     }
 
-    /// <summary>Tells the log what the state keeps by itself.</summary>
+    /// <summary>Releases the log entries that the state has flushed.</summary>
     public ValueTask TruncateLogAsync(CancellationToken token) =>
         _log.TruncateBelowAsync(State.FlushedIndex + 1, token);
 
-    /// <summary>Answers what is queued, then stops the loop and closes the state.</summary>
+    /// <summary>Completes the queued commands, then stops the loop and closes the state.</summary>
     public async ValueTask DisposeAsync()
     {
         _isOpen = false;
@@ -139,7 +138,7 @@ internal sealed class Shard : IShard
         catch (Exception failure)
         {
             // Nothing cancels the loop, so this is a failed log, a failed state or a broken invariant: the shard stops
-            // for good.
+            // permanently.
             Log.ShardFailed(_logger, failure, Number);
             NoteLostCopy();
             Stop();
@@ -177,8 +176,8 @@ internal sealed class Shard : IShard
     }
 
     /// <summary>
-    /// The entry's index; null when the log has no room, which it says before it writes anything. Every other fault of
-    /// the log leaves the outcome unknown and is the loop's.
+    /// Returns the entry's index, or null if the log is full and wrote nothing. Any other log fault leaves the outcome
+    /// unknown and propagates to the loop.
     /// </summary>
     private async ValueTask<long?> TryAppendAsync(byte[] entry)
     {
@@ -205,7 +204,7 @@ internal sealed class Shard : IShard
         }
     }
 
-    /// <summary>There is nobody to fetch another one from.</summary>
+    /// <summary>Logs a failed or damaged state, which has no replica to recover from.</summary>
     private void NoteLostCopy()
     {
         if (State.HasFailed || State.IsDamaged)

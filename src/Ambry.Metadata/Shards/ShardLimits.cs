@@ -2,16 +2,16 @@ using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Shards;
 
-/// <summary>Bounds of a shard's queue and of its log entries, and where they are counted.</summary>
+/// <summary>The limits of a shard's queue and log entries, and its metrics.</summary>
 internal readonly record struct ShardLimits(
     int QueueCommands, int QueueBytes, int BatchCommands, int BatchBytes, int CommandBytes)
 {
-    /// <summary>Room for the lengths in front of the commands of a batch.</summary>
+    /// <summary>Leaves room for the length prefixes of a batch's commands.</summary>
     private const int MaxBatchCommands = 16 * 1024;
 
     public MetadataMetrics Metrics { get; init; } = MetadataMetrics.None;
 
-    /// <summary>An entry always fits a segment: that of the most commands, and that of the largest one.</summary>
+    /// <summary>A log entry always fits a segment, even with the most commands or the largest one.</summary>
     public static ShardLimits From(MetadataOptions options) => new(
         options.QueueMaxCommands,
         options.QueueMaxBytes,

@@ -4,10 +4,10 @@ using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Shards;
 
-/// <summary>Answers queries out of the state of a shard that may be read now. Stateless.</summary>
+/// <summary>Runs queries against a shard state that is ready for reads. Stateless.</summary>
 internal static class ShardQueries
 {
-    /// <summary>Keys and values of one answer: it has to fit a frame between nodes.</summary>
+    /// <summary>Bounds the keys and values of one response, which must fit a network frame.</summary>
     public const int AnswerBytesMax = 4 << 20;
 
     public static async ValueTask<ShardPage> AnswerAsync(

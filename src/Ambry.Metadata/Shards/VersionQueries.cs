@@ -3,13 +3,13 @@ using Ambry.Metadata.State;
 namespace Ambry.Metadata.Shards;
 
 /// <summary>
-/// Finds a version of a name while changes go on. Reads are one key each; a version moves between older and current,
-/// so a miss counts only if the current version was the same before and after it: versions never come back, so then
-/// nothing moved. Stateless.
+/// Finds an object version under concurrent changes. Each read fetches one state key, and a version can move between
+/// older and current. A miss is therefore trusted only if the current version was the same before and after it:
+/// versions never come back, so nothing moved. Stateless.
 /// </summary>
 internal static class VersionQueries
 {
-    /// <summary>Each further try means that the name changed meanwhile.</summary>
+    /// <summary>Bounds the retries for a key that changes while it is read.</summary>
     private const int MaxTries = 16;
 
     public static async ValueTask<ShardPage> FindAsync(IShardState state, VersionQuery query, CancellationToken token)

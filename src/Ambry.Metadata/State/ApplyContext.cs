@@ -5,15 +5,15 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// What the commands of one batch share while they are applied: the write set, typed reads over it, the reclaim queue,
-/// and the bucket records that changed. Used by one apply at a time.
+/// The shared state for applying one batch: the write set, typed reads over it, the garbage queue, and the bucket
+/// records that changed. Used by one apply at a time.
 /// </summary>
 internal sealed class ApplyContext(WriteSet writes)
 {
     private readonly List<BucketChange> _bucketChanges = [];
     private readonly List<SettingChange> _settingChanges = [];
 
-    /// <summary>The commit order of the command being applied: log index and place in the batch.</summary>
+    /// <summary>The commit order of the command being applied: log index and position in the batch.</summary>
     public ulong Version { get; set; }
 
     public WriteSet Writes => writes;
@@ -41,8 +41,8 @@ internal sealed class ApplyContext(WriteSet writes)
     }
 
     /// <summary>
-    /// A version is gone: whoever keeps the blob's holders learns of it, and a blob without holders is queued for
-    /// deletion.
+    /// Releases a removed version's reference, here or through the owning shard. A blob without references is queued
+    /// for deletion.
     /// </summary>
     public async ValueTask ReleaseAsync(ObjectVersion entry, CancellationToken token)
     {
@@ -66,7 +66,7 @@ internal sealed class ApplyContext(WriteSet writes)
         }
     }
 
-    /// <summary>Takes a holder out; a holder that is not in the set is no error.</summary>
+    /// <summary>Removes a reference from its set; ignores an unknown one.</summary>
     public async ValueTask RemoveReferenceAsync(BlobId blob, Guid referenceId, CancellationToken token)
     {
         byte[] key = StateKeys.ReferenceId(blob, referenceId);
@@ -83,7 +83,7 @@ internal sealed class ApplyContext(WriteSet writes)
         }
     }
 
-    /// <summary>Notes where a holder set lives, so that it is found by the name of its home.</summary>
+    /// <summary>Indexes a reference set by its owning key.</summary>
     public void KeepOwningKey(BlobId blob, BucketId bucket, ObjectKey key)
     {
         writes.Set(StateKeys.OwningKeyOf(blob), OwningKeyCodec.Encode(bucket, key));
@@ -93,7 +93,7 @@ internal sealed class ApplyContext(WriteSet writes)
     public ValueTask QueueDeletionAsync(BlobId blob, CancellationToken token) =>
         EnqueueAsync(GarbageCodec.Encode(blob), token);
 
-    /// <summary>Counts up; the first number is 1.</summary>
+    /// <summary>Increments a counter. The first value is 1.</summary>
     public async ValueTask<ulong> NextAsync(byte[] counter, CancellationToken token)
     {
         ulong next = 1;

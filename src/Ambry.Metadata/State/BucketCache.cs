@@ -7,8 +7,8 @@ namespace Ambry.Metadata.State;
 internal readonly record struct BucketChange(string Name, StoredBucket? Bucket);
 
 /// <summary>
-/// All buckets in memory, without their documents, and what each owner has of them. Written by the system shard's apply
-/// alone, which swaps immutable maps; read from any thread.
+/// Caches all buckets, without their documents, and each owner's totals. Only the system shard's apply writes it, by
+/// swapping immutable maps; any thread may read.
 /// </summary>
 internal sealed class BucketCache
 {
@@ -21,31 +21,31 @@ internal sealed class BucketCache
     private volatile ImmutableDictionary<string, OwnerTotals> _totals =
         ImmutableDictionary.Create<string, OwnerTotals>(StringComparer.Ordinal);
 
-    /// <summary>What changed of late, settings of the mapping too.</summary>
+    /// <summary>The recent changes to buckets and system settings.</summary>
     public SystemChanges Changes { get; } = new();
 
-    /// <summary>Buckets whose deletion was begun and not ended.</summary>
+    /// <summary>Buckets whose deletion is in progress.</summary>
     public IEnumerable<BucketRecord> Deleting => _byName.Values.Where(b => b.IsDeleting).Select(b => b.Record);
 
-    /// <summary>Of all buckets, those that are being deleted too.</summary>
+    /// <summary>The names of all buckets, including those being deleted.</summary>
     public IEnumerable<string> Names => _byName.Keys;
 
-    /// <summary>Whether the very bucket is being deleted.</summary>
+    /// <summary>Whether this exact bucket is being deleted.</summary>
     public bool IsDeleting(BucketRecord bucket) =>
         _byName.TryGetValue(bucket.Name, out var present) && present.IsDeleting && present.Record.Id == bucket.Id;
 
     public BucketRecord? Find(string name) =>
         _byName.TryGetValue(name, out var bucket) && !bucket.IsDeleting ? bucket.Record : null;
 
-    /// <summary>By its number, one that is being deleted too.</summary>
+    /// <summary>Finds a bucket by id, even if it is being deleted.</summary>
     public BucketRecord? Find(BucketId id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>Whether the very bucket is there, and not another one of its name.</summary>
+    /// <summary>Whether this exact bucket exists, as opposed to another with the same name.</summary>
     public bool Contains(BucketRecord bucket) => Find(bucket.Name)?.Id == bucket.Id;
 
     public IReadOnlyList<BucketRecord> List() => [.. _byName.Values.Where(b => !b.IsDeleting).Select(b => b.Record)];
 
-    /// <summary>Of the buckets that somebody owns now, those that are being deleted too.</summary>
+    /// <summary>The totals of an owner's current buckets, including those being deleted.</summary>
     public OwnerTotals TotalsOf(string owner) => _totals.GetValueOrDefault(owner);
 
     public void Apply(IReadOnlyList<BucketChange> changes)

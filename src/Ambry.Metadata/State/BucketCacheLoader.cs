@@ -1,12 +1,11 @@
 namespace Ambry.Metadata.State;
 
-/// <summary>Brings the catalogue of buckets in line with the state of the system shard, and begins its journal anew
-/// there.</summary>
+/// <summary>Loads the bucket cache from the system shard's state and restarts its change journal there.</summary>
 internal static class BucketCacheLoader
 {
     private const int LoadPage = 256;
 
-    /// <summary>Nothing is applied to the state meanwhile.</summary>
+    /// <summary>No entry may be applied to the state during the call.</summary>
     public static async ValueTask LoadAsync(IShardState system, BucketCache bucketCache, CancellationToken token)
     {
         var gone = bucketCache.Names.ToHashSet(StringComparer.Ordinal);

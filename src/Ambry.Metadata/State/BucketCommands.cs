@@ -4,7 +4,7 @@ using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Decides the bucket commands. Stateless.</summary>
+/// <summary>Applies the bucket commands. Stateless.</summary>
 internal static class BucketCommands
 {
     public static ValueTask<CommandOutcome> ApplyAsync(

@@ -6,9 +6,9 @@ using Ambry.Metadata.Commands;
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// Decides the commands that delete buckets. Several processes may be at it at once, each by an attempt of its own: a
-/// shard that has seen an attempt does nothing any more for an older one. So a slow one can neither open what a newer
-/// one closed nor remove a bucket that a newer one left open. Stateless.
+/// Applies the commands that delete buckets. Several processes may run attempts at once. A shard ignores attempts older
+/// than the newest it has seen, so a slow attempt can neither reopen a bucket that a newer one closed nor remove one
+/// that a newer one left open. Stateless.
 /// </summary>
 internal static class DeletionCommands
 {

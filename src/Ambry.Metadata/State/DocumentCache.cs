@@ -3,12 +3,11 @@ using System.Diagnostics.CodeAnalysis;
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// Long settings of buckets that were wanted lately, by their content. Forgets what was not wanted for longest when it
-/// has more bytes than it may. Thread safe, guarded by <c>_gate</c>.
+/// A content-addressed LRU cache of long bucket settings, bounded in bytes. Thread safe, guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class DocumentCache(long bytesMax)
 {
-    /// <summary>What an entry takes beside its text.</summary>
+    /// <summary>The overhead of a cache entry.</summary>
     private const int EntryBytes = 256;
 
     private readonly Lock _gate = new();
@@ -37,7 +36,7 @@ internal sealed class DocumentCache(long bytesMax)
         }
     }
 
-    /// <summary>The text to go on with: the one that is there already, when another reader was quicker.</summary>
+    /// <summary>Returns the text to use: the cached one, if another reader added it first.</summary>
     public byte[] Add(DocumentId id, byte[] text)
     {
         lock (_gate)

@@ -3,7 +3,7 @@ using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Decides the exchange of a version. Stateless.</summary>
+/// <summary>Applies the exchange of a version. Stateless.</summary>
 internal static class ExchangeCommands
 {
     public static async ValueTask<CommandOutcome> ApplyAsync(
@@ -17,7 +17,7 @@ internal static class ExchangeCommands
         var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
         if (command.Entry is { } same && current?.ReferenceId == same.ReferenceId)
         {
-            // The same exchange once more.
+            // A retry of the same exchange.
             return new CommandOutcome(MetadataError.None, current);
         }
 
@@ -64,7 +64,7 @@ internal static class ExchangeCommands
             return MetadataError.PreconditionFailed;
         }
 
-        // The bucket has versions by now, which nothing here may take away or bring to light.
+        // The bucket now has versions, which an exchange must neither remove nor expose.
         if (!current.IsNull
             || await VersionChain.FindNewestOlderAsync(
                 context, command.Bucket, command.Key, current.Version, token) is not null)

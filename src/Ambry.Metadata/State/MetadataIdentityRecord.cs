@@ -4,21 +4,24 @@ using Ambry.Metadata.Codec;
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// The mapping's identity among the settings of the system shard. A mapping that was put back to an earlier state lacks
-/// names that blobs were written for since, with its id on them: so whoever restores one calls <see cref="Forget"/> on
-/// every item of the system shard, and the mapping gets another id before it judges or writes a blob. A folder that was
-/// copied back lacks the ids of the processes that wrote since. No clock has to be right for that. Pure.
+/// The metadata store's identity, stored as a system setting. A store that was rolled back lacks the keys of newer
+/// blobs that carry its id. A restore therefore calls <see cref="Forget"/> on every item of the system shard, and the
+/// store gets a new id before it garbage-collects or writes a blob. A folder that was copied back lacks the ids of the
+/// processes that wrote since. Neither case depends on clocks. Pure.
 /// </summary>
 internal static class MetadataIdentityRecord
 {
     public const string Setting = "mapping/id";
 
-    /// <summary>The setting that is there when names were made out of blobs, or restored from a
-    /// backup without holders. A restore keeps it.</summary>
+    /// <summary>
+    /// The setting that marks a store rebuilt from blobs, or restored from a backup without references. A restore keeps
+    /// it.
+    /// </summary>
     public const string Rebuilt = "mapping/rebuilt";
 
-    /// <summary>Ids that are remembered: one more each time that a process starts. What has a forgotten one is kept for
-    /// good.</summary>
+    /// <summary>
+    /// The most ids retained; each process start adds one. Blobs with an evicted id are kept forever.
+    /// </summary>
     public const int MaxIds = 4096;
 
     private static readonly byte[] Key = StateKeys.Setting(Setting);
@@ -37,8 +40,8 @@ internal static class MetadataIdentityRecord
         return writer.ToArray();
     }
 
-    /// <summary>Null for one that was forgotten.</summary>
-    /// <exception cref="CorruptRecordException">It does not decode.</exception>
+    /// <summary>Returns null for a cleared identity.</summary>
+    /// <exception cref="CorruptRecordException">The value does not decode.</exception>
     public static KnownIds? Decode(ReadOnlySpan<byte> value)
     {
         if (value.IsEmpty)
@@ -50,7 +53,7 @@ internal static class MetadataIdentityRecord
         List<Guid> ids = [reader.Id()];
         var bornAt = reader.Time();
 
-        // The first form had one id and no more.
+        // The first format had a single id.
         for (int more = reader.AtEnd ? 0 : reader.Count(MaxIds); more > 0 && !reader.Failed; more--)
         {
             ids.Add(reader.Id());
@@ -61,7 +64,7 @@ internal static class MetadataIdentityRecord
             : throw new CorruptRecordException("The metadata store's identity does not decode.");
     }
 
-    /// <summary>The same item, but for the identity: that becomes empty, of the version it had.</summary>
+    /// <summary>Clears the identity's value and keeps its version. Returns other items unchanged.</summary>
     public static ShardItem Forget(ShardItem item) => item.Key.Span.SequenceEqual(Key)
         ? item with
         {
@@ -70,7 +73,7 @@ internal static class MetadataIdentityRecord
         : item;
 }
 
-/// <summary>The ids of a mapping as stored, the oldest first.</summary>
+/// <summary>The stored ids of a metadata store, oldest first.</summary>
 internal sealed record KnownIds(DateTimeOffset BornAt, IReadOnlyList<Guid> Ids)
 {
     public KnownIds With(Guid id) => this with { Ids = [.. Ids.TakeLast(MetadataIdentityRecord.MaxIds - 1), id] };

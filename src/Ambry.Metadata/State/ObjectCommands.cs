@@ -3,7 +3,7 @@ using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Decides the object commands. Stateless.</summary>
+/// <summary>Applies the object commands. Stateless.</summary>
 internal static class ObjectCommands
 {
     public static async ValueTask<CommandOutcome> ApplyAsync(
@@ -38,7 +38,7 @@ internal static class ObjectCommands
         var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
         if (current is not null && current.ReferenceId == command.Entry.ReferenceId)
         {
-            // The same commit once more: displacing the version by itself would delete the blob it stands for.
+            // A retry of the same commit. Replacing the version with itself would delete its blob.
             return new CommandOutcome(MetadataError.None, current);
         }
 
@@ -66,7 +66,7 @@ internal static class ObjectCommands
 
         if (command.Marker is not { } seed)
         {
-            // The caller did not know that the bucket has versions by now.
+            // The caller did not know that the bucket is now versioned.
             return new CommandOutcome(MetadataError.Busy);
         }
 
@@ -86,8 +86,10 @@ internal static class ObjectCommands
         return new CommandOutcome(MetadataError.None, marker);
     }
 
-    /// <summary>Whether a bucket without versioning, as the caller saw it, has had some here: then nothing may be
-    /// removed that is not the null version, and nothing older may come to light.</summary>
+    /// <summary>
+    /// Whether the key has a version history although the caller saw an unversioned bucket. If so, only the null
+    /// version may be removed, and no older version may be exposed.
+    /// </summary>
     private static async ValueTask<bool> HasHistoryAsync(
         ApplyContext context, DeleteObjectCommand command, ObjectVersion? current, CancellationToken token) =>
         current is not null

@@ -1,20 +1,20 @@
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// Decides whether an owner may have more, by the buckets in memory and by what this process has under way. It is asked
-/// before a command is made, and the state machine knows nothing of it: all members decide a command alike, whichever
-/// version they are and whatever limits they were given. Several processes at once may go beyond a limit by what each
-/// of them had under way. Thread safe, guarded by <c>_gate</c>.
+/// Enforces owner quotas from the bucket cache and this process's changes in flight. The check runs before a command is
+/// created, outside the state machine, so all replicas apply a command alike whatever their release and limits.
+/// Concurrent processes may exceed a limit by their changes in flight. Thread safe, guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class OwnerShares(BucketCache bucketCache, BucketLimits limits)
 {
     private readonly Lock _gate = new();
 
-    // As many as there are changes of buckets under way in this process.
+    // One item per bucket change in flight in this process.
     private readonly List<OwnerShare> _underWay = [];
 
     /// <summary>
-    /// None when there is room, and then <see cref="End"/> has to be called once the catalogue has the change.
+    /// Returns None if the quota allows the change. The caller must then call <see cref="End"/> once the bucket cache
+    /// has the change.
     /// </summary>
     public MetadataError Begin(OwnerShare share)
     {
@@ -52,9 +52,9 @@ internal sealed class OwnerShares(BucketCache bucketCache, BucketLimits limits)
         }
     }
 
-    /// <summary>Whether the catalogue has a new bucket by now. A document may count twice for a moment.</summary>
+    /// <summary>Whether the bucket cache already has a new bucket. A document may briefly count twice.</summary>
     private bool IsCounted(OwnerShare share) => share.More.Buckets > 0 && bucketCache.Find(share.Bucket) is not null;
 }
 
-/// <summary>What a change of a bucket adds to what its owner has.</summary>
+/// <summary>The usage that a bucket change adds to its owner's totals.</summary>
 internal readonly record struct OwnerShare(string Owner, string Bucket, OwnerTotals More);

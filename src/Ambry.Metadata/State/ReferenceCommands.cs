@@ -3,8 +3,10 @@ using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Decides the holder and reclaim commands. They hold for names of deleted buckets too, for copies outlive
-/// them. Stateless.</summary>
+/// <summary>
+/// Applies the reference and garbage queue commands. They also work for deleted buckets, because copies outlive them.
+/// Stateless.
+/// </summary>
 internal static class ReferenceCommands
 {
     private static readonly byte[] Present = [1];
@@ -59,7 +61,9 @@ internal static class ReferenceCommands
         return CommandOutcome.Done;
     }
 
-    /// <summary>Whether the source is a version of the blob's first name, and the blob has no set yet.</summary>
+    /// <summary>
+    /// Whether the source is a version of the blob's owning key, and the blob has no reference set yet.
+    /// </summary>
     private static async ValueTask<bool> IsSoleReferenceAsync(
         ApplyContext context, AddReferenceCommand command, CancellationToken token)
     {

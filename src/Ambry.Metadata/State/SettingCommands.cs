@@ -6,10 +6,12 @@ using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Decides the commands for settings of the mapping. Stateless.</summary>
+/// <summary>Applies the commands for system settings. Stateless.</summary>
 internal static class SettingCommands
 {
-    /// <summary>Of <see cref="CommandKind.PutSetting"/>: all members have to decide alike, old ones too.</summary>
+    /// <summary>
+    /// The limit for <see cref="CommandKind.PutSetting"/>. Old and new replicas must reach the same outcome.
+    /// </summary>
     private const int FirstMax = 10_000;
 
     public static async ValueTask<CommandOutcome> ApplyAsync(

@@ -4,11 +4,11 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// The state machine of a shard: decides and applies the commands of log entries, in log order, from their bytes and
-/// the state alone. Replay and live traffic come through the same door. One caller at a time.
+/// The state machine of a shard. Applies commands in log order, using only their bytes and the state. Replay and live
+/// traffic share one code path. One caller at a time.
 /// </summary>
-/// <param name="buckets">Told of changed bucket records, and its journal of changed settings, before the outcome is
-/// answered.</param>
+/// <param name="buckets">Receives changed bucket records, and changed settings in its journal, before the outcome is
+/// returned.</param>
 internal sealed class ShardMachine(IShardState state, BucketCache buckets)
 {
     private const int VersionBits = 16;

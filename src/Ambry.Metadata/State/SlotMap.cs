@@ -1,9 +1,8 @@
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// Where a name lives: (bucket, key) hashes to one of 1,024 slots, slots are dealt in equal runs to the shards of the
-/// bucket's width, and the width begins at a shard that differs from bucket to bucket. A pure function of ids and shard
-/// count.
+/// Maps keys to shards. (bucket, key) hashes to one of 1,024 slots, which are split into equal ranges over the bucket's
+/// shards. The first shard differs from bucket to bucket. A pure function of ids and shard count.
 /// </summary>
 internal static class SlotMap
 {
@@ -18,8 +17,7 @@ internal static class SlotMap
     public static IEnumerable<int> ShardsOf(BucketRecord bucket, int shardCount) =>
         Enumerable.Range(0, Width(bucket, shardCount)).Select(i => ShardAt(bucket, i, shardCount));
 
-    /// <summary>The shard of a name in a bucket of a width; of every width there may be when that is not known.
-    /// </summary>
+    /// <summary>The shard of a key for a bucket's shard count, or for every possible count if it is unknown.</summary>
     public static IEnumerable<int> OwningShardsOf(BucketId bucket, ObjectKey key, int? width, int shardCount)
     {
         int slot = SlotOf(bucket, key);

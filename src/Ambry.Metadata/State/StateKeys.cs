@@ -4,10 +4,10 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// The keys of a shard's state: a table, what it is ordered by, and names in an order-preserving, prefix-free form;
-/// drawn in docs/formats.md, "Mapping: keys and values of a shard". Names are cut into groups of eight bytes, each
-/// followed by how many of them are used (9: all, and more follow), because escaping zero bytes would double a name of
-/// zeros and break the limit on keys.
+/// The keys of a shard's state: a table, its sort fields, and object keys in an order-preserving, prefix-free encoding;
+/// see docs/formats.md, "Metadata: keys and values of a shard". An object key is split into groups of eight bytes, each
+/// followed by the count of used bytes (9: all, and more follow). Escaping zero bytes instead would double an all-zero
+/// key and exceed the state key limit.
 /// </summary>
 internal static class StateKeys
 {
@@ -25,7 +25,7 @@ internal static class StateKeys
     public const byte OwningKeyOfTable = 0x32;
     public const byte GarbageTable = 0x40;
 
-    /// <summary>Behind a name in the object table: the current version. Older ones follow it, newest first.</summary>
+    /// <summary>The suffix of the current version in the object table. Older versions follow, newest first.</summary>
     public const byte CurrentVersion = 0x00;
 
     public const byte OlderVersion = 0x01;
@@ -49,7 +49,7 @@ internal static class StateKeys
     /// <summary>The newest attempt to delete a bucket that the shard has seen.</summary>
     public static byte[] Deletion(BucketId bucket) => BucketPrefix(DeletionTable, bucket);
 
-    /// <summary>Begins every key of a bucket in a table.</summary>
+    /// <summary>The prefix of all of a bucket's keys in a table.</summary>
     public static byte[] BucketPrefix(byte table, BucketId bucket)
     {
         byte[] key = new byte[NameOffset];
@@ -69,7 +69,7 @@ internal static class StateKeys
         return state;
     }
 
-    /// <summary>Where the current version would be if it was an older one.</summary>
+    /// <summary>The state key that the current version would have as an older version.</summary>
     public static byte[] OlderOf(ReadOnlySpan<byte> current, ulong version)
     {
         byte[] state = new byte[current.Length + sizeof(ulong)];
@@ -79,19 +79,18 @@ internal static class StateKeys
         return state;
     }
 
-    /// <summary>The current version's key, for a place among the older ones of its name; null for any other place.
-    /// </summary>
+    /// <summary>Maps a position among a key's older versions to its current version's state key; else null.</summary>
     public static byte[]? CurrentOf(ReadOnlySpan<byte> stateKey) =>
         TryFindSuffix(stateKey, out int suffix) && suffix < stateKey.Length && stateKey[suffix] == OlderVersion
             ? [.. stateKey[..suffix], CurrentVersion]
             : null;
 
-    /// <summary>Bounds the older versions of a name.</summary>
+    /// <summary>Bounds the older versions of a key.</summary>
     public static byte[] OlderBegin(BucketId bucket, ObjectKey key) => WithSuffix(bucket, key, OlderVersion);
 
     public static byte[] OlderEnd(BucketId bucket, ObjectKey key) => WithSuffix(bucket, key, OlderVersion + 1);
 
-    /// <summary>Says which older version is the null version.</summary>
+    /// <summary>The pointer to the null version among the older versions.</summary>
     public static byte[] OlderNull(BucketId bucket, ObjectKey key) => Name(OlderNullTable, bucket, key.Span);
 
     public static byte[] Upload(BucketId bucket, ObjectKey key, Guid upload)
@@ -118,8 +117,8 @@ internal static class StateKeys
         return state;
     }
 
-    /// <summary>What a key of a holder says.</summary>
-    /// <exception cref="Ambry.Log.CorruptRecordException">It is no such key.</exception>
+    /// <summary>Decodes the state key of a reference.</summary>
+    /// <exception cref="Ambry.Log.CorruptRecordException">The key is not a reference's.</exception>
     public static ReferenceKey ReadReference(ReadOnlySpan<byte> stateKey) =>
         stateKey.Length == 1 + BlobId.EncodedLength + 16 && BlobId.TryRead(stateKey[1..^16], out var blob)
             ? new ReferenceKey(blob, new Guid(stateKey[^16..], bigEndian: true))
@@ -127,7 +126,7 @@ internal static class StateKeys
 
     public static byte[] ReferencePrefix(BlobId blob) => ReferenceId(blob, Guid.Empty)[..^16];
 
-    /// <summary>A holder set by its home.</summary>
+    /// <summary>Indexes a reference set by its owning key.</summary>
     public static byte[] OwningKey(BucketId bucket, ObjectKey key, BlobId blob)
     {
         byte[] state = Name(OwningKeyTable, bucket, key.Span, suffix: BlobId.EncodedLength);
@@ -135,7 +134,7 @@ internal static class StateKeys
         return state;
     }
 
-    /// <summary>Says where the home of a holder set is.</summary>
+    /// <summary>The pointer from a reference set to its owning key.</summary>
     public static byte[] OwningKeyOf(BlobId blob)
     {
         byte[] state = new byte[1 + BlobId.EncodedLength];
@@ -162,9 +161,8 @@ internal static class StateKeys
         BinaryPrimitives.ReadUInt64BigEndian(stateKey[1..]);
 
     /// <summary>
-    /// The key of a name without suffix. It sorts before all keys of this name and behind those of all smaller names,
-    /// so it bounds scans;
-    /// <paramref name="name"/> may be empty.
+    /// The state key of an object key, without suffix. It sorts before all rows of this object key and after those of
+    /// smaller ones, so it bounds scans. <paramref name="name"/> may be empty.
     /// </summary>
     public static byte[] Name(byte table, BucketId bucket, ReadOnlySpan<byte> name, int suffix = 0)
     {
@@ -183,7 +181,7 @@ internal static class StateKeys
         return state;
     }
 
-    /// <summary>Takes the name out of a key; false when the key is not of that form.</summary>
+    /// <summary>Extracts the object key from a state key; false if the state key has another form.</summary>
     public static bool TryReadName(ReadOnlySpan<byte> stateKey, out byte[] name, out int suffixOffset)
     {
         name = [];
@@ -203,7 +201,7 @@ internal static class StateKeys
         return true;
     }
 
-    /// <summary>Where the name ends in a key; false when the key is not of that form.</summary>
+    /// <summary>Finds the end of the object key in a state key; false if the state key has another form.</summary>
     public static bool TryFindSuffix(ReadOnlySpan<byte> stateKey, out int suffixOffset)
     {
         suffixOffset = NameOffset;
@@ -221,7 +219,7 @@ internal static class StateKeys
         return true;
     }
 
-    /// <summary>The smallest bytes behind everything that begins with a prefix; null when there are none.</summary>
+    /// <summary>The smallest byte string above all that begin with a prefix; null if there is none.</summary>
     public static byte[]? Successor(ReadOnlySpan<byte> prefix)
     {
         int last = prefix.LastIndexOfAnyExcept((byte)0xFF);

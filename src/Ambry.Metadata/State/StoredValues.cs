@@ -5,13 +5,13 @@ using Ambry.Metadata.Shards;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Decodes values of the state; what does not decode is corrupt, for its checksums held.</summary>
+/// <summary>Decodes state values. Their checksums have passed, so a value that does not decode is corrupt.</summary>
 internal static class StoredValues
 {
     public static ObjectVersion Entry(ReadOnlyMemory<byte> bytes) =>
         VersionCodec.TryDecodeInPlace(bytes, out var entry) ? entry : throw Corrupt("version of an object");
 
-    /// <summary>The number of a version, without the rest of it.</summary>
+    /// <summary>Decodes only the version number.</summary>
     public static ulong Version(ReadOnlyMemory<byte> bytes) =>
         VersionCodec.TryReadVersion(bytes.Span, out ulong version) ? version : throw Corrupt("version of an object");
 

@@ -4,13 +4,12 @@ namespace Ambry.Metadata.State;
 /// <param name="Version">0 when it was removed.</param>
 internal readonly record struct SettingChange(string Name, ulong Version);
 
-/// <summary>What changed in the system shard behind a position.</summary>
-/// <param name="Position">Where to go on from.</param>
+/// <summary>The changes to the system shard after a position.</summary>
+/// <param name="Position">The position to resume from.</param>
 /// <param name="IsComplete">False when the journal does not reach back that far: everything has to be read again, and
 /// the lists are empty.</param>
-/// <param name="Buckets">
-/// The newest state of each changed bucket by name, without its documents; null for a removed one.
-/// </param>
+/// <param name="Buckets"> The newest state of each changed bucket by name, without its documents; null for a removed
+/// one.</param>
 internal sealed record SystemChangePage(
     ulong Position, bool IsComplete, IReadOnlyList<BucketChange> Buckets, IReadOnlyList<SettingChange> Settings)
 {
@@ -18,13 +17,13 @@ internal sealed record SystemChangePage(
 }
 
 /// <summary>
-/// The newest changes of buckets and settings, kept in memory for those who watch. A position is the log index of a
-/// system shard's entry; positions rise. Bounded: older changes are forgotten, and who asks for them is told to read
-/// everything again. Written by the system shard's apply; read and awaited from any thread.
+/// An in-memory journal of recent bucket and setting changes, for watchers. A position is a log index of the system
+/// shard; positions increase. Bounded: a watcher that needs evicted changes must reread everything. The system shard's
+/// apply writes it; any thread may read or wait.
 /// </summary>
 internal sealed class SystemChanges
 {
-    /// <summary>Names that are remembered.</summary>
+    /// <summary>The most changed names retained.</summary>
     public const int MaxChanges = 4096;
 
     private readonly Lock _gate = new();
@@ -34,7 +33,7 @@ internal sealed class SystemChanges
     private ulong _floor;
     private bool _isStarted;
 
-    /// <summary>Of the newest change, or where the journal was started.</summary>
+    /// <summary>The position of the newest change, or of the journal's start.</summary>
     public ulong Position
     {
         get
@@ -47,8 +46,8 @@ internal sealed class SystemChanges
     }
 
     /// <summary>
-    /// Forgets everything and goes on from a position: the state was opened, or another one was put in its place.
-    /// Whoever waits is told to read everything again.
+    /// Clears the journal and restarts it at a position, after the state was opened or replaced. Waiters must reread
+    /// everything.
     /// </summary>
     public void Restart(ulong position)
     {
@@ -78,7 +77,7 @@ internal sealed class SystemChanges
         {
             if (!_isStarted)
             {
-                // What came before this entry is not known.
+                // Changes before this entry are unknown.
                 _floor = position;
                 _isStarted = true;
             }
@@ -106,7 +105,7 @@ internal sealed class SystemChanges
         signal.TrySetResult();
     }
 
-    /// <summary>What changed behind <paramref name="since"/>; empty when nothing did.</summary>
+    /// <summary>Returns the changes after <paramref name="since"/>, if any.</summary>
     public SystemChangePage Read(ulong since)
     {
         lock (_gate)
@@ -115,7 +114,7 @@ internal sealed class SystemChanges
         }
     }
 
-    /// <summary>As <see cref="Read"/>, once there is something to tell.</summary>
+    /// <summary>Like <see cref="Read"/>, but waits for a change.</summary>
     public async ValueTask<SystemChangePage> WaitAsync(ulong since, CancellationToken token)
     {
         while (true)

@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Decides the upload commands. Stateless.</summary>
+/// <summary>Applies the upload commands. Stateless.</summary>
 internal static class UploadCommands
 {
     public static async ValueTask<CommandOutcome> ApplyAsync(
@@ -131,7 +131,7 @@ internal static class UploadCommands
             : MetadataError.None;
     }
 
-    /// <summary>There are 10,000 at most, for numbers end there.</summary>
+    /// <summary>Part numbers bound the result to 10,000 parts.</summary>
     private static async ValueTask<List<PartRecord>> ReadPartsAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, Guid upload, CancellationToken token)
     {

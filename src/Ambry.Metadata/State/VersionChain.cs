@@ -4,9 +4,9 @@ using Ambry.Metadata.Codec;
 namespace Ambry.Metadata.State;
 
 /// <summary>
-/// The versions of one name. The current one is the newest; a name that has any version has a current one; at most one
-/// is the null version, and when that is not the current one a pointer says which. A version lives at one key at a
-/// time and moves only between current and older. Stateless.
+/// The versions of one key. A key with any version has a current one, which is the newest. At most one is the null
+/// version; a pointer identifies it when it is not current. A version is stored under one state key at a time and moves
+/// only between current and older. Stateless.
 /// </summary>
 internal static class VersionChain
 {
@@ -33,8 +33,8 @@ internal static class VersionChain
     }
 
     /// <summary>
-    /// Makes a version the current one. Enabled keeps every other version; else the new one is the null version, and
-    /// the one before it lets go of its blob.
+    /// Makes a version current. With versioning enabled, all other versions stay. Otherwise the new one is the null
+    /// version, and the previous null version releases its blob.
     /// </summary>
     public static async ValueTask<ObjectVersion> InstallAsync(
         ApplyContext context,
@@ -62,7 +62,7 @@ internal static class VersionChain
         return installed;
     }
 
-    /// <summary>Takes a version out, and makes the next newest current when it was that.</summary>
+    /// <summary>Removes a version. If it was current, the next newest becomes current.</summary>
     public static async ValueTask RemoveAsync(
         ApplyContext context,
         BucketId bucket,
@@ -88,7 +88,7 @@ internal static class VersionChain
         await context.ReleaseAsync(entry, token);
     }
 
-    /// <summary>Writes a version again where it is.</summary>
+    /// <summary>Rewrites a version in place.</summary>
     public static void Update(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion entry, bool isCurrent)
     {
         byte[] at = isCurrent
@@ -97,8 +97,8 @@ internal static class VersionChain
         context.Writes.Set(at, VersionCodec.Encode(entry));
     }
 
-    /// <param name="current">The number of the current version: all others are below it. Where those were that are
-    /// deleted by now, newest first, nobody looks.</param>
+    /// <param name="current">The current version's number, which exceeds all others. The scan starts there and so skips
+    /// the range of newer, deleted versions.</param>
     public static async ValueTask<ObjectVersion?> FindNewestOlderAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, ulong current, CancellationToken token)
     {
