@@ -10,8 +10,9 @@ namespace Ambry.Metadata.Storage;
 /// <summary>Opens the state of one shard in a folder, given the log that is replayed into it.</summary>
 internal delegate ValueTask<IShardState> ShardStateOpener(string folder, ReplayLog log);
 
-/// <summary>What a local mapping is made of, opened in order and closed in reverse; half opened, it closes what there
-/// is.</summary>
+/// <summary>
+/// The components of a local metadata store, opened in order and closed in reverse, also after a partial opening.
+/// </summary>
 internal sealed class LocalMetadataParts : IAsyncDisposable
 {
     private IDisposable? _lock;
@@ -78,7 +79,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
     }
 
     /// <summary>
-    /// A log that ends before what a shard has folded would give an index twice: it was lost, exchanged or rolled back.
+    /// A log that ends before a shard's flushed index would reuse indexes. It was lost, swapped or rolled back.
     /// </summary>
     private void RequireLogReaches(NodeLog log, string folder)
     {
@@ -105,12 +106,12 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
 
     private static async Task<IShardState> OpenStateAsync(int shard, Func<int, ValueTask<IShardState>> open)
     {
-        // Beside the others, where there is more than one thread.
+        // Run in parallel with the other shards, if there is more than one thread.
         await Task.Yield();
         return await open(shard);
     }
 
-    /// <summary>All at once: a crash may have left each of them a redo file to copy.</summary>
+    /// <summary>Opens all shards concurrently: after a crash each may have a double-write journal to apply.</summary>
     private async Task OpenStatesAsync(
         int count, Func<int, ValueTask<IShardState>> open, MetadataOptions options, ILogger logger)
     {
@@ -121,7 +122,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
         }
         finally
         {
-            // What did open is closed with the rest.
+            // Keep the states that did open, so that they are closed with the rest.
             for (int i = 0; i < count; i++)
             {
                 if (opening[i].IsCompletedSuccessfully)

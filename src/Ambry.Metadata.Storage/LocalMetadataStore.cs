@@ -8,12 +8,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Storage;
 
 /// <summary>
-/// The mapping of a process that is its only member: all shards in one folder, on one node log. A change is answered
-/// after its log entry is durable and applied; opening replays what the shards had not folded. Thread safe.
+/// The single-process metadata store: all shards in one folder, on one node log. A change is acknowledged once its log
+/// entry is durable and applied. Opening replays the unflushed entries. Thread safe.
 /// </summary>
 public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
 {
-    /// <summary>A fold replaces a leaf, the next one drops those that a backup held until then.</summary>
+    /// <summary>One flush replaces a leaf; the next deletes the leaves that a backup had pinned.</summary>
     private const int FlushesToForget = 2;
 
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(50);
@@ -41,7 +41,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         _timer = new PeriodicTimer(options.MaintenancePeriod, time);
     }
 
-    /// <summary>Whether this opening made it: nothing was ever written to it before.</summary>
+    /// <summary>Whether this opening created the store.</summary>
     public bool WasEmpty { get; }
 
     internal IReadOnlyList<Shard> Shards => _parts.Shards;
@@ -49,12 +49,10 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
     internal NodeLog NodeLog => _parts.NodeLog;
 
     /// <summary>
-    /// Opens the mapping in a folder, or creates it there: replays the log into the shards and ends interrupted bucket
-    /// deletions.
+    /// Opens or creates the store in a folder, replays the log and finishes interrupted bucket deletions.
     /// </summary>
     /// <exception cref="IOException">The disk failed, or another process has the folder.</exception>
-    /// <exception cref="CorruptRecordException">What is stored is damaged beyond what the log can make
-    /// good.</exception>
+    /// <exception cref="CorruptRecordException">The data is damaged and the log cannot repair it.</exception>
     public static ValueTask<LocalMetadataStore> OpenAsync(
         IDisk disk,
         string folder,
@@ -106,7 +104,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         }
     }
 
-    /// <summary>Answers what is queued, folds the shards, and closes the log.</summary>
+    /// <summary>Completes the queued commands, flushes the shards and closes the log.</summary>
     public override async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -131,10 +129,10 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
     }
 
     /// <summary>
-    /// Removes from the files what the mapping does not hold any more: replaced and deleted values in the log, in
-    /// leaves and in redo files. Takes a few folds; clients go on.
+    /// Erases replaced and deleted values from the log, the leaves and the double-write journals. Takes a few flushes
+    /// and does not block clients.
     /// </summary>
-    /// <exception cref="IOException">The disk has no room, or a shard has failed; some of it may be left.</exception>
+    /// <exception cref="IOException">The disk is full or a shard has failed. Some values may remain.</exception>
     public async ValueTask ForgetAsync(CancellationToken token)
     {
         await NodeLog.SealTailAsync(token);
@@ -153,7 +151,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         await _maintenance.RunOnceAsync(token);
     }
 
-    /// <summary>One round of what the loop does.</summary>
+    /// <summary>Runs one iteration of the maintenance loop.</summary>
     internal async ValueTask RunMaintenanceOnceAsync(CancellationToken token)
     {
         await EndDeletionsAsync();

@@ -3,12 +3,14 @@ using Ambry.Metadata.Shards;
 namespace Ambry.Metadata.Storage;
 
 /// <summary>
-/// Gives back the part of the node log that every shard has folded. A shard that nobody writes to would hold on to the
-/// log for ever, so it is nudged along. Run by one loop.
+/// Frees the part of the node log that every shard has flushed. An idle shard would pin the log forever, so it gets
+/// no-op entries. Run by one loop.
 /// </summary>
 internal sealed class LogMaintenance(NodeLog log, IReadOnlyList<Shard> shards)
 {
-    /// <summary>Entries a quiet shard may trail behind: nudging costs one entry a shard in as many.</summary>
+    /// <summary>
+    /// How many entries an idle shard may lag. Each idle shard costs one no-op per this many entries.
+    /// </summary>
     private const int MaxTrail = 1024;
 
     public async ValueTask RunOnceAsync(CancellationToken token)

@@ -7,8 +7,8 @@ using Ambry.Metadata.Storage.Snapshots;
 namespace Ambry.Metadata.Storage;
 
 /// <summary>
-/// What is fixed when a mapping's folder is created: the number of shards, by which keys were placed. One small file,
-/// written under another name and renamed; docs/formats.md, "Mapping: node log entry".
+/// Stores the shard count, which determines key placement and is fixed when the folder is created. One small file,
+/// written under a temporary name and renamed; docs/formats.md, "Metadata: node log entry".
 /// </summary>
 internal static class MetadataManifest
 {
@@ -72,7 +72,7 @@ internal static class MetadataManifest
         {
             file.Truncate(0);
             await file.WriteAsync(0, [bytes], token);
-            // The content before the name: a manifest that exists is whole.
+            // Sync before the rename, so that an existing manifest is always complete.
             await file.SyncAsync(token);
         }
 

@@ -8,24 +8,24 @@ namespace Ambry.Metadata.Storage;
 /// <summary>How a backup is restored. Immutable.</summary>
 public sealed record MetadataRestoreOptions
 {
-    /// <summary>The number of shards it has to have; null takes any. It cannot be changed on the way: keys were placed
-    /// by it.</summary>
+    /// <summary>
+    /// The required shard count; null accepts any. A restore cannot change it, because it determines key placement.
+    /// </summary>
     public int? ShardCount { get; init; }
 
     /// <summary>Bytes of one segment of the node log.</summary>
     public int LogSegmentBytes { get; init; } = new MetadataOptions().LogSegmentBytes;
 
-    /// <summary>Told of each setting, before it is of any use. What it throws ends the restore.</summary>
+    /// <summary>Called for each setting before it can be used. An exception aborts the restore.</summary>
     public Action<Setting>? CheckSetting { get; init; }
 }
 
-/// <summary>What was restored.</summary>
-/// <param name="Name">What the mapping was called; null when it was not said.</param>
-/// <param name="Items">Of the backup.</param>
-/// <param name="NewestIndex">Versions go on rising behind it.</param>
-/// <param name="DeletionsDropped">Blobs that were to be deleted, and are left to the search for orphans.</param>
-/// <param name="ReferencesAdded">Those who came to share a blob during the backup, and whom its holder set
-/// lacked.</param>
+/// <summary>The result of a restore.</summary>
+/// <param name="Name">The metadata store's name; null if none was given.</param>
+/// <param name="Items">The number of items in the backup.</param>
+/// <param name="NewestIndex">New versions continue above this index.</param>
+/// <param name="DeletionsDropped">Queued blob deletions that were left to the garbage scan.</param>
+/// <param name="ReferencesAdded">References created during the backup that their reference sets lacked.</param>
 public sealed record RestoreSummary(
     DateTimeOffset CreatedAt,
     string? Name,
@@ -37,14 +37,14 @@ public sealed record RestoreSummary(
     long ReferencesAdded);
 
 /// <summary>
-/// Makes the folder of a mapping out of a backup, while nothing serves it. One member starts from the folder, alone or
-/// as the first of several; others are added to it, with empty folders. Until everything is checked and durable a mark
-/// in the folder keeps it from being opened.
+/// Restores a backup into a metadata folder, offline. One replica starts from the folder, alone or as the first of
+/// several; the others join with empty folders. A marker prevents opening the folder until everything is verified and
+/// durable.
 /// </summary>
 public static class MetadataRestore
 {
-    /// <exception cref="MetadataRestoreException">The folder is in use, the backup is damaged, cut off, or has another
-    /// number of shards.</exception>
+    /// <exception cref="MetadataRestoreException">The folder is in use, or the backup is damaged, is truncated or has
+    /// another shard count.</exception>
     /// <exception cref="IOException">The disk or the stream failed.</exception>
     public static async ValueTask<RestoreSummary> ToFolderAsync(
         IDisk disk,

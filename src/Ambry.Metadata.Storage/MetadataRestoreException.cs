@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Storage;
 
-/// <summary>A backup is not restored: its message says why, and nothing of it is left.</summary>
+/// <summary>A restore failed and left nothing behind. The message gives the reason.</summary>
 public sealed class MetadataRestoreException : IOException
 {
     public MetadataRestoreException(string message)

@@ -10,7 +10,7 @@ internal readonly record struct NodeLogEntry(int Shard, long Index, ReadOnlyMemo
 
 /// <summary>
 /// The log that all shards of a node share, so that one sync serves them all. An entry's index is its LSN. A segment is
-/// given back when no shard needs it. Thread safe; layout: docs/formats.md, "Mapping: node log entry".
+/// freed when no shard needs it. Thread safe; layout: docs/formats.md, "Metadata: node log entry".
 /// </summary>
 internal sealed class NodeLog(IAppendLog log, int shardCount)
 {
@@ -29,15 +29,15 @@ internal sealed class NodeLog(IAppendLog log, int shardCount)
     /// <exception cref="IOException">The log has failed.</exception>
     public ValueTask SyncAsync(CancellationToken token) => log.SyncAsync(token);
 
-    /// <summary>Has what follows begin a new segment, so that the one until now can go as a whole.</summary>
-    /// <exception cref="LogFullException">There is no room for one; the log goes on as before.</exception>
+    /// <summary>Starts a new segment, so that the current one can be freed as a whole.</summary>
+    /// <exception cref="LogFullException">There is no room for a segment. The log is unchanged.</exception>
     public ValueTask SealTailAsync(CancellationToken token) => log.SealTailAsync(token);
 
     /// <summary>
-    /// Refuses a log that groups of several members have written to: opened by one alone it would fork from what they
-    /// agreed on. What groups wrote is always behind what a single member wrote, so the newest record tells.
+    /// Refuses a log that Raft groups have written to, because a single process would diverge from the replicated
+    /// history. Raft records always follow single-process records, so checking the newest record suffices.
     /// </summary>
-    /// <exception cref="IOException">The log is a group member's.</exception>
+    /// <exception cref="IOException">The log belongs to a Raft member.</exception>
     public async ValueTask RequireSingleMemberAsync(string folder, CancellationToken token)
     {
         if (log.DurableLsn < log.FirstLsn)
@@ -107,8 +107,9 @@ internal sealed class NodeLog(IAppendLog log, int shardCount)
         return needed > log.FirstLsn ? log.TruncateBelowAsync(needed, token) : ValueTask.CompletedTask;
     }
 
-    /// <summary>One shard's view. There is one member: it always leads, and what is appended is applied before it is
-    /// answered.</summary>
+    /// <summary>
+    /// One shard's view of the log. The only replica always leads, and applies each entry before acknowledging it.
+    /// </summary>
     private sealed class ShardLog(NodeLog node, int shard) : IShardLog
     {
         private readonly byte[] _header = WriteHeader(shard);

@@ -5,25 +5,24 @@ using Ambry.Metadata.Shards;
 namespace Ambry.Metadata.Storage;
 
 /// <summary>
-/// Replays the node log into the shards of a mapping that opens: one reader of the log, one worker a shard, so that
-/// shards wait for their leaves beside each other. Each shard meets its entries in log order; between shards there is
-/// none to keep. Used once.
+/// Replays the node log into the shards on opening. One reader feeds a worker per shard, so shards fetch leaves in
+/// parallel. Each shard gets its entries in log order; no order is needed across shards. Used once.
 /// </summary>
 internal sealed class ShardReplay(NodeLog log, IReadOnlyList<Shard> shards)
 {
-    /// <summary>Entries read ahead a shard; an entry is at most 2 MB, usually some KB.</summary>
+    /// <summary>Entries read ahead per shard; an entry is at most 2 MB, usually a few KB.</summary>
     private const int EntriesAhead = 16;
 
     private long _replayed;
 
-    /// <returns>How many entries there were.</returns>
-    /// <exception cref="CorruptRecordException">An entry does not decode, and its shard is whole.</exception>
+    /// <returns>The number of entries.</returns>
+    /// <exception cref="CorruptRecordException">An entry of an undamaged shard does not decode.</exception>
     public async Task<long> RunAsync(long from, CancellationToken token)
     {
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(token);
         var queues = shards.Select(_ => Channel.CreateBounded<ShardLogEntry>(EntriesAhead)).ToArray();
         var workers = shards.Select((shard, i) => WorkAsync(shard, queues[i].Reader, failed)).ToArray();
-        // The workers end before this does, also after a fault: whoever opens the mapping closes the shards next.
+        // Wait for the workers even after a fault, because the caller closes the shards next.
         await Task.WhenAll([ReadAsync(from, queues, failed), .. workers]);
         return _replayed;
     }
@@ -36,7 +35,7 @@ internal sealed class ShardReplay(NodeLog log, IReadOnlyList<Shard> shards)
             {
                 if (entry.Index > shards[entry.Shard].State.FlushedIndex)
                 {
-                    // The log's memory is its own again at the next step.
+                    // The log reuses the entry's memory at the next step.
                     await queues[entry.Shard].Writer.WriteAsync(
                         new ShardLogEntry(entry.Index, entry.Batch.ToArray()), failed.Token);
                 }
@@ -50,7 +49,7 @@ internal sealed class ShardReplay(NodeLog log, IReadOnlyList<Shard> shards)
 
     private async Task WorkAsync(Shard shard, ChannelReader<ShardLogEntry> queue, CancellationTokenSource failed)
     {
-        // Beside the others, where there is more than one thread.
+        // Run in parallel with the other shards, if there is more than one thread.
         await Task.Yield();
         try
         {
@@ -78,7 +77,7 @@ internal sealed class ShardReplay(NodeLog log, IReadOnlyList<Shard> shards)
         }
         catch (CorruptRecordException damage) when (shard.State.IsDamaged)
         {
-            // The entry turns on what is lost. This shard stays shut, the others are not to suffer for it.
+            // The entry depends on lost data. This shard stays closed; the others continue.
             shard.Abandon(damage);
         }
     }

@@ -1,9 +1,8 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The directory being changed within one fold transaction: pages are copied when first touched, and only those
-/// whose leaves or bounds changed are written. Nothing is seen by readers until the transaction has committed.
-/// Engine's thread only.
+/// Edits the directory within one flush transaction. Pages are copied on first change, and only those whose leaves or
+/// bounds changed are written. Readers see nothing until the transaction commits. Engine thread only.
 /// </summary>
 internal sealed class DirectoryEditor(LeafDirectory directory, LeafStore store)
 {
@@ -14,8 +13,8 @@ internal sealed class DirectoryEditor(LeafDirectory directory, LeafStore store)
 
     public LeafPlace Find(ReadOnlySpan<byte> key)
     {
-        // The page's first leaves may have been joined to the page before it, and what they were joined to may have
-        // been split since. The very first leaf is never joined.
+        // The page's first leaves may have been merged into the previous page, and the merged leaf may have been split
+        // since. The very first leaf is never merged away.
         for (var page = directory.Find(key).Page; ; page--)
         {
             if (DirectoryPage.Find(Leaves(page), key) is var slot and >= 0)
@@ -43,7 +42,7 @@ internal sealed class DirectoryEditor(LeafDirectory directory, LeafStore store)
         return null;
     }
 
-    /// <summary>The first key that is not this leaf's any more; null for the last leaf.</summary>
+    /// <summary>The leaf's exclusive upper bound; null for the last leaf.</summary>
     public ReadOnlyMemory<byte>? UpperBound(LeafPlace place)
     {
         if (place.Slot + 1 < Leaves(place.Page).Count)
@@ -62,7 +61,7 @@ internal sealed class DirectoryEditor(LeafDirectory directory, LeafStore store)
         return null;
     }
 
-    /// <summary>Puts leaves (none, to remove it) in the place of one.</summary>
+    /// <summary>Replaces one leaf with zero or more leaves.</summary>
     public void Replace(LeafPlace place, IReadOnlyList<LeafRef> leaves)
     {
         var page = _edited[place.Page] ??= [.. directory.Pages[place.Page].Leaves];

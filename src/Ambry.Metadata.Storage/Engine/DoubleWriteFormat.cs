@@ -5,11 +5,11 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>One staged page: where it belongs and what it must check to.</summary>
+/// <summary>The page number and checksum of a staged page.</summary>
 internal readonly record struct JournalSlot(long Page, uint Checksum);
 
 /// <summary>
-/// The bytes of a redo file: header, slots, table. Drawn in docs/formats.md, "Mapping: leaf document".
+/// The layout of the double-write journal: header, slots, table. See docs/formats.md, "Metadata: leaf document".
 /// </summary>
 internal static class DoubleWriteFormat
 {
@@ -23,7 +23,7 @@ internal static class DoubleWriteFormat
     public static long SlotOffset(int slot) => (slot + 1L) * PageBytes;
 
     /// <summary>
-    /// Makes the table durable with the slots; returns the header that vouches for both. Takes the header's room too.
+    /// Makes the table and slots durable, reserves space for the header, and returns the header that covers both.
     /// </summary>
     public static async ValueTask<byte[]> WriteTableAsync(
         IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
@@ -35,7 +35,7 @@ internal static class DoubleWriteFormat
         return Header(slots.Count, table);
     }
 
-    /// <summary>Writes the header; the redo file counts from here on.</summary>
+    /// <summary>Writes the header. This is the journal's commit point.</summary>
     public static async ValueTask SealAsync(IDiskFile journal, byte[] header, CancellationToken token)
     {
         await journal.WriteAsync(0, [header], token).ConfigureAwait(false);
@@ -43,8 +43,8 @@ internal static class DoubleWriteFormat
     }
 
     /// <summary>
-    /// Writes a sealed redo file over itself and syncs it, so that what could be read is durable: a sync that fails
-    /// may leave pages that are readable, count as written and are not on the disk.
+    /// Rewrites a sealed journal in place and syncs it. A failed sync can leave pages that are readable and marked
+    /// clean but not on disk.
     /// </summary>
     public static async ValueTask RewriteAsync(IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
     {
@@ -72,8 +72,8 @@ internal static class DoubleWriteFormat
         await journal.SyncAsync(token).ConfigureAwait(false);
     }
 
-    /// <summary>The slots of a sealed redo file, every one verified; null when there is no whole header.</summary>
-    /// <exception cref="CorruptRecordException">There is a header and what it vouches for is damaged.</exception>
+    /// <summary>Returns the verified slots of a sealed journal; null if it has no complete header.</summary>
+    /// <exception cref="CorruptRecordException">The header exists, but the data it covers is damaged.</exception>
     public static async ValueTask<List<JournalSlot>?> ReadSealedAsync(IDiskFile journal, CancellationToken token)
     {
         var header = new byte[HeaderBytes];
@@ -111,7 +111,7 @@ internal static class DoubleWriteFormat
         }
     }
 
-    /// <summary>Of a page at its place, so that a right page in a wrong place is found out too.</summary>
+    /// <summary>Covers the page number as well as the content, to detect misplaced pages.</summary>
     public static uint ChecksumOf(long page, ReadOnlySpan<byte> content)
     {
         Span<byte> number = stackalloc byte[sizeof(long)];

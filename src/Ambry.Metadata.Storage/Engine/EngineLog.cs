@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>What a shard's engine tells: event ids 5000 to 5499.</summary>
+/// <summary>Log messages of the shard engine: event ids 5000 to 5499.</summary>
 internal static partial class EngineLog
 {
     [LoggerMessage(5000, LogLevel.Information, "Shard {Shard}: opened at index {Index} with {Leaves} leaves.")]

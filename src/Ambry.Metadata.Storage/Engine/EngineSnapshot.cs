@@ -3,8 +3,8 @@ using Ambry.Metadata.Storage.Snapshots;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// A shard as one fold left it. Reading goes leaf by leaf, each a job of its own on the engine's thread, so it never
-/// holds up the shard for longer than a fetch does. One reader at a time; releasing is idempotent.
+/// A shard as of one flush. Each leaf is read in a separate job on the engine thread, so a snapshot never blocks the
+/// shard for longer than one fetch. One reader at a time; releasing is idempotent.
 /// </summary>
 internal sealed class EngineSnapshot(EngineSnapshots source, LeafDirectory directory, long index) : IShardSnapshot
 {
@@ -45,7 +45,7 @@ internal sealed class EngineSnapshot(EngineSnapshots source, LeafDirectory direc
         }
     }
 
-    /// <summary>Where to go on; the empty key is before all others.</summary>
+    /// <summary>The index at which to resume. The empty key sorts before all others.</summary>
     private static int FirstBehind(SortedBlock run, ReadOnlyMemory<byte> after)
     {
         if (after.IsEmpty)

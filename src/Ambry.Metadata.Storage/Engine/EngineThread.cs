@@ -1,14 +1,13 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The one thread that may call LiteDB for a shard. It runs posted jobs, first come first served, and between them
-/// steps of background work; under a stream of jobs a step still gets its turn. Jobs come from any thread, bounded:
-/// the next caller waits for a place.
+/// The only thread that may call LiteDB for a shard. It runs posted jobs in FIFO order, interleaved with background
+/// steps, which jobs cannot starve. Any thread may post; callers wait when the queue is full.
 /// </summary>
 internal sealed class EngineThread
 {
     /// <summary>
-    /// Reads served before waiting background work gets a step, so that readers cannot starve folding.
+    /// Reads served before waiting background work gets a step, so that readers cannot starve flushes.
     /// </summary>
     private const int JobsPerStep = 32;
 
@@ -22,8 +21,8 @@ internal sealed class EngineThread
     private bool _stopping;
 
     /// <param name="name">For a debugger's thread list.</param>
-    /// <param name="queueMax">Jobs waiting at once.</param>
-    /// <param name="step">Does a little background work and says whether there is more; does not throw.</param>
+    /// <param name="queueMax">The most queued jobs.</param>
+    /// <param name="step">Does a little background work and returns whether there is more; does not throw.</param>
     public EngineThread(string name, int queueMax, Func<bool> step)
     {
         _step = step;
@@ -32,7 +31,7 @@ internal sealed class EngineThread
         _thread.Start();
     }
 
-    /// <summary>Runs a job on the thread and answers with its result or its exception.</summary>
+    /// <summary>Runs a job on the thread and returns its result or its exception.</summary>
     /// <exception cref="ObjectDisposedException">The thread has been stopped.</exception>
     public async Task<T> RunAsync<T>(Func<T> work, CancellationToken token)
     {
@@ -53,7 +52,7 @@ internal sealed class EngineThread
         return await job.Completion.WaitAsync(token).ConfigureAwait(false);
     }
 
-    /// <summary>Says that there is background work.</summary>
+    /// <summary>Signals that there is background work.</summary>
     public void SignalStep()
     {
         lock (_gate)
@@ -145,7 +144,7 @@ internal sealed class EngineThread
             }
             catch (Exception fault)
             {
-                // The top of the thread's loop: the fault is the caller's to see, and ShardEngine has logged it.
+                // The top of the thread's loop. The fault goes to the caller; ShardEngine has logged it.
                 _done.SetException(fault);
             }
         }

@@ -1,9 +1,9 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The first and the last key of one version of one leaf, and the two places between where neighbours have the least in
-/// common; kept while the leaf itself may be forgotten. A listing that steps from folder to folder asks for the first
-/// key behind each folder, which is such a place; this spares that question LiteDB. About 400 bytes. Immutable.
+/// The first and last key of one leaf version, and the two positions where neighbouring keys share the shortest prefix.
+/// Kept after the leaf is evicted. A delimited listing seeks the first key after each folder, which is such a position,
+/// so the seek avoids LiteDB. About 400 bytes. Immutable.
 /// </summary>
 internal sealed class FenceKeys
 {
@@ -24,8 +24,8 @@ internal sealed class FenceKeys
     public static FenceKeys Of(List<ShardItem> items) => Of(items.Count, i => items[i]);
 
     /// <summary>
-    /// The first item of the leaf at or above a key, its value cut short; null when there is none. False when that is
-    /// not known.
+    /// Finds the leaf's first item at or above a key, with a truncated value, or null. Returns false if the fence keys
+    /// cannot determine it.
     /// </summary>
     public bool TryFind(ReadOnlySpan<byte> key, out ShardItem? item)
     {
@@ -79,7 +79,7 @@ internal sealed class FenceKeys
         return new FenceKeys(bytes, ends);
     }
 
-    /// <summary>The two entries that have the least in common with the one before them.</summary>
+    /// <summary>The two entries that share the shortest prefix with their predecessor.</summary>
     private static IEnumerable<int> Widest(int count, Func<int, ShardItem> at)
     {
         (int Place, int Shared) widest = (0, int.MaxValue);

@@ -2,22 +2,21 @@ using System.Runtime.InteropServices;
 
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>What one fold transaction changed, to be shown to readers at once after it.</summary>
+/// <summary>The changes of one flush transaction, published to readers together after it.</summary>
 internal sealed record FlushStep(LeafDirectory Directory, List<LeafRef> Replaced, List<NewLeaf> Written);
 
 /// <summary>A leaf as written. <paramref name="Replaces"/> is null for the later parts of a split.</summary>
 internal sealed record NewLeaf(LeafRef Leaf, byte[] Payload, LeafRef? Replaces);
 
 /// <summary>
-/// Merges one frozen generation into the leaves, in key order, a bounded transaction at a time. Between steps the
-/// leaves hold part of the generation; readers do not mind, because the generation stays above the leaves until all
-/// of it is durable. Engine's thread only; after an exception the LiteDB file must be reopened and the generation
-/// run again from its start.
+/// Merges an immutable memtable into the leaves in key order, one bounded transaction at a time. Between steps the
+/// leaves hold part of it. Readers are unaffected, because the memtable shadows the leaves until all of it is durable.
+/// Engine thread only. After an exception, reopen the LiteDB file and restart the flush.
 /// </summary>
 internal sealed class FlushRun(
     LeafStore store, SnapshotPins pins, Memtable generation, long index, ShardEngineOptions options)
 {
-    /// <summary>Leaves dropped that no snapshot needs any more: a few milliseconds each time.</summary>
+    /// <summary>Unpinned leaves deleted per transaction: a few milliseconds of work.</summary>
     private const int DropsPerTransaction = 64;
     private const int DropsPerFlush = 8192;
 
@@ -58,7 +57,7 @@ internal sealed class FlushRun(
         return result;
     }
 
-    /// <summary>Whether there is nothing left to drop in this fold.</summary>
+    /// <summary>Returns whether there is nothing left to drop in this flush.</summary>
     private bool DropSome()
     {
         for (int i = 0; i < DropsPerTransaction && _dropped < DropsPerFlush; i++)
@@ -98,7 +97,7 @@ internal sealed class FlushRun(
         editor.Replace(place, written);
     }
 
-    /// <summary>Takes the leaf's share of the changes, up to a bound, over its entries.</summary>
+    /// <summary>Merges a bounded number of the leaf's changes into its entries.</summary>
     private List<ShardItem> Merge(SortedBlock old, ReadOnlyMemory<byte>? upper, out bool changed)
     {
         var merged = new List<ShardItem>(old.Count + 16);
@@ -134,7 +133,7 @@ internal sealed class FlushRun(
         return merged;
     }
 
-    /// <summary>Moves what is left of a small leaf into its left neighbour, whose range grows by it.</summary>
+    /// <summary>Merges a small leaf into its left neighbour, which takes over its range.</summary>
     private bool TryJoin(Transaction transaction, LeafPlace left, LeafPlace place, List<ShardItem> items, int bytes)
     {
         var editor = transaction.Editor;
@@ -163,9 +162,7 @@ internal sealed class FlushRun(
         return true;
     }
 
-    /// <summary>
-    /// A leaf written earlier in this transaction has no cached run, and LiteDB answers with what was written.
-    /// </summary>
+    /// <summary>A leaf written earlier in this transaction is not cached; LiteDB returns its new content.</summary>
     private SortedBlock Load(LeafRef leaf) => leaf.Cached ?? store.LoadLeaf(leaf.Id);
 
     private static int Size(ShardItem item) => LeafSplit.Size(item);
@@ -181,8 +178,8 @@ internal sealed class FlushRun(
         public long Bytes { get; private set; }
 
         /// <summary>
-        /// The first part keeps the leaf's lower bound, and its id unless a snapshot has it; the others are new leaves
-        /// behind it.
+        /// The first part keeps the leaf's lower bound, and its id unless a snapshot pins it; the others are new leaves
+        /// after it.
         /// </summary>
         public List<LeafRef> WriteParts(LeafRef leaf, List<List<ShardItem>> parts)
         {

@@ -1,8 +1,8 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// Bounds the decoded leaves kept in memory, by bytes, forgetting those not read lately (second chance). Engine's
-/// thread only; readers see a leaf through <see cref="LeafRef.Cached"/> and take no lock.
+/// Caches decoded leaves, bounded in bytes, with second-chance eviction. Engine thread only; readers use
+/// <see cref="LeafRef.Cached"/> without a lock.
 /// </summary>
 internal sealed class LeafCache(long bytesMax)
 {
@@ -10,7 +10,7 @@ internal sealed class LeafCache(long bytesMax)
     private long _bytes;
     private int _hand;
 
-    /// <summary>From any thread.</summary>
+    /// <summary>Any thread may read this.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     public void Add(LeafRef leaf, SortedBlock run)
@@ -32,9 +32,9 @@ internal sealed class LeafCache(long bytesMax)
     }
 
     /// <summary>
-    /// Stops counting a leaf that was replaced. Readers of older directories may go on using its run.
+    /// Stops counting a leaf that was replaced. Readers of older directories may keep using its block.
     /// </summary>
-    /// <returns>Whether it was cached, so that its successor deserves to be.</returns>
+    /// <returns>Whether the leaf was cached, in which case its successor should be too.</returns>
     public bool Replace(LeafRef leaf)
     {
         if (leaf.CacheSlot < 0)

@@ -22,7 +22,7 @@ internal sealed record DirectoryPage(int Id, LeafRef[] Leaves)
     }
 }
 
-/// <summary>A leaf's place: directory page, and slot within.</summary>
+/// <summary>A leaf's position: its directory page and slot.</summary>
 internal readonly record struct LeafPlace(int Page, int Slot);
 
 /// <summary>

@@ -3,9 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// A Bloom filter over one version of one leaf, kept while the leaf itself may be forgotten: ten bits a key and
-/// seven probes, so about one in a hundred look-ups of an absent key still fetches. Putting a new key asks for it
-/// first; this spares that question LiteDB. Immutable once built.
+/// A Bloom filter over one leaf version, kept after the leaf is evicted. Ten bits per key and seven probes give about
+/// 1% false positives. Every put of a new key looks it up first, and the filter lets that look-up avoid LiteDB.
+/// Immutable once built.
 /// </summary>
 internal sealed class LeafFilter
 {
@@ -64,7 +64,7 @@ internal sealed class LeafFilter
         }
     }
 
-    /// <summary>32 bits of checksum, spread: plenty to tell 128 keys apart.</summary>
+    /// <summary>A mixed 32-bit checksum, which is ample for 128 keys.</summary>
     private static (uint Hash, uint Step) Hash(ReadOnlySpan<byte> key)
     {
         var spread = Crc32C.Compute(key) * 0x9E3779B97F4A7C15UL;

@@ -9,11 +9,13 @@ internal static class LeafLimits
     public const int EntriesMax = 128;
     public const int BytesMax = 64 << 10;
 
-    /// <summary>What a split aims at, so that neither half is soon split or merged again.</summary>
+    /// <summary>The target size of a split, so that neither half is soon split or merged again.</summary>
     public const int SplitEntries = 96;
     public const int SplitBytes = 48 << 10;
 
-    /// <summary>A leaf below both is joined to its left neighbour when the two make at most a split's worth.</summary>
+    /// <summary>
+    /// A leaf below both limits is merged into its left neighbour if the result is within the split target.
+    /// </summary>
     public const int SmallEntries = 32;
     public const int SmallBytes = 16 << 10;
 

@@ -1,9 +1,9 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// One version of one leaf in the directory. Rewriting a leaf makes a new reference with the same id, so a reader
-/// that holds an old directory never sees newer content under it. The cached run is set and cleared by the engine's
-/// thread, read by any.
+/// One version of one leaf in the directory. Rewriting a leaf makes a new reference with the same id, so a reader that
+/// holds an old directory never sees newer content under it. The cached block is set and cleared by the engine thread,
+/// read by any.
 /// </summary>
 internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
 {
@@ -17,13 +17,15 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
     /// <summary>Every key of the leaf is at or above it; empty for the first leaf.</summary>
     public ReadOnlyMemory<byte> LowerBound { get; } = lowerBound;
 
-    /// <summary>The index of the fold that wrote it; 0 for one that was there at opening.</summary>
+    /// <summary>The index of the flush that wrote it; 0 for one that existed at opening.</summary>
     public long WrittenAt { get; init; }
 
-    /// <summary>Read since the cache last looked. Racy by intent: a lost mark costs a fetch.</summary>
+    /// <summary>
+    /// Whether the leaf was read since the last cache sweep. Racy on purpose: a lost mark costs a fetch.
+    /// </summary>
     public bool Touched { get; set; }
 
-    /// <summary>Place in the cache's ring; engine's thread only.</summary>
+    /// <summary>The position in the cache's ring. Engine thread only.</summary>
     public int CacheSlot { get; set; } = -1;
 
     public SortedBlock? Cached
@@ -40,7 +42,7 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
         }
     }
 
-    /// <summary>Known once the leaf has been read or written; outlives the cached run.</summary>
+    /// <summary>Known once the leaf has been read or written; outlives the cached block.</summary>
     public LeafFilter? Filter
     {
         get => Volatile.Read(ref _filter);
@@ -54,7 +56,7 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
         set => Volatile.Write(ref _steps, value);
     }
 
-    /// <summary>Set by scans on any thread; outlives the cached run.</summary>
+    /// <summary>Set by scans on any thread; outlives the cached block.</summary>
     public LeafSummary? Summary
     {
         get => Volatile.Read(ref _summary);

@@ -1,14 +1,13 @@
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>Where a leaf that has grown too big is cut.</summary>
+/// <summary>Chooses the split points of an oversized leaf.</summary>
 internal static class LeafSplit
 {
-    /// <summary>About what an entry takes in a leaf before prefix compression.</summary>
+    /// <summary>The approximate size of a leaf entry before prefix compression.</summary>
     public static int Size(ShardItem item) => item.Key.Length + item.Value.Length + 6;
 
     /// <summary>
-    /// One part when the items fit a leaf, else parts of about equal count and of at most a split's worth of bytes
-    /// each.
+    /// One part when the items fit a leaf, else parts of about equal count, each within the split target in bytes.
     /// </summary>
     public static List<List<ShardItem>> Parts(List<ShardItem> items, int bytes)
     {

@@ -24,8 +24,8 @@ internal sealed class LeafStore : IDisposable
 
     private readonly ScratchStream _scratch = new();
 
-    // Made once, with the id as a parameter: LiteDB parses the text each time, and compiles each new text, which takes
-    // it a millisecond, and keeps the code for ever.
+    // Created once, with the id as a parameter. LiteDB parses an expression on every use, takes a millisecond to
+    // compile each new one, and never frees the code.
     private readonly BsonExpression _byId = BsonExpression.Create("$._id = @0", new BsonValue(0));
     private readonly LiteEngine _lite;
 
@@ -35,20 +35,20 @@ internal sealed class LeafStore : IDisposable
         {
             DataStream = new PageStream(pages),
             LogStream = _scratch,
-            // Never culture or case: a directory of S3's keys is bytes, but LiteDB's own names follow the same setting.
+            // Never collate by culture or case. S3 keys are stored as bytes, but LiteDB's own names use this setting.
             Collation = Collation.Binary,
         });
         _lite.Pragma(Pragmas.CHECKPOINT, 0);
     }
 
-    /// <summary>The index of the log entry the documents are the state at.</summary>
+    /// <summary>The index of the last log entry that the documents reflect.</summary>
     public long FlushedIndex { get; private set; }
 
     public int NextLeafId { get; private set; } = 1;
 
     public int NextDirectoryId { get; private set; } = 1;
 
-    /// <summary>Leaves that were held by the last commit, when the file was opened.</summary>
+    /// <summary>The leaves that the last commit before opening listed as pinned.</summary>
     public IReadOnlyList<int> HeldAtOpening { get; private set; } = [];
 
     /// <summary>Leaves fetched from LiteDB since opening; tests bound the cost of a listing by it.</summary>
@@ -90,10 +90,10 @@ internal sealed class LeafStore : IDisposable
 
     public void DeleteLeaf(int id) => _lite.Delete(Leaves, [new BsonValue(id)]);
 
-    /// <summary>Names a replaced leaf that a snapshot still needs, so that it is never forgotten.</summary>
+    /// <summary>Records a replaced leaf that a snapshot pins, so that it cannot leak.</summary>
     public void HoldLeaf(int id) => _lite.Upsert(HeldLeaves, [new BsonDocument { ["_id"] = id }], BsonAutoId.Int32);
 
-    /// <summary>Deletes a leaf that was held.</summary>
+    /// <summary>Deletes a leaf that was pinned.</summary>
     public void DropHeldLeaf(int id)
     {
         DeleteLeaf(id);
@@ -115,7 +115,7 @@ internal sealed class LeafStore : IDisposable
         Write(Directory, page.Id, SortedBlockWriter.Encode(BlockKind.Directory, page.Id, items));
     }
 
-    /// <summary>Says which log entry the documents are the state at; the last write of a generation.</summary>
+    /// <summary>Records the flushed index. This is the last write of a flush.</summary>
     public void WriteRoot(long flushedIndex)
     {
         var value = new byte[RootBytes];
@@ -127,7 +127,7 @@ internal sealed class LeafStore : IDisposable
     }
 
     /// <summary>
-    /// Moves LiteDB's log into the staged pages when it has grown to a size, which bounds the stall of doing it.
+    /// Checkpoints LiteDB's log into the staged pages once it reaches a size, which bounds the stall.
     /// </summary>
     public void CheckpointAbove(long logBytes)
     {
@@ -209,7 +209,7 @@ internal sealed class LeafStore : IDisposable
     }
 
     /// <summary>
-    /// What a lost or stale directory document would break: the first bound, the order, and each leaf named once.
+    /// Detects a lost or stale directory document: checks the first bound, the order, and that no leaf is listed twice.
     /// </summary>
     private static void RequireWhole(List<DirectoryPage> pages)
     {

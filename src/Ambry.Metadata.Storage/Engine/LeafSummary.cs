@@ -7,7 +7,8 @@ namespace Ambry.Metadata.Storage.Engine;
 /// </summary>
 internal sealed record LeafSummary(IScanProjection Projection, SortedBlock Run)
 {
-    /// <summary>Summaries are outside the cache's budget, so each stays near the size of a leaf's other notes.
+    /// <summary>
+    /// Summaries are outside the cache's budget, so each stays near the size of a leaf's other metadata.
     /// </summary>
     private const int BytesMax = 1024;
 

@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>One changed key; a null value is a removal, and hides what the leaves say.</summary>
+/// <summary>One changed key. A null value is a tombstone that shadows the leaves.</summary>
 internal sealed record MemtableEntry(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte>? Value)
 {
-    /// <summary>Key, value, and about what the tree node, the record and two arrays take.</summary>
+    /// <summary>The key, the value and the approximate overhead of the tree node, the record and two arrays.</summary>
     public int MemoryBytes => Key.Length + (Value?.Length ?? 0) + 200;
 }
 
 /// <summary>
 /// Applied changes that are not in leaves yet, in key order. Immutable: each log entry makes a new one that shares most
-/// of its nodes, so a reader keeps a consistent picture without a lock.
+/// of its nodes, so a reader keeps a consistent view without a lock.
 /// </summary>
 internal sealed class Memtable
 {
@@ -33,7 +33,7 @@ internal sealed class Memtable
     public MemtableEntry this[int index] => _entries[index];
 
     /// <summary>
-    /// With the changes on top; keys and values are copied, because the caller's may be a pooled buffer.
+    /// Returns a memtable with the changes applied. Copies keys and values, which may be in pooled buffers.
     /// </summary>
     public Memtable With(IReadOnlyList<ShardChange> changes)
     {

@@ -6,16 +6,16 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The pages of one shard's data file, changed all or not at all: written pages are staged in the redo file (one
-/// slot a page, so a page written twice takes one), readable at once, and reach the data file only by <see
-/// cref="CommitAsync"/>. Whatever stops in between, <see cref="OpenAsync"/> finds the state of the last completed
-/// commit. Owned by the engine's thread; while a commit runs elsewhere only <see cref="Read"/> may be called.
+/// A shard's data file with atomic multi-page commits. Written pages are staged in the double-write journal, one slot
+/// per page even if rewritten. They are readable at once and reach the data file only through
+/// <see cref="CommitAsync"/>. After a crash, <see cref="OpenAsync"/> recovers the last completed commit. Owned by the
+/// engine thread; while a commit runs elsewhere, only <see cref="Read"/> may be called.
 /// </summary>
 internal sealed class PageFile : IDisposable
 {
     public const int PageBytes = DoubleWriteFormat.PageBytes;
 
-    /// <summary>New slots gather to 1 MiB before they are written: LiteDB hands out single pages.</summary>
+    /// <summary>New slots are buffered up to 1 MiB, because LiteDB writes single pages.</summary>
     private const int TailPages = 128;
 
     private readonly IDiskFile _data;
@@ -28,7 +28,7 @@ internal sealed class PageFile : IDisposable
     private long _pages;
     private volatile Phase _phase;
 
-    // The last commit's pages, while the data file has no room for them: read from the redo file until the next write.
+    // The last commit's pages, while the data file has no room for them: read from the journal until the next write.
     private Dictionary<long, int> _unapplied = [];
     private List<JournalSlot> _unappliedSlots;
 
@@ -47,16 +47,16 @@ internal sealed class PageFile : IDisposable
         _pages = _committedPages;
     }
 
-    /// <summary>How far a commit has come: what may be done after it failed.</summary>
+    /// <summary>The progress of a commit, which determines how to recover from its failure.</summary>
     private enum Phase
     {
         /// <summary>Nothing durable has changed: the staged pages may be discarded.</summary>
         Staging,
 
-        /// <summary>Whether the redo file counts is unknown: only opening anew finds out.</summary>
+        /// <summary>The journal may or may not be committed. Only reopening can determine which.</summary>
         Sealing,
 
-        /// <summary>The redo file counts: it must reach the data file, as often as it takes.</summary>
+        /// <summary>The journal is committed and must be applied to the data file, with retries if necessary.</summary>
         Sealed,
     }
 
@@ -71,18 +71,18 @@ internal sealed class PageFile : IDisposable
 
     public long LengthBytes => _pages * PageBytes;
 
-    /// <summary>What the next commit writes.</summary>
+    /// <summary>The size of the next commit.</summary>
     public long StagedBytes => (long)_slots.Count * PageBytes;
 
     /// <summary>
-    /// Applies a complete redo file left by a crash, forgets an incomplete one. Where the disk has no room for that, as
-    /// where overwriting takes some, everything can be read, and the first write tries again.
+    /// Applies a complete journal left by a crash and discards an incomplete one. If the disk is too full to apply it,
+    /// as when overwrites need space, all pages stay readable and the first write retries.
     /// </summary>
-    /// <exception cref="CorruptRecordException">The redo file was sealed and has been damaged since.</exception>
+    /// <exception cref="CorruptRecordException">The journal was sealed and has been damaged since.</exception>
     public static async ValueTask<PageFile> OpenAsync(
         IDiskFile data, IDiskFile journal, long journalPreallocateBytes, CancellationToken token)
     {
-        // A convenience: without the room now, the fold that needs it asks again.
+        // Best effort: the flush that needs the space reserves it again.
         _ = TryReserve(journal, journalPreallocateBytes);
         if (data.LengthBytes > 0)
         {
@@ -143,7 +143,7 @@ internal sealed class PageFile : IDisposable
         Invariant.Check(content.Length == PageBytes);
         if (_unappliedSlots.Count > 0)
         {
-            // Its slots are needed for what comes now.
+            // The new pages need the journal's slots.
             BlockingIo.Wait(new ValueTask(ApplyAsync(_data, _journal, _unappliedSlots, CancellationToken.None)));
             (_unapplied, _unappliedSlots) = ([], []);
         }
@@ -166,7 +166,7 @@ internal sealed class PageFile : IDisposable
         content.CopyTo(TailPage(slot).Span);
     }
 
-    /// <summary>Forgets the staged pages.</summary>
+    /// <summary>Discards the staged pages.</summary>
     public void Discard()
     {
         _slotOfPage.Clear();
@@ -181,14 +181,14 @@ internal sealed class PageFile : IDisposable
     }
 
     /// <summary>
-    /// Overwrites the pages of earlier commits that the redo file still has. Only while nothing is staged.
+    /// Overwrites the pages of earlier commits that the journal still has. Only while nothing is staged.
     /// </summary>
     public void EraseRemains()
     {
         Invariant.Check(IsStaging && _slots.Count == 0);
         if (_unappliedSlots.Count > 0)
         {
-            // The data file has no room for them yet: they are the state.
+            // These pages are live: the data file has no room for them yet.
             return;
         }
 
@@ -203,10 +203,10 @@ internal sealed class PageFile : IDisposable
     }
 
     /// <summary>
-    /// Makes the staged pages durable as one. Four syncs, each with its meaning: the slots, before the header that
-    /// vouches for them; the header, before the data file is touched; the data file, before the header is erased;
-    /// the erased header, before slots are used again. So a header that is found means a complete redo file, and
-    /// damage behind it is damage. Call <see cref="FinishCommit"/> afterwards on the owning thread.
+    /// Makes the staged pages durable atomically, with four syncs: the slots, before the header that covers them; the
+    /// header, before the data file is touched; the data file, before the header is erased; the erased header, before
+    /// slots are reused. A header therefore implies a complete journal, and a mismatch is corruption. Call
+    /// <see cref="FinishCommit"/> afterwards on the owning thread.
     /// </summary>
     /// <exception cref="DiskFullException">See <see cref="MayCommitAgain"/>.</exception>
     public async Task CommitAsync(CancellationToken token)
@@ -246,7 +246,7 @@ internal sealed class PageFile : IDisposable
     private static async Task ApplyAsync(
         IDiskFile data, IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
     {
-        // It may be readable only because the process ended and not the machine: a sync of it may have failed.
+        // After a failed sync and a process restart, the journal may exist only in the page cache.
         await DoubleWriteFormat.RewriteAsync(journal, slots, token).ConfigureAwait(false);
         await CopyInPlaceAsync(data, journal, slots, token).ConfigureAwait(false);
         await data.SyncAsync(token).ConfigureAwait(false);
@@ -266,9 +266,7 @@ internal sealed class PageFile : IDisposable
         }
     }
 
-    /// <summary>
-    /// All that takes room, before the point of no return: what follows writes where there is room already.
-    /// </summary>
+    /// <summary>Allocates all space before the commit point, so that later writes need none.</summary>
     private async ValueTask<byte[]> ReserveAsync(CancellationToken token)
     {
         if (_pages > _committedPages)
@@ -303,7 +301,7 @@ internal sealed class PageFile : IDisposable
         }
     }
 
-    /// <summary>How many pages from here on lie next to each other in the data file.</summary>
+    /// <summary>The number of pages from this one on that are contiguous in the data file.</summary>
     private static int RunLength(List<JournalSlot> slots, int[] order, int start)
     {
         var length = 1;

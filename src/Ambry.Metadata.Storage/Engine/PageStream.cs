@@ -1,8 +1,8 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// LiteDB's data stream over a <see cref="PageFile"/>. Flush means nothing here: what LiteDB flushes is a checkpoint
-/// staged, and only the engine knows when the pages add up to the state at one log index. Engine's thread only.
+/// LiteDB's data stream over a <see cref="PageFile"/>. Flush is a no-op: LiteDB's checkpoints are only staged, and only
+/// the engine knows when the pages form the state at one log index. Engine thread only.
 /// </summary>
 internal sealed class PageStream(PageFile pages) : Stream
 {

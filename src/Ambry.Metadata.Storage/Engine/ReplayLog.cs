@@ -1,13 +1,14 @@
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>What an engine has to know of the log that is replayed into it.</summary>
-/// <param name="OldestIndex">The oldest entry the log still has, or the next one when it is empty: decides whether a
-/// damaged shard may start from nothing.</param>
+/// <summary>An engine's view of the log that is replayed into it.</summary>
+/// <param name="OldestIndex">The log's oldest entry, or the next index if it is empty. Determines whether a damaged
+/// shard can be rebuilt from scratch.</param>
 /// <param name="SyncAsync">Makes the log durable up to everything that was appended: a shard's files must never be
 /// ahead of it, or a power cut leaves a log that ends before them.</param>
 internal readonly record struct ReplayLog(long OldestIndex, Func<CancellationToken, ValueTask> SyncAsync)
 {
-    /// <summary>Other members hold the shard too: one that is lost here is opened as failed, to be fetched from
-    /// them.</summary>
+    /// <summary>
+    /// Whether the shard has other replicas. If so, a lost shard opens as failed and is fetched from them.
+    /// </summary>
     public bool HasOtherCopies { get; init; }
 }

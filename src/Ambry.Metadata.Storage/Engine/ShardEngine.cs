@@ -75,7 +75,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     /// <summary>Leaves fetched from LiteDB since it was opened last.</summary>
     public long LeavesRead => _leaves.Store.LeavesRead;
 
-    /// <summary>Changes waiting to become leaves.</summary>
+    /// <summary>The number of unflushed changes.</summary>
     public int MemtableCount => _memtables.View.MemtableCount;
 
     public int LeafCount => _memtables.View.Directory.LeafCount;

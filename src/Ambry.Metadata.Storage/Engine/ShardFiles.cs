@@ -4,9 +4,9 @@ using Ambry.Log;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The files of one shard: <c>shard.db</c> (LiteDB's pages), <c>shard.journal</c>, <c>shard.bad</c>, a mark that
-/// the first was found damaged while open, so that the next opening does not believe it again, and <c>shard.half</c>, a
-/// mark that an import is making the first and has not come to its end.
+/// The files of one shard: <c>shard.db</c> (LiteDB's pages), <c>shard.journal</c> and two markers. <c>shard.bad</c>
+/// records that the data file was found damaged, so that the next opening does not trust it. <c>shard.half</c> marks an
+/// unfinished import.
 /// </summary>
 internal sealed class ShardFiles(IDisk disk, string folder, long journalPreallocateBytes)
 {
@@ -23,13 +23,13 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
 
     public bool IsHalfMade => disk.FileExists(_half);
 
-    /// <exception cref="CorruptRecordException">Damaged, or an import never came to its end.</exception>
+    /// <exception cref="CorruptRecordException">The files are damaged, or an import is unfinished.</exception>
     public ValueTask<PageFile> OpenAsync(CancellationToken token) =>
         IsHalfMade
             ? throw new CorruptRecordException($"The shard in {Name} is a half-made import.")
             : OpenFilesAsync(token);
 
-    /// <summary>Makes the files of a shard that does not count before <see cref="EndImportAsync"/>.</summary>
+    /// <summary>Creates the files of a shard, which is invalid until <see cref="EndImportAsync"/>.</summary>
     public async ValueTask<PageFile> BeginImportAsync(CancellationToken token)
     {
         disk.CreateDirectory(folder);
@@ -43,7 +43,9 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
     }
 
-    /// <summary>Files and folder. The mark of an import goes last: a stop half-way drops the rest again.</summary>
+    /// <summary>
+    /// Removes the files and the folder. The import marker goes last, so an interrupted removal is repeated.
+    /// </summary>
     public async ValueTask RemoveAsync(CancellationToken token)
     {
         await RemoveFilesAsync(token).ConfigureAwait(false);
@@ -54,7 +56,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
         }
     }
 
-    /// <summary>The shard's files, and nothing else that is in the folder.</summary>
+    /// <summary>Removes only the shard's files from the folder.</summary>
     public async ValueTask RemoveFilesAsync(CancellationToken token)
     {
         if (Exists || IsHalfMade || IsMarkedCorrupt || disk.FileExists(_journal))
@@ -71,7 +73,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
         try
         {
             journal = disk.Open(_journal, create: true);
-            // Both names must outlive a power cut before anything in the files may count as durable.
+            // Both directory entries must be durable before any data in the files is.
             await SyncFolderAsync(token).ConfigureAwait(false);
             return await PageFile.OpenAsync(data, journal, journalPreallocateBytes, token).ConfigureAwait(false);
         }
@@ -88,7 +90,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
         await MarkAsync(_bad, token).ConfigureAwait(false);
     }
 
-    /// <summary>The marks go last: a stop half-way drops the rest again.</summary>
+    /// <summary>Removes the markers last, so that an interrupted removal is repeated.</summary>
     public async ValueTask DropAsync(CancellationToken token)
     {
         disk.Delete(_data);
@@ -109,7 +111,7 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
     }
 
-    /// <summary>The folder, and the folders that name it up to the root.</summary>
+    /// <summary>Syncs the folder and its ancestors up to the root.</summary>
     private async ValueTask SyncFolderAsync(CancellationToken token)
     {
         for (var path = folder; ; path = path[..path.LastIndexOf('/')])

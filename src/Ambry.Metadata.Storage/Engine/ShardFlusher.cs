@@ -9,8 +9,8 @@ namespace Ambry.Metadata.Storage.Engine;
 /// runs on the engine thread, except for <see cref="CloseAsync"/> and the disk work of a commit.
 /// </summary>
 /// <remarks>
-/// Durability order: pages are staged, the log is synced, and the page file commits through its redo file. Only then
-/// does the flushed index advance and the immutable memtable go.
+/// Durability order: pages are staged, the log is synced, and the page file commits through its double-write journal.
+/// Only then does the flushed index advance and the immutable memtable go.
 /// </remarks>
 internal sealed class ShardFlusher(
     ShardFiles files,
@@ -136,7 +136,7 @@ internal sealed class ShardFlusher(
             return false;
         }
 
-        // A sealed redo file is left from a commit that found the disk full. It only needs to be applied.
+        // A sealed journal is left from a commit that found the disk full. It only needs to be applied.
         if (!leaves.Pages.IsSealed)
         {
             var step = _flush.Step(memtables.View.Directory);
@@ -206,7 +206,7 @@ internal sealed class ShardFlusher(
 
     /// <summary>
     /// Returns the fault of a commit that found the disk full and can safely be repeated. Any other failure throws: the
-    /// data file may be half written, and only a new opening applies the sealed redo file.
+    /// data file may be half written, and only a new opening applies the sealed journal.
     /// </summary>
     private Exception? WaitForCommit(Task commit)
     {
@@ -228,7 +228,7 @@ internal sealed class ShardFlusher(
 
     /// <summary>
     /// Schedules another attempt after a full disk or a known damaged leaf. The memtables keep serving reads. The files
-    /// must be at the last commit, or the redo file must be sealed.
+    /// must be at the last commit, or the journal must be sealed.
     /// </summary>
     private void BackOff(Exception fault)
     {
@@ -276,7 +276,7 @@ internal sealed class ShardFlusher(
                 FinishCommit();
             }
 
-            // A sealed redo file must be applied before the data file is read, and only a new opening does that.
+            // A sealed journal must be applied before the data file is read, and only a new opening does that.
             if (leaves.Pages.IsSealed)
             {
                 Fail(fault);

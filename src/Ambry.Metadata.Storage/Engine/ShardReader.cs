@@ -1,12 +1,10 @@
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>
-/// How a read gets a leaf's run: from memory only (null when it is not there), or from LiteDB on its thread.
-/// </summary>
+/// <summary>Gets a leaf's block from the cache only (null on a miss), or from LiteDB on the engine thread.</summary>
 internal delegate SortedBlock? LeafSource(LeafRef leaf);
 
 /// <summary>
-/// Reads over one view. Pure but for the leaf source; false means a leaf was not to be had from it. Absence is written
+/// Reads over one view. Pure except for the leaf source; false means that the source lacked a leaf. Absence is written
 /// <c>default(ReadOnlyMemory&lt;byte&gt;?)</c>: a bare null in a conditional becomes an empty value by way of byte[].
 /// </summary>
 internal static class ShardReader
@@ -61,7 +59,7 @@ internal static class ShardReader
         return true;
     }
 
-    /// <summary>The first item of a range, from memory alone; its value may be cut short.</summary>
+    /// <summary>The first item of a range, from memory alone; its value may be truncated.</summary>
     public static bool TryPeek(ShardView view, ScanRange range, out ShardItem? item)
     {
         item = null;
@@ -86,7 +84,7 @@ internal static class ShardReader
 
             if (inLeaf)
             {
-                // It was removed, and what follows it in the leaf is not known.
+                // The item was removed, and its successor in the leaf is unknown.
                 return false;
             }
 
@@ -220,7 +218,7 @@ internal static class ShardReader
 
         public readonly ReadOnlyMemory<byte>? Value => _run?.ValueAt(_index);
 
-        /// <summary>Stands on an entry, or behind the last leaf of the range.</summary>
+        /// <summary>Positions the cursor on an entry, or past the last leaf of the range.</summary>
         public bool TryLoad()
         {
             while ((_run is null || _index >= _run.Count) && _next is { } place)

@@ -1,11 +1,11 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// All of a shard at one moment: newest changes, the generation being folded, and the leaves below both. Immutable;
-/// a reader takes one reference and has a consistent state at <see cref="AppliedIndex"/>.
+/// A shard at one moment: the active memtable, the immutable memtable, and the leaves below both. Immutable; a reader
+/// takes one reference and has a consistent state at <see cref="AppliedIndex"/>.
 /// </summary>
-/// <param name="ImmutableIndex">The state of <paramref name="Immutable"/> over the folded leaves is the state at this
-/// index.</param>
+/// <param name="ImmutableIndex">The log index that <paramref name="Immutable"/> and the flushed leaves together
+/// reflect.</param>
 internal sealed record ShardView(
     Memtable Active, Memtable Immutable, LeafDirectory Directory, long AppliedIndex, long ImmutableIndex)
 {

@@ -3,11 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// Which replaced leaves are still needed by a snapshot, and which of them may go. A fold that replaces a leaf some
-/// snapshot has in its directory writes the new content under another id and holds the old one: it is named in the
-/// file,
-/// in the transaction that replaces it, so that what a stop leaves behind is found again at opening. Takes memory only
-/// for the leaves held. Engine's thread only.
+/// Tracks which replaced leaves snapshots still need and which can be deleted. A flush that replaces a leaf in a
+/// snapshot's directory writes the new content under a new id and pins the old leaf. The same transaction records the
+/// pin in the file, so opening finds the leftovers of a crash. Uses memory only for pinned leaves. Engine thread only.
 /// </summary>
 internal sealed class SnapshotPins
 {
@@ -15,15 +13,15 @@ internal sealed class SnapshotPins
     private readonly Dictionary<int, Lifetime> _held = [];
     private readonly Queue<int> _garbage;
 
-    /// <param name="left">Leaves held by an earlier run: nobody needs them any more.</param>
+    /// <param name="left">Leaves pinned by an earlier run, which are now garbage.</param>
     public SnapshotPins(IEnumerable<int> left) => _garbage = new Queue<int>(left);
 
     public bool HasSnapshots => _snapshots.Count > 0;
 
-    /// <summary>Replaced leaves that are kept for now.</summary>
+    /// <summary>The number of replaced leaves that are pinned.</summary>
     public int HeldCount => _held.Count;
 
-    /// <summary>Leaves to be dropped by the next folds.</summary>
+    /// <summary>Leaves to be dropped by the next flushes.</summary>
     public int GarbageCount => _garbage.Count;
 
     /// <summary>Whether a snapshot has this version of a leaf.</summary>
@@ -55,7 +53,7 @@ internal sealed class SnapshotPins
         }
     }
 
-    /// <summary>A leaf that is needed has been replaced by the fold to an index.</summary>
+    /// <summary>Pins a leaf that the flush to the given index replaced.</summary>
     public void Hold(LeafRef leaf, long replacedAt) => _held[leaf.Id] = new Lifetime(leaf.WrittenAt, replacedAt);
 
     public bool TryTakeGarbage([NotNullWhen(true)] out int? id)
@@ -65,7 +63,7 @@ internal sealed class SnapshotPins
         return isThere;
     }
 
-    /// <summary>The last commit counts again: what was held or dropped since was not.</summary>
+    /// <summary>Rolls back to the last commit, undoing later pins and deletions.</summary>
     public void Reset(IReadOnlyCollection<int> heldInFile)
     {
         HashSet<int> inFile = [.. heldInFile];
@@ -87,6 +85,6 @@ internal sealed class SnapshotPins
         }
     }
 
-    /// <summary>The leaf is in the directories of all indexes from the first up to the second, without that.</summary>
+    /// <summary>The half-open range of indexes whose directories contain the leaf.</summary>
     private readonly record struct Lifetime(long WrittenAt, long ReplacedAt);
 }

@@ -4,7 +4,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>What a packed run holds.</summary>
+/// <summary>The content type of a sorted block.</summary>
 internal enum BlockKind : byte
 {
     Leaf = 1,
@@ -13,9 +13,9 @@ internal enum BlockKind : byte
 }
 
 /// <summary>
-/// A sorted run of keys and values as one document's bytes, decoded: a leaf's entries, or a directory page's lower
-/// bounds and leaf ids. Immutable, so any thread may read it. Layout in docs/formats.md, "Mapping: leaf document";
-/// written by <see cref="SortedBlockWriter"/>.
+/// The sorted keys and values decoded from one document: a leaf's entries, or a directory page's lower bounds and leaf
+/// ids. Immutable, so any thread may read it. Layout in docs/formats.md, "Metadata: leaf document"; written by
+/// <see cref="SortedBlockWriter"/>.
 /// </summary>
 internal sealed class SortedBlock
 {
@@ -35,7 +35,7 @@ internal sealed class SortedBlock
 
     public int Count => _slots.Length;
 
-    /// <summary>What it costs to keep, for the cache.</summary>
+    /// <summary>The memory charged to the cache.</summary>
     public int MemoryBytes => _payload.Length + _keys.Length + (_slots.Length * 16) + 160;
 
     public ShardItem this[int index] => new(KeyAt(index), ValueAt(index));
@@ -66,8 +66,8 @@ internal sealed class SortedBlock
         return ~low;
     }
 
-    /// <summary>Decodes and verifies; takes over the array.</summary>
-    /// <exception cref="CorruptRecordException">Not the run of this kind and id, or damaged.</exception>
+    /// <summary>Decodes and verifies; takes ownership of the array.</summary>
+    /// <exception cref="CorruptRecordException">The block is damaged, or has another kind or id.</exception>
     public static SortedBlock Decode(byte[] payload, BlockKind kind, int id)
     {
         Require(payload.Length >= HeaderBytes, kind, id);

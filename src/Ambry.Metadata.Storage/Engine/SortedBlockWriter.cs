@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Engine;
 
-/// <summary>Encodes sorted items as a packed run; the counterpart of <see cref="SortedBlock.Decode"/>.</summary>
+/// <summary>Encodes items as a sorted block; the counterpart of <see cref="SortedBlock.Decode"/>.</summary>
 internal static class SortedBlockWriter
 {
     private const int VarintBytesMax = 4;

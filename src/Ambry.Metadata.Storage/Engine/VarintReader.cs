@@ -1,8 +1,7 @@
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// Lengths in seven-bit groups, low group first. A malformed one reads as int.MaxValue, which no bounds check lets
-/// pass.
+/// Lengths in seven-bit groups, low group first. A malformed one reads as int.MaxValue, which fails every bounds check.
 /// </summary>
 internal ref struct VarintReader(ReadOnlySpan<byte> bytes, int position)
 {

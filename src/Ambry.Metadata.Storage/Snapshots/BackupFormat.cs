@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>What a frame of a backup is. On disk: numbers stay.</summary>
+/// <summary>The kind of a backup frame. The values are stored, so they never change.</summary>
 internal enum BackupFrame : byte
 {
     Header = 1,
@@ -14,11 +14,11 @@ internal enum BackupFrame : byte
 }
 
 /// <summary>
-/// A backup is a magic and then frames: length, kind, payload, checksum. Layout: docs/formats.md, "Mapping: backup".
+/// A backup is a magic and then frames: length, kind, payload, checksum. Layout: docs/formats.md, "Metadata: backup".
 /// </summary>
 internal static class BackupFormat
 {
-    /// <summary>The first one had no holders behind the shards.</summary>
+    /// <summary>Version 1 had no references after the shards.</summary>
     public const byte Version = 2;
 
     /// <summary>The same layout, with a raised command level: releases that lack the level must refuse it.</summary>
@@ -29,12 +29,12 @@ internal static class BackupFormat
     /// <summary>Keys and values of one frame of items; a larger item has a frame of its own.</summary>
     public const int PageBytes = 1 << 20;
 
-    /// <summary>The largest frame: one item and a little.</summary>
+    /// <summary>The largest frame: one item plus overhead.</summary>
     public const int PayloadBytesMax = 9 << 20;
 
     public static ReadOnlySpan<byte> Magic => "AMBRBKUP"u8;
 
-    /// <summary>What a frame's checksum is over.</summary>
+    /// <summary>A frame's checksum covers its head and payload.</summary>
     public static uint ChecksumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> payload) =>
         Crc32C.Append(Crc32C.Compute(head), payload);
 }

@@ -1,9 +1,9 @@
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>What a backup says of itself.</summary>
-/// <param name="Name">What the operator calls the mapping; null when unknown.</param>
+/// <summary>The header of a backup.</summary>
+/// <param name="Name">The operator's name for the metadata store; null when unknown.</param>
 /// <param name="StoreId">Null when unknown.</param>
-/// <param name="HasReferences">They are there behind the shards.</param>
+/// <param name="HasReferences">Whether references follow the shards.</param>
 internal sealed record BackupHeader(
     DateTimeOffset CreatedAt, int ShardCount, string? Name, Guid? StoreId, bool HasReferences = true)
 {

@@ -37,7 +37,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
         return DecodeHeader(frame.Payload);
     }
 
-    /// <summary>The next frame; its checksum is right.</summary>
+    /// <summary>Reads the next frame and verifies its checksum.</summary>
     public async ValueTask<BackupPart> ReadAsync(CancellationToken token)
     {
         await FillAsync(_head, token).ConfigureAwait(false);

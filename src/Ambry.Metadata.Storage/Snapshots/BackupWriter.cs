@@ -23,7 +23,7 @@ internal sealed class BackupWriter(Stream target) : IDisposable
         await FrameAsync(BackupFrame.Header, writer, token).ConfigureAwait(false);
     }
 
-    /// <summary>A shard's items follow. Said again before its end, what came before does not count.</summary>
+    /// <summary>Starts a shard's items. Calling it again before the shard's end voids the items so far.</summary>
     public ValueTask BeginShardAsync(int shard, long index, CancellationToken token)
     {
         var writer = new RecordWriter();
@@ -47,7 +47,7 @@ internal sealed class BackupWriter(Stream target) : IDisposable
         return FrameAsync(BackupFrame.ShardEnd, writer, token);
     }
 
-    /// <summary>Some of what a shard's holder sets had when all shards had been written.</summary>
+    /// <summary>Writes a page of a shard's reference sets, as read after all shards were written.</summary>
     public ValueTask ReferencesAsync(int shard, IReadOnlyList<ShardItem> items, CancellationToken token)
     {
         var writer = new RecordWriter();
@@ -56,7 +56,7 @@ internal sealed class BackupWriter(Stream target) : IDisposable
         return FrameAsync(BackupFrame.ReferenceIds, writer, token);
     }
 
-    /// <summary>Ends the backup with what all of it has to come to.</summary>
+    /// <summary>Ends the backup with the trailer that a reader verifies it against.</summary>
     public async ValueTask EndAsync(int shards, long items, CancellationToken token)
     {
         var writer = new RecordWriter();

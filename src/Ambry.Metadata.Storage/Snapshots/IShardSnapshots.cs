@@ -1,33 +1,34 @@
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// A state that can be read as it was at one moment while it goes on changing, and replaced as a whole. Thread safe.
+/// A state that supports point-in-time reads during changes, and replacement as a whole. Thread safe.
 /// </summary>
 internal interface IShardSnapshots
 {
-    /// <summary>Everything folded so far, held until disposed. Holding costs disk space, not memory.</summary>
+    /// <summary>Pins everything flushed so far until the snapshot is disposed. Costs disk space, not memory.</summary>
     ValueTask<IShardSnapshot> TakeAsync(CancellationToken token);
 }
 
 /// <summary>A shard as it was at one index, in key order. One reader at a time.</summary>
 internal interface IShardSnapshot : IAsyncDisposable
 {
-    /// <summary>Of the last log entry in it.</summary>
+    /// <summary>The index of the snapshot's last log entry.</summary>
     long Index { get; }
 
     /// <summary>
-    /// The items behind a key (empty for the first), about <paramref name="bytesMax"/> of them; none at the end. May be
-    /// asked again for the same place.
+    /// Reads about <paramref name="bytesMax"/> of items after a key (empty for the start); none at the end. A read may
+    /// be repeated.
     /// </summary>
     ValueTask<IReadOnlyList<ShardItem>> ReadAsync(ReadOnlyMemory<byte> after, int bytesMax, CancellationToken token);
 }
 
-/// <summary>Makes a shard's folder out of items in key order. Until completed it is no shard; disposed before, it
-/// leaves
-/// nothing.</summary>
+/// <summary>
+/// Builds a shard's folder from items in key order. The shard is invalid until completed; disposing earlier leaves
+/// nothing behind.
+/// </summary>
 internal interface IShardImport : IAsyncDisposable
 {
-    /// <exception cref="ArgumentException">The keys do not rise.</exception>
+    /// <exception cref="ArgumentException">The keys are not ascending.</exception>
     ValueTask AppendAsync(IReadOnlyList<ShardItem> items, CancellationToken token);
 
     /// <summary>Makes the folder durable, with the index of the last entry in it.</summary>

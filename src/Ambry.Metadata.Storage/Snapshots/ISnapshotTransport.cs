@@ -3,25 +3,25 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// Reads snapshots of shards on other members. A node that does not answer is a value, Unavailable; an exception is a
-/// defect or cancellation. Thread safe.
+/// Reads shard snapshots from other Raft members. An unresponsive node gives Unavailable; an exception means a bug or
+/// cancellation. Thread safe.
 /// </summary>
 internal interface ISnapshotTransport
 {
-    /// <summary>Has the node take a snapshot and hold it for as long as it is read.</summary>
-    /// <param name="mustBeCurrent">It has to have everything that was answered before the call.</param>
+    /// <summary>Makes the node take a snapshot and pin it while it is read.</summary>
+    /// <param name="mustBeCurrent">The snapshot must include every change acknowledged before the call.</param>
     ValueTask<SnapshotOpened> OpenAsync(
         DataNodeId from, int shard, bool mustBeCurrent, CancellationToken token);
 
-    /// <summary>The items behind a key (empty for the first); none at the end. May be asked again.</summary>
+    /// <summary>Reads the items after a key (empty for the start); none at the end. A read may be repeated.</summary>
     ValueTask<SnapshotPage> ReadAsync(
         DataNodeId from, Guid session, ReadOnlyMemory<byte> after, int bytesMax, CancellationToken token);
 
-    /// <summary>Lets the snapshot go; it goes by itself after a while.</summary>
+    /// <summary>Releases the snapshot, which would otherwise expire.</summary>
     ValueTask CloseAsync(DataNodeId from, Guid session, CancellationToken token);
 }
 
-/// <param name="At">The last log entry in it.</param>
+/// <param name="At">The snapshot's last log entry.</param>
 internal readonly record struct SnapshotOpened(SnapshotError Error, Guid Session, InstalledSnapshot At)
 {
     public static SnapshotOpened Refused(SnapshotError error) => new(error, Guid.Empty, default);

@@ -8,21 +8,21 @@ namespace Ambry.Metadata.Storage.Snapshots;
 internal delegate ValueTask<IShardSnapshot> BackupShardOpener(int shard, CancellationToken token);
 
 /// <summary>
-/// Writes all shards to one stream while the mapping goes on serving: each shard as it was at one index, one after the
-/// other, so two shards are not of one moment. The system shard comes last: a bucket number that any other shard
-/// mentions had been given out by then, so a restored mapping never gives it out again. The difference between the
-/// moments is why a restore leaves out what would delete blobs or close buckets, and why the holders of blobs are read
-/// once more at the end: docs/adr/0011-holders-in-backups.md. Layout: docs/formats.md, "Mapping: backup".
+/// Writes an online backup of all shards to one stream. Shards are snapshotted one after another, so they reflect
+/// different moments. The system shard comes last: every bucket id in another shard has been allocated by then, so a
+/// restored store never reuses it. Because the moments differ, a restore omits blob deletions and closed-bucket marks,
+/// and references are read again at the end: docs/adr/0011-holders-in-backups.md. Layout: docs/formats.md, "Metadata:
+/// backup".
 /// </summary>
 internal static class MetadataBackup
 {
-    /// <summary>How often one shard begins anew because its snapshot was lost on the way.</summary>
+    /// <summary>How often one shard may restart after losing its snapshot.</summary>
     private const int RestartsMax = 5;
 
     private static readonly byte[] LevelKey = StateKeys.Setting(CommandLevel.SettingName);
 
     /// <summary>Writes a backup in the oldest format that can hold the metadata store.</summary>
-    /// <exception cref="IOException">A shard cannot be read; what was written is no backup.</exception>
+    /// <exception cref="IOException">A shard cannot be read. The output is not a valid backup.</exception>
     public static async ValueTask<BackupSummary> RunAsync(
         Stream target, BackupHeader header, BackupShardOpener open, ILogger logger, CancellationToken token)
     {
@@ -33,7 +33,7 @@ internal static class MetadataBackup
     }
 
     /// <summary>Writes a backup in the format that the header asks for.</summary>
-    /// <exception cref="IOException">A shard cannot be read; what was written is no backup.</exception>
+    /// <exception cref="IOException">A shard cannot be read. The output is not a valid backup.</exception>
     public static async ValueTask<BackupSummary> WriteAsync(
         Stream target, BackupHeader header, BackupShardOpener open, ILogger logger, CancellationToken token)
     {
@@ -48,7 +48,7 @@ internal static class MetadataBackup
                 .ConfigureAwait(false);
         }
 
-        // The system shard was read behind all others, and has who borrowed from it for a name in one of them.
+        // The system shard was read last, so its sets already include the references from the other shards.
         for (int i = 1; i < header.ShardCount; i++)
         {
             int shard = i;
@@ -70,7 +70,7 @@ internal static class MetadataBackup
 
     private static bool IsInSync(ShardItem item) => item.Key.Span.SequenceEqual(LevelKey);
 
-    /// <summary>Takes a snapshot and reads it; begins anew when it is lost on the way.</summary>
+    /// <summary>Takes and reads a snapshot; restarts if the snapshot is lost.</summary>
     private static async ValueTask<T> ReadAsync<T>(
         BackupShardOpener open,
         int shard,
@@ -122,8 +122,7 @@ internal static class MetadataBackup
         return items;
     }
 
-    /// <summary>Where the sets live comes before who is in them: so what a lost snapshot leaves half told does no
-    /// harm.</summary>
+    /// <summary>Writes owning keys before references, so the partial output of a lost snapshot is harmless.</summary>
     private static async ValueTask<long> WriteReferencesAsync(
         BackupWriter writer, int shard, IShardSnapshot snapshot, CancellationToken token)
     {

@@ -8,13 +8,13 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// Makes the holder sets of a restored mapping know everybody who shares a blob. The shards of a backup are of
-/// different moments, so a set may lack a copy or a loan that another shard has, and to delete the blob's first name
-/// would take the content of both. A holder that has no name stays: it keeps a blob for nothing, and loses none. Why
-/// this is enough: docs/adr/0011-holders-in-backups.md. Used once, before anybody is served.
+/// Completes the reference sets of a restored metadata store. The shards of a backup reflect different moments, so a
+/// set may lack a copy or shared part in another shard, and deleting the owning key would destroy the content of both.
+/// A reference without a key stays: it leaks a blob but loses none. Rationale: docs/adr/0011-holders-in-backups.md.
+/// Used once, before the store serves requests.
 /// </summary>
-/// <param name="shards">All of them, by number.</param>
-/// <param name="index">Not below that of any shard; changes come behind it.</param>
+/// <param name="shards">All shards, by number.</param>
+/// <param name="index">At least every shard's index. Changes are applied after it.</param>
 internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long index)
 {
     private const int PageItems = 512;
@@ -24,17 +24,17 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     /// <summary>Objects that a newer composite may be made of.</summary>
     private readonly HashSet<BlobId> _pieces = [];
 
-    /// <summary>What <see cref="AddAsync"/> takes, in this order: where sets live, and who is in them.</summary>
+    /// <summary>The tables that <see cref="AddAsync"/> takes, in order: owning keys, then references.</summary>
     public static IReadOnlyList<byte> Tables { get; } = [StateKeys.OwningKeyOfTable, StateKeys.ReferenceTable];
 
-    /// <summary>Of the last change made.</summary>
+    /// <summary>The index of the last change.</summary>
     public long Index { get; private set; } = index;
 
-    /// <summary>Holders that had not been counted.</summary>
+    /// <summary>The number of missing references added.</summary>
     public long Added { get; private set; }
 
-    /// <summary>Adds what the sets of a shard had when all shards had been read.</summary>
-    /// <exception cref="CorruptRecordException">An item is of no such table.</exception>
+    /// <summary>Adds a shard's references as read at the end of the backup.</summary>
+    /// <exception cref="CorruptRecordException">An item belongs to another table.</exception>
     /// <exception cref="IOException">The disk has no room.</exception>
     public async ValueTask AddAsync(int shard, IReadOnlyList<ShardItem> items, CancellationToken token)
     {
@@ -67,7 +67,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         await ApplyAsync(shards[shard], context, token).ConfigureAwait(false);
     }
 
-    /// <summary>Adds every copy that the mapping has.</summary>
+    /// <summary>Adds a reference for every copy in the store.</summary>
     /// <exception cref="IOException">The disk has no room.</exception>
     public async ValueTask AddCopiesAsync(CancellationToken token)
     {
@@ -84,9 +84,10 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         }
     }
 
-    /// <summary>Notes that loans may lack their holders: what seems to be held by nobody may be a part of something.
+    /// <summary>
+    /// Records that shared parts may lack their references, so a seemingly unreferenced blob may be in use.
     /// </summary>
-    /// <exception cref="IOException">The mapping has no room for it.</exception>
+    /// <exception cref="IOException">The store has no room for the mark.</exception>
     public async ValueTask MarkIncompleteAsync(CancellationToken token)
     {
         var context = new ApplyContext(new WriteSet(shards[0])) { Version = (ulong)(Index + 1) << 16 };
@@ -140,8 +141,8 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     }
 
     /// <summary>
-    /// Before a blob gets a holder that its home did not know of: the first name, which needed no set to hold it, has
-    /// to be in the set too.
+    /// Prepares a set for a reference unknown to the owning shard. The owning key needed no set so far and must now be
+    /// in it too.
     /// </summary>
     private async ValueTask BeginSetAsync(
         ApplyContext context, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
@@ -162,7 +163,9 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         }
     }
 
-    /// <summary>The holder of the version that the blob was written for; null when that is not there.</summary>
+    /// <summary>
+    /// The reference id of the version that the blob was written for; null if that version is absent.
+    /// </summary>
     private static async ValueTask<Guid?> FindFirstReferenceAsync(
         WriteSet writes, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
     {
@@ -180,12 +183,12 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     }
 
     /// <summary>
-    /// The composite was written after its home was read. It may be made of what the home has under the same name: of
-    /// the object that was appended to, or of the parts of an upload that was completed. Those must not be deleted for
-    /// themselves, nor the composite with them: object and composite hold each other for good, and the uploads are
-    /// forgotten without their parts being queued.
+    /// Handles a composite written after its owning shard was read. It may consist of blobs that the shard has under
+    /// the same key: the object before an append, or the parts of a since completed upload. Deleting either side must
+    /// not destroy the other. So the object and the composite reference each other permanently, and the uploads are
+    /// dropped without queueing their parts.
     /// </summary>
-    /// <remarks>What has a set already has been lent or copied, and is never taken over.</remarks>
+    /// <remarks>A blob that already has a reference set was shared or copied, and is never taken over.</remarks>
     private async ValueTask KeepPiecesAsync(
         ApplyContext context, BlobId composite, BucketId bucket, ObjectKey key, CancellationToken token)
     {
@@ -216,7 +219,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         }
     }
 
-    /// <summary>What it has given may be removed meanwhile.</summary>
+    /// <summary>The caller may remove returned items during the scan.</summary>
     private static async IAsyncEnumerable<ShardItem> WalkAsync(
         WriteSet writes,
         ReadOnlyMemory<byte> from,

@@ -3,12 +3,12 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>The snapshot being read on another member is lost, or never came to be: begin anew, or give up.</summary>
+/// <summary>A remote snapshot was lost or could not be opened. The caller restarts or gives up.</summary>
 internal sealed class SnapshotLostException(string message) : IOException(message);
 
 /// <summary>
-/// A snapshot on another member. A call that fails is repeated while the session is there, however the connection came
-/// to grief. Everything is bounded. One reader at a time.
+/// A snapshot on another Raft member. Failed calls are retried while the session exists, whatever the connection fault.
+/// Retries and waits are bounded. One reader at a time.
 /// </summary>
 internal sealed class RemoteSnapshot : IShardSnapshot
 {
@@ -27,7 +27,7 @@ internal sealed class RemoteSnapshot : IShardSnapshot
 
     public long Index => _opened.At.Index;
 
-    /// <summary>Asks the members in turn, beginning at a place in their list.</summary>
+    /// <summary>Tries the members in turn, starting at a given position in the list.</summary>
     public static async ValueTask<(SnapshotError Error, RemoteSnapshot? Snapshot)> TryOpenAsync(
         SnapshotReading reading,
         OpenSnapshot wanted,
@@ -52,15 +52,16 @@ internal sealed class RemoteSnapshot : IShardSnapshot
                 return (opened.Error, null);
             }
 
-            // The pause grows with the rounds: a member that refuses says nothing about the next one.
+            // Back off per round: one member's refusal implies nothing about the next.
             await reading.PauseAsync(failures / sources.Count, token).ConfigureAwait(false);
         }
     }
 
     /// <summary>
-    /// One with everything that was answered before the call: a follower may be behind, so whoever leads gives it.
+    /// Opens a snapshot with every change acknowledged before the call. The leader serves it, because a follower may
+    /// lag.
     /// </summary>
-    /// <exception cref="SnapshotLostException">No member gives one.</exception>
+    /// <exception cref="SnapshotLostException">No member provides a snapshot.</exception>
     public static async ValueTask<IShardSnapshot> OpenAsync(
         SnapshotReading reading, int shard, IReadOnlyList<DataNodeId> sources, CancellationToken token)
     {
@@ -86,8 +87,8 @@ internal sealed class RemoteSnapshot : IShardSnapshot
         }
     }
 
-    /// <exception cref="SnapshotLostException">The session is gone, or the member does not answer.</exception>
-    /// <exception cref="CorruptRecordException">What is stored there is damaged.</exception>
+    /// <exception cref="SnapshotLostException">The session is gone, or the member does not respond.</exception>
+    /// <exception cref="CorruptRecordException">The member's data is damaged.</exception>
     public async ValueTask<IReadOnlyList<ShardItem>> ReadAsync(
         ReadOnlyMemory<byte> after, int bytesMax, CancellationToken token)
     {
@@ -100,7 +101,7 @@ internal sealed class RemoteSnapshot : IShardSnapshot
         };
     }
 
-    /// <summary>Lets it go, out of courtesy: without that the session ends by itself.</summary>
+    /// <summary>Closes the session on a best-effort basis; otherwise it expires.</summary>
     public async ValueTask DisposeAsync()
     {
         using var late = new CancellationTokenSource(_reading.Options.PauseMax, _reading.Time);

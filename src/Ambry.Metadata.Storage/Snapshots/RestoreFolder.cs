@@ -5,9 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// The folder a backup is restored into, from empty to opened by a mapping. The file <c>restoring</c> is in it from
-/// before the first shard until after the manifest, so that a restore that was stopped is never taken for a mapping,
-/// and can be begun again.
+/// The target folder of a restore. The marker file <c>restoring</c> exists from before the first shard until after the
+/// manifest, so an interrupted restore is never opened as a store and can be restarted.
 /// </summary>
 internal sealed class RestoreFolder(IDisk disk, string folder)
 {
@@ -48,7 +47,8 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
     }
 
     /// <summary>
-    /// The shards are whole. The log begins behind all of them, as a single member's that was cut: so versions rise.
+    /// Called when the shards are complete. Starts the log after all their indexes, like a truncated single-process
+    /// log, so versions keep increasing.
     /// </summary>
     public async ValueTask EndAsync(
         RestoreSummary summary,
@@ -70,7 +70,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
     }
 
-    /// <summary>Empties the folder as far as it can be; the mark stays until nothing else is left.</summary>
+    /// <summary>Empties the folder as far as possible, removing the marker last.</summary>
     public async ValueTask TryClearAsync(ILogger logger)
     {
         try

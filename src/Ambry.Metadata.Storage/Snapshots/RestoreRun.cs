@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>Reads a backup into the folders of its shards, and makes one mapping of them. Used once.</summary>
+/// <summary>Reads a backup into shard folders and reconciles them into one store. Used once.</summary>
 internal sealed class RestoreRun(
     IDisk disk, string folder, MetadataRestoreOptions options, TimeProvider time, ILogger logger)
 {
@@ -20,8 +20,8 @@ internal sealed class RestoreRun(
     private long _itemsOfShard;
     private long _deletionsDropped;
 
-    /// <exception cref="CorruptRecordException">The backup is damaged or cut off.</exception>
-    /// <exception cref="MetadataRestoreException">It has another number of shards than wanted.</exception>
+    /// <exception cref="CorruptRecordException">The backup is damaged or truncated.</exception>
+    /// <exception cref="MetadataRestoreException">The backup's shard count is not the required one.</exception>
     public async ValueTask<RestoreSummary> ReadAsync(Stream source, CancellationToken token)
     {
         using var reader = new BackupReader(source);
@@ -119,7 +119,7 @@ internal sealed class RestoreRun(
         items.RemoveAll(IsClosedMark);
         try
         {
-            // Names that were given since the backup are not in it: it must not judge their blobs.
+            // The store lacks keys written since the backup, so it must not garbage-collect their blobs.
             var kept = _shard == 0 ? items.ConvertAll(MetadataIdentityRecord.Forget) : items;
             await _import!.AppendAsync(kept, token).ConfigureAwait(false);
         }
@@ -155,23 +155,21 @@ internal sealed class RestoreRun(
     }
 
     /// <summary>
-    /// A blob that was to be deleted when its shard was read may have a name in a shard that was read at another
-    /// moment.
-    /// It stays, and the search for orphans finds it if it has none.
+    /// A blob queued for deletion may have a key in a shard that was read at another moment. The blob stays; the
+    /// garbage scan finds it if it is unreferenced.
     /// </summary>
     private static bool IsDeletion(ShardItem item) =>
         item.Key.Length > 0 && item.Key.Span[0] == StateKeys.GarbageTable
         && GarbageCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
 
     /// <summary>
-    /// They keep late writes out of a bucket while it is deleted. Nothing is late any more, and a deletion may have
-    /// been
-    /// taken back since this shard was read; one that was not is ended at the next opening.
+    /// Closed marks fence off late writes during a bucket deletion. A restored store has no late writes, and the
+    /// deletion may have been rolled back since this shard was read. If not, the next opening finishes it.
     /// </summary>
     private static bool IsClosedMark(ShardItem item) =>
         item.Key.Length > 0 && item.Key.Span[0] == StateKeys.ClosedTable;
 
-    /// <summary>What was not completed goes.</summary>
+    /// <summary>Discards an incomplete import.</summary>
     private async ValueTask DropImportAsync()
     {
         if (_import is { } import)

@@ -4,8 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>The shards of a folder that a backup was read into, while they are made one mapping. One caller at a time.
-/// </summary>
+/// <summary>The restored shards while they are reconciled into one store. One caller at a time.</summary>
 internal sealed class RestoredShards : IAsyncDisposable
 {
     private readonly List<ShardEngine> _states = [];
@@ -14,7 +13,7 @@ internal sealed class RestoredShards : IAsyncDisposable
 
     public ReferenceRepair ReferenceIds { get; }
 
-    /// <param name="indexes">Where each shard ends.</param>
+    /// <param name="indexes">The last index of each shard.</param>
     public static async ValueTask<RestoredShards> OpenAsync(
         IDisk disk,
         string folder,
@@ -44,8 +43,10 @@ internal sealed class RestoredShards : IAsyncDisposable
         }
     }
 
-    /// <summary>The shards were read at different indexes, and the log begins behind the newest: it has to be the next
-    /// entry of each. Durable when it returns.</summary>
+    /// <summary>
+    /// Advances all shards to the newest index, because the log starts after it and must continue each shard without a
+    /// gap. Durable on return.
+    /// </summary>
     public async ValueTask LevelAsync(CancellationToken token)
     {
         await ReferenceIds.AddCopiesAsync(token).ConfigureAwait(false);

@@ -9,10 +9,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// Which of a shard's states on disk is the one that counts. The first lies in the shard's folder itself; one that
-/// replaces it, in a folder of its own below, named by the small file <c>current</c>. Renaming that file into place is
-/// the one step at which the states change; before it the old one counts, after it the new one, and what does not
-/// count is removed at opening. Layout: docs/formats.md, "Mapping: leaf document". One caller at a time.
+/// Tracks which of a shard's on-disk states is current. The first is in the shard's folder; each replacement is in a
+/// subfolder named by the small file <c>current</c>. Renaming that file into place switches states atomically. Opening
+/// removes the other states. Layout: docs/formats.md, "Metadata: leaf document". One caller at a time.
 /// </summary>
 internal sealed class ShardGenerations(IDisk disk, string folder, ILogger logger)
 {
@@ -26,7 +25,7 @@ internal sealed class ShardGenerations(IDisk disk, string folder, ILogger logger
     /// <summary>0 is the folder itself.</summary>
     public uint Current { get; private set; }
 
-    /// <summary>What the present state was made from; null for one that grew here.</summary>
+    /// <summary>The snapshot that the current state was imported from; null if it was built locally.</summary>
     public InstalledSnapshot? Installed { get; private set; }
 
     public string CurrentFolder => FolderOf(Current);
@@ -34,7 +33,7 @@ internal sealed class ShardGenerations(IDisk disk, string folder, ILogger logger
     /// <summary>Where the next state is made.</summary>
     public string NextFolder => FolderOf(Current + 1);
 
-    /// <summary>Finds the state that counts and removes what does not.</summary>
+    /// <summary>Finds the current state and removes the others.</summary>
     /// <exception cref="CorruptRecordException">The file that names it is damaged. Nothing is removed.</exception>
     public async ValueTask OpenAsync(CancellationToken token)
     {
@@ -47,8 +46,10 @@ internal sealed class ShardGenerations(IDisk disk, string folder, ILogger logger
         await RemoveOthersAsync(token).ConfigureAwait(false);
     }
 
-    /// <summary>As <see cref="OpenAsync"/>, for a state that is to be replaced: when nobody knows which one counts, the
-    /// next one is made behind all that there are.</summary>
+    /// <summary>
+    /// Like <see cref="OpenAsync"/>, for a state that will be replaced. If the current state is unknown, the next one
+    /// is numbered above all existing ones.
+    /// </summary>
     public async ValueTask OpenToReplaceAsync(CancellationToken token)
     {
         try
@@ -61,11 +62,11 @@ internal sealed class ShardGenerations(IDisk disk, string folder, ILogger logger
         }
     }
 
-    /// <summary>From here on the next state counts.</summary>
-    /// <exception cref="IOException">Which one counts is known only after opening again.</exception>
+    /// <summary>Makes the next state current.</summary>
+    /// <exception cref="IOException">The current state is unknown until the shard is reopened.</exception>
     public async ValueTask AdvanceAsync(InstalledSnapshot made, CancellationToken token)
     {
-        // The folder's name, and the files' in it, before anything says that they are the shard.
+        // The directory entries of the folder and its files must be durable before the pointer to them.
         await disk.SyncDirectoryAsync(NextFolder, token).ConfigureAwait(false);
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
         string draft = _path + ".tmp";
@@ -82,7 +83,7 @@ internal sealed class ShardGenerations(IDisk disk, string folder, ILogger logger
         Installed = made;
     }
 
-    /// <summary>Removes every state but the current one; what cannot be removed now is at the next opening.</summary>
+    /// <summary>Removes every state but the current one. The next opening retries failed removals.</summary>
     public async ValueTask RemoveOthersAsync(CancellationToken token)
     {
         try

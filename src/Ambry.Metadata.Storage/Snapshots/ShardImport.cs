@@ -6,23 +6,22 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// Makes the folder that <see cref="ShardEngine"/> opens, out of items in key order: full leaves with rising ids, in
-/// transactions of some MiB, committed through the redo file now and then, so that neither memory nor the redo file
-/// grows with the shard. A mark in the folder says that it is half made, until it is complete and durable. One caller
-/// at a time.
+/// Builds a folder for <see cref="ShardEngine"/> from items in key order. Writes full leaves with ascending ids in
+/// transactions of a few MiB and commits periodically, so neither memory nor the double-write journal grows with the
+/// shard. A marker flags the folder until it is complete and durable. One caller at a time.
 /// </summary>
 internal sealed class ShardImport : IShardImport
 {
     /// <summary>Leaves of one LiteDB transaction.</summary>
     private const long BytesPerTransaction = 2 << 20;
 
-    /// <summary>Staged pages that make a commit: some seconds of work, and what the redo file grows to.</summary>
+    /// <summary>Staged bytes per commit: a few seconds of work. The double-write journal grows to this size.</summary>
     private const long BytesPerCommit = 32 << 20;
 
-    /// <summary>Of the leaf and the directory page that a new store begins with.</summary>
+    /// <summary>The id of a new store's initial leaf and directory page.</summary>
     private const int FirstId = 1;
 
-    /// <summary>Room for splits, as a page that has been split has.</summary>
+    /// <summary>Leaves room for leaf splits, like a page that was just split.</summary>
     private const int LeavesPerDirectoryPage = LeafLimits.DirectoryEntriesMax * 3 / 4;
 
     private readonly ShardFiles _files;
@@ -61,7 +60,7 @@ internal sealed class ShardImport : IShardImport
 
     public long Items { get; private set; }
 
-    /// <summary>Begins a shard in a folder; what an earlier import left there half made goes first.</summary>
+    /// <summary>Starts a shard in a folder, after removing any unfinished import.</summary>
     /// <exception cref="InvalidOperationException">There is a shard in the folder.</exception>
     public static async ValueTask<ShardImport> BeginAsync(
         IDisk disk, string folder, ShardEngineOptions options, ILogger logger, CancellationToken token)
@@ -134,7 +133,7 @@ internal sealed class ShardImport : IShardImport
             }
             catch (IOException fault)
             {
-                // The mark is still there, so whoever opens the folder next removes it.
+                // The marker remains, so the next opening removes the import.
                 SnapshotLog.ImportLeft(_logger, _files.Name, fault);
             }
         }
@@ -156,7 +155,7 @@ internal sealed class ShardImport : IShardImport
             EndLeaf();
         }
 
-        // The caller's memory may be a buffer that is used again.
+        // The caller may reuse its buffer.
         _last = item.Key.ToArray();
         _leaf.Add(new ShardItem(_last, item.Value.ToArray()));
         _leafBytes += size;
@@ -200,7 +199,7 @@ internal sealed class ShardImport : IShardImport
         _store.Begin();
         foreach (var ready in _ready)
         {
-            // What the store begins with is written over.
+            // Overwrite the new store's initial leaf.
             int id = _directoryPage.Count == 0 && _pagesWritten == 0 ? FirstId : _store.TakeLeafId();
             var items = CollectionsMarshal.AsSpan(ready.Items);
             _store.WriteLeaf(id, SortedBlockWriter.Encode(BlockKind.Leaf, id, items));
@@ -263,7 +262,7 @@ internal sealed class ShardImport : IShardImport
         }
         catch (Exception fault)
         {
-            // LiteDB collects what went wrong while it stopped; what counts has been committed or is dropped.
+            // LiteDB reports faults when it stops. The data is already committed or is being discarded.
             SnapshotLog.ImportCloseFault(_logger, _files.Name, fault);
         }
 

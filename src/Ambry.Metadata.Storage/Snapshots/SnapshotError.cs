@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>Expected outcomes of reading a snapshot on another member. On the wire: numbers stay.</summary>
+/// <summary>Expected outcomes of reading a remote snapshot. The values are on the wire and never change.</summary>
 internal enum SnapshotError : byte
 {
     None = 0,
@@ -8,21 +8,21 @@ internal enum SnapshotError : byte
     /// <summary>The node has no state of the shard.</summary>
     NotHere = 1,
 
-    /// <summary>As many snapshots as may be are being read.</summary>
+    /// <summary>The limit on concurrent snapshots is reached.</summary>
     Busy = 2,
 
-    /// <summary>The session is not known any more: begin anew.</summary>
+    /// <summary>The session no longer exists; restart.</summary>
     Gone = 3,
 
-    /// <summary>What is stored there is damaged: ask another member.</summary>
+    /// <summary>The node's data is damaged; try another member.</summary>
     Damaged = 4,
 
-    /// <summary>The node does not answer, or cannot now; try again.</summary>
+    /// <summary>The node is unresponsive or temporarily unavailable; retry.</summary>
     Unavailable = 5,
 
     /// <summary>The request is not understood.</summary>
     BadRequest = 6,
 
-    /// <summary>The node cannot make sure that it has everything that was answered: ask another member.</summary>
+    /// <summary>The node cannot confirm that it has every acknowledged change; try another member.</summary>
     NotCurrent = 7,
 }

@@ -3,13 +3,12 @@ using Ambry.Metadata.Codec;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// Items in key order as bytes, on the wire and in backups; each key tells only what the one before it does not.
-/// Layout:
-/// docs/formats.md, "Mapping: backup".
+/// Encodes sorted items with prefix-compressed keys, for the wire and for backups. Layout: docs/formats.md, "Metadata:
+/// backup".
 /// </summary>
 internal static class SnapshotItems
 {
-    /// <summary>Above any page, so that a count is never believed blindly.</summary>
+    /// <summary>A sanity limit on the decoded count, above that of any real page.</summary>
     private const int CountMax = 1 << 20;
     private const int KeyBytesMax = 4096;
     private const int ValueBytesMax = 8 << 20;
@@ -28,7 +27,7 @@ internal static class SnapshotItems
         }
     }
 
-    /// <summary>The reader has failed when they were not sound.</summary>
+    /// <summary>Fails the reader on invalid input.</summary>
     public static List<ShardItem> Read(ref RecordReader reader)
     {
         int count = reader.Count(CountMax);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>What snapshots, imports and backups tell: event ids 5300 to 5399.</summary>
+/// <summary>Log messages of snapshots, imports and backups: event ids 5300 to 5399.</summary>
 internal static partial class SnapshotLog
 {
     [LoggerMessage(5300, LogLevel.Warning, "Import into {Folder}: it could not be removed; the next opening does.")]

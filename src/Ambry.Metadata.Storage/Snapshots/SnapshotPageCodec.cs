@@ -4,10 +4,10 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>What a reader of a snapshot asks; one of the kinds of <see cref="SnapshotPageCodec"/>.</summary>
+/// <summary>A snapshot request; one of the kinds of <see cref="SnapshotPageCodec"/>.</summary>
 internal abstract record SnapshotQuestion;
 
-/// <param name="MustBeCurrent">It has to have everything that was answered before the question.</param>
+/// <param name="MustBeCurrent">The snapshot must include every change acknowledged before the request.</param>
 internal sealed record OpenSnapshot(int Shard, bool MustBeCurrent) : SnapshotQuestion;
 
 internal sealed record ReadSnapshot(Guid Session, ReadOnlyMemory<byte> After, int BytesMax) : SnapshotQuestion;
@@ -15,8 +15,8 @@ internal sealed record ReadSnapshot(Guid Session, ReadOnlyMemory<byte> After, in
 internal sealed record CloseSnapshot(Guid Session) : SnapshotQuestion;
 
 /// <summary>
-/// Requests and answers of reading snapshots between members, each with a checksum of its own. Layout: docs/formats.md,
-/// "Mapping: backup". Decoding never throws on bad input.
+/// Encodes snapshot requests and responses, each with a checksum of its own. Layout: docs/formats.md, "Metadata:
+/// backup". Decoding never throws on bad input.
 /// </summary>
 internal static class SnapshotPageCodec
 {
@@ -58,7 +58,7 @@ internal static class SnapshotPageCodec
         return Sealed(writer);
     }
 
-    /// <summary>Null when the bytes are no request.</summary>
+    /// <summary>Returns null for a malformed request.</summary>
     public static SnapshotQuestion? DecodeRequest(ReadOnlySpan<byte> bytes)
     {
         if (!TryUnseal(bytes, out var body))
@@ -97,7 +97,7 @@ internal static class SnapshotPageCodec
 
     public static byte[] EncodeClosed(SnapshotError error) => Sealed(Answer(Close, error));
 
-    /// <summary>Unavailable when the bytes are no such answer: asking again may help.</summary>
+    /// <summary>Returns Unavailable for a malformed response, since a retry may help.</summary>
     public static SnapshotOpened DecodeOpened(ReadOnlySpan<byte> bytes)
     {
         if (!TryUnseal(bytes, out var body))
@@ -128,7 +128,7 @@ internal static class SnapshotPageCodec
         return reader.AtEnd ? new SnapshotPage(error, items) : SnapshotPage.Refused(Cut(error));
     }
 
-    /// <summary>A refusal of another kind of answer still says why.</summary>
+    /// <summary>Preserves the error code of a refusal encoded as another kind of response.</summary>
     private static SnapshotError Cut(SnapshotError error) =>
         error == SnapshotError.None ? SnapshotError.Unavailable : error;
 

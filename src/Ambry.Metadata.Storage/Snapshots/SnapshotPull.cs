@@ -2,19 +2,19 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>How far a pull has come. Written by it, read from any thread.</summary>
+/// <summary>The progress of a pull. The pull writes it; any thread may read.</summary>
 internal sealed class PullProgress
 {
     private long _items;
     private long _bytes;
     private long _index = long.MaxValue;
 
-    /// <summary>Of the state that is read; <see cref="long.MaxValue"/> before it is known.</summary>
+    /// <summary>The snapshot's index; <see cref="long.MaxValue"/> until it is known.</summary>
     public long Index => Interlocked.Read(ref _index);
 
     public long Items => Interlocked.Read(ref _items);
 
-    /// <summary>Of keys and values, since the pull began anew last.</summary>
+    /// <summary>The bytes of keys and values since the last restart.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
     public void Begin(long index)
@@ -31,18 +31,18 @@ internal sealed class PullProgress
     }
 }
 
-/// <param name="Error">None, or why it was given up; nothing is left then.</param>
+/// <param name="Error">None, or why the pull failed. A failed pull leaves nothing behind.</param>
 internal readonly record struct PullOutcome(SnapshotError Error, InstalledSnapshot At);
 
 /// <summary>
-/// Pulls a shard's snapshot from another member into an import. It goes on from the last key as long as the session is
-/// there; when that is gone it begins anew, from the next member in turn. Everything is bounded. Thread safe.
+/// Pulls a shard's snapshot from another Raft member into an import. Resumes from the last key while the session
+/// exists, and otherwise restarts from the next member. Retries and waits are bounded. Thread safe.
 /// </summary>
 internal sealed class SnapshotPull(SnapshotReading reading)
 {
     /// <param name="sources">At least one member; the first is preferred.</param>
-    /// <param name="beginImport">Makes an import into an empty folder; called again after a restart.</param>
-    /// <exception cref="IOException">The own disk failed or is full.</exception>
+    /// <param name="beginImport">Starts an import into an empty folder; called again after a restart.</param>
+    /// <exception cref="IOException">The local disk failed or is full.</exception>
     public async ValueTask<PullOutcome> RunAsync(
         int shard,
         IReadOnlyList<DataNodeId> sources,
@@ -50,7 +50,7 @@ internal sealed class SnapshotPull(SnapshotReading reading)
         PullProgress progress,
         CancellationToken token)
     {
-        // Committed entries are enough: what is missing follows by the log.
+        // Any committed state will do: the log supplies the rest.
         var wanted = new OpenSnapshot(shard, MustBeCurrent: false);
         for (int turn = 0; ; turn++)
         {

@@ -10,9 +10,9 @@ internal sealed record SnapshotPullOptions
 
     public TimeSpan PauseMax { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Calls in a row that may fail.</summary>
+    /// <summary>The limit on consecutive failed calls.</summary>
     public int FailuresMax { get; init; } = 20;
 
-    /// <summary>How often it begins anew because the session is gone or the source is damaged.</summary>
+    /// <summary>How often a pull may restart because the session is gone or the source is damaged.</summary>
     public int RestartsMax { get; init; } = 5;
 }

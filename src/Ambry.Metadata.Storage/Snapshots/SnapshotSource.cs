@@ -4,21 +4,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>A shard's state to take snapshots of, and who knows more about it.</summary>
+/// <summary>A shard state to snapshot, with callbacks into its Raft group.</summary>
 /// <param name="TermAt">The term of an entry; null when it is not known any more.</param>
-/// <param name="IsCurrentAsync">Whether it has everything that was answered by anyone before the call.</param>
+/// <param name="IsCurrentAsync">Whether the state has every change that any member acknowledged before the
+/// call.</param>
 internal readonly record struct SnapshotSubject(
     IShardSnapshots State, Func<long, long?> TermAt, Func<CancellationToken, ValueTask<bool>> IsCurrentAsync);
 
 /// <summary>
-/// The serving side of reading snapshots from other members: a few sessions, each holding one snapshot until it is
-/// closed or nobody has read it for a minute. Thread safe.
+/// Serves snapshots to other Raft members. Each of a few sessions pins one snapshot until it is closed or idle for a
+/// minute. Thread safe.
 /// </summary>
 internal sealed class SnapshotSource : IAsyncDisposable
 {
     public const int SessionsMax = 4;
 
-    /// <summary>A held snapshot costs disk space for every leaf that changes.</summary>
+    /// <summary>A pinned snapshot costs disk space for every leaf that changes.</summary>
     public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(15);
@@ -54,9 +55,8 @@ internal sealed class SnapshotSource : IAsyncDisposable
     }
 
     /// <summary>
-    /// The oldest state of a shard that somebody is fetching, or has fetched within <see cref="IdleMax"/>: whoever puts
-    /// it in place needs the log's entries from there on, or has to fetch another one. <see cref="long.MaxValue"/> for
-    /// none.
+    /// The oldest snapshot index of a shard that a member is fetching or fetched within <see cref="IdleMax"/>. That
+    /// member needs the log from there on, or must fetch again. <see cref="long.MaxValue"/> for none.
     /// </summary>
     public long NeededFrom(int shard)
     {
@@ -70,7 +70,7 @@ internal sealed class SnapshotSource : IAsyncDisposable
         }
     }
 
-    /// <summary>Answers an encoded request with an encoded answer.</summary>
+    /// <summary>Handles an encoded request and returns the encoded response.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, CancellationToken token)
     {
         switch (SnapshotPageCodec.DecodeRequest(request.Span))
@@ -96,7 +96,7 @@ internal sealed class SnapshotSource : IAsyncDisposable
             return SnapshotOpened.Refused(SnapshotError.NotHere);
         }
 
-        // Before it is taken: what is applied by then is in it.
+        // Check first: the snapshot then includes everything applied by now.
         if (question.MustBeCurrent && !await subject.IsCurrentAsync(token).ConfigureAwait(false))
         {
             return SnapshotOpened.Refused(SnapshotError.NotCurrent);
@@ -142,7 +142,7 @@ internal sealed class SnapshotSource : IAsyncDisposable
             return SnapshotPage.Refused(SnapshotError.Gone);
         }
 
-        // A reader that lost its connection may ask again while its first question is still being answered.
+        // A reader that lost its connection may retry while its first request is still running.
         await session.OneReader.WaitAsync(token).ConfigureAwait(false);
         try
         {

@@ -2,17 +2,16 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>Carries an encoded request to a node and brings the encoded answer back.</summary>
+/// <summary>Sends an encoded request to a node and returns the encoded response.</summary>
 internal delegate ValueTask<MetadataAnswer> SnapshotCall(
     DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token);
 
 /// <summary>
-/// Reading snapshots over calls between members; the other side is <see cref="SnapshotSource.AnswerAsync"/>. A call
-/// that takes too long counts as not answered. Thread safe.
+/// The client of <see cref="SnapshotSource.AnswerAsync"/>. A timeout counts as no response. Thread safe.
 /// </summary>
 internal sealed class SnapshotTransport(SnapshotCall call, TimeProvider time) : ISnapshotTransport
 {
-    /// <summary>Taking a snapshot folds first; on a slow disk that takes seconds.</summary>
+    /// <summary>Taking a snapshot flushes first; on a slow disk that takes seconds.</summary>
     private static readonly TimeSpan CallMax = TimeSpan.FromSeconds(30);
 
     public async ValueTask<SnapshotOpened> OpenAsync(

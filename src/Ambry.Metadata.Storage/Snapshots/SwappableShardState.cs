@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Storage.Snapshots;
 
 /// <summary>
-/// A shard's state that can be replaced as a whole by an imported one, under its readers: they leave the old state,
-/// wait, and go on over the new one; one that waits too long is told that the shard has failed. Thread safe as <see
-/// cref="IShardState"/> is; one caller at a time replaces, and nothing is applied meanwhile.
+/// A shard state that can be replaced by an imported one while in use. Readers drain from the old state, wait, and
+/// continue on the new one; a reader that waits too long gets a shard failure. Thread safe like
+/// <see cref="IShardState"/>. One caller at a time replaces the state, and nothing is applied meanwhile.
 /// </summary>
 internal sealed class SwappableShardState : IShardState, IShardSnapshots
 {
@@ -56,10 +56,10 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
 
     public bool IsDamaged => _engine?.IsDamaged ?? false;
 
-    /// <summary>What the present state was made from; null for one that grew here.</summary>
+    /// <summary>The snapshot that the current state was imported from; null if it was built locally.</summary>
     public InstalledSnapshot? Installed => _generations.Installed;
 
-    /// <summary>Opens the state that counts; an interrupted replacement is undone or finished first.</summary>
+    /// <summary>Opens the current state; an interrupted replacement is undone or finished first.</summary>
     /// <exception cref="MetadataLostException">Entries between the files and the log are missing.</exception>
     public static async ValueTask<SwappableShardState> OpenAsync(
         IDisk disk,
@@ -88,14 +88,12 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         return state;
     }
 
-    /// <summary>
-    /// Begins the state that <see cref="TrySwapAsync"/> puts in the place of the present one. One at a time.
-    /// </summary>
+    /// <summary>Starts importing the state that <see cref="TrySwapAsync"/> installs. One import at a time.</summary>
     public async ValueTask<ShardImport> BeginImportAsync(CancellationToken token)
     {
         if (_engine is null && _failure is not null)
         {
-            // After a replacement that failed half-way only the disk knows which state counts.
+            // After a partly failed replacement, the current state must be read from disk.
             await _generations.OpenToReplaceAsync(token).ConfigureAwait(false);
         }
 
@@ -107,10 +105,10 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
     public ValueTask DropImportAsync(CancellationToken token) =>
         _engine is null ? ValueTask.CompletedTask : _generations.RemoveOthersAsync(token);
 
-    /// <summary>Replaces the state by the completed import, durably; also one that has failed or is lost.</summary>
-    /// <returns>False when readers did not leave in time: nothing has changed.</returns>
-    /// <exception cref="ShardFailedException">It failed half-way: the shard has stopped, opening it finds one of the
-    /// two states.</exception>
+    /// <summary>Durably replaces the state, even a failed or lost one, with the completed import.</summary>
+    /// <returns>False when readers did not drain in time: nothing has changed.</returns>
+    /// <exception cref="ShardFailedException">The swap failed midway and the shard has stopped. Reopening finds one of
+    /// the two states.</exception>
     public async ValueTask<bool> TrySwapAsync(InstalledSnapshot made, CancellationToken token)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -139,7 +137,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         }
         catch (Exception fault)
         {
-            // Whatever it was: which state counts is known only after opening again.
+            // After any fault, the current state is unknown until the shard is reopened.
             SnapshotLog.SwapFailed(_logger, _folder, fault);
             _failure = new ShardFailedException($"Shard {_folder} failed while its state was replaced.", fault);
             _ready.SetResult();
@@ -149,7 +147,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         _ready.SetResult();
         SnapshotLog.Swapped(_logger, _folder, made.Index);
 
-        // Whoever asked may have given up by now, but the group's log has to follow the state.
+        // The caller may have cancelled by now, but the Raft log must follow the state.
         await _generations.RemoveOthersAsync(CancellationToken.None).ConfigureAwait(false);
         return true;
     }
@@ -226,11 +224,10 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         }
     }
 
-    /// <summary>The snapshot ends with the state it is of: its reads throw
-    /// <see cref="ObjectDisposedException"/>.</summary>
+    /// <summary>Once its state is closed, a snapshot's reads throw <see cref="ObjectDisposedException"/>.</summary>
     public async ValueTask<IShardSnapshot> TakeAsync(CancellationToken token)
     {
-        // Not counted as a reader: taking folds, which may last, and a closing engine gives the taker an answer.
+        // Not counted as a reader: the flush may take long, and a closing engine completes the request.
         var engine = await EnterAsync(token).ConfigureAwait(false);
         Leave();
         return await engine.TakeAsync(token).ConfigureAwait(false);
@@ -264,7 +261,7 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The present engine, which stays open until <see cref="Leave"/>; null while it is replaced.</summary>
+    /// <summary>The current engine, which stays open until <see cref="Leave"/>; null while it is replaced.</summary>
     private ShardEngine? TryEnter()
     {
         Interlocked.Increment(ref _users);
@@ -307,8 +304,8 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         }
     }
 
-    /// <summary>Takes the engine away from new users and waits for those who have it.</summary>
-    /// <returns>Null when they do not leave in time, or when the state is lost and there is none.</returns>
+    /// <summary>Blocks new users of the engine and waits for the current ones.</summary>
+    /// <returns>Null on timeout, or if the state is lost and has no engine.</returns>
     private async ValueTask<ShardEngine?> TryDrainAsync(CancellationToken token)
     {
         if (_engine is not { } engine)
