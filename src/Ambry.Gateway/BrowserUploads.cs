@@ -4,17 +4,17 @@ using Ambry.S3.CrossOrigin;
 namespace Ambry.Gateway;
 
 /// <summary>
-/// The rule that pages need to upload into a bucket, in one go or in parts: an operator names the origins, and the rest
-/// is known. It stands beside the bucket's other rules, under an ID of its own. Stateless.
+/// Builds the CORS rule for single-part and multipart browser uploads from the origins that an operator names. The rule
+/// has its own ID and coexists with the bucket's other rules. Stateless.
 /// </summary>
 public static class BrowserUploads
 {
-    /// <summary>Marks the rule among others.</summary>
+    /// <summary>Identifies the rule among the bucket's rules.</summary>
     public const string RuleId = "browser-uploads";
 
     /// <summary>
-    /// Whether a text is what browsers send as an origin, or a pattern of it: scheme and host, and a port if it is not
-    /// the usual one. With a path or a slash behind it, it would never match.
+    /// Whether a string is a browser origin or an origin pattern: scheme, host and any non-default port. With a path or
+    /// a trailing slash it would never match.
     /// </summary>
     public static bool IsOrigin(string text)
     {
@@ -30,17 +30,16 @@ public static class BrowserUploads
     }
 
     /// <summary>
-    /// The CORS document of a bucket once pages of these origins may upload, beside those that might before. Null when
-    /// the bucket has as many rules as it may.
+    /// Returns the bucket's CORS document with these upload origins added; null when the bucket is at its rule limit.
     /// </summary>
-    /// <param name="present">The document that the bucket has; null for none.</param>
+    /// <param name="present">The bucket's current document; null for none.</param>
     public static ReadOnlyMemory<byte>? Allow(ReadOnlyMemory<byte>? present, IReadOnlyList<string> origins)
     {
         var rules = present is { } document ? CorsConfiguration.Parse(document).Rules : [];
         var before = rules.Where(rule => rule.Id == RuleId).SelectMany(rule => rule.Origins);
         var uploads = new CorsOptions { AllowedOrigins = [.. before.Union(origins)] }.ToRules()!.Rules[0];
 
-        // First, so that a rule for reading alone does not hide the headers that an upload needs.
+        // Goes first, so that a read-only rule does not hide the headers that an upload needs.
         var all = new CorsConfiguration([uploads with { Id = RuleId }, .. rules.Where(rule => rule.Id != RuleId)]);
         return all.Rules.Count <= CorsConfiguration.RulesMax
             ? BucketDocuments.ToBytes(all)

@@ -7,15 +7,15 @@ namespace Ambry.Gateway;
 public sealed record CorsOptions
 {
     /// <summary>
-    /// Origins that may read answers, such as "https://app.example" or "https://*.example"; "*" for any; none leaves
-    /// CORS to the buckets.
+    /// Origins that may read responses, such as "https://app.example" or "https://*.example"; "*" for any. When empty,
+    /// only bucket rules apply.
     /// </summary>
     public IReadOnlyList<string> AllowedOrigins { get; init; } = [];
 
     public IReadOnlyList<string> AllowedMethods { get; init; } = ["GET", "HEAD", "PUT", "POST", "DELETE"];
 
     /// <summary>
-    /// What a browser upload needs to read: without ETag, multipart uploads from a page cannot complete.
+    /// The headers that a browser upload must read: without ETag, a page cannot complete a multipart upload.
     /// </summary>
     public IReadOnlyList<string> ExposedHeaders { get; init; } =
     [
@@ -24,10 +24,10 @@ public sealed record CorsOptions
         .. ChecksumAlgorithms.All.Select(ChecksumAlgorithms.HeaderName),
     ];
 
-    /// <summary>How long a browser may remember a preflight; browsers cap it at two hours or less.</summary>
+    /// <summary>How long a browser may cache a preflight; browsers cap it at two hours or less.</summary>
     public TimeSpan MaxAge { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>The same as the rules of a bucket; null when there are no origins.</summary>
+    /// <summary>Converts the options to bucket rules; null when there are no origins.</summary>
     internal CorsConfiguration? ToRules() => AllowedOrigins.Count == 0
         ? null
         : new CorsConfiguration(

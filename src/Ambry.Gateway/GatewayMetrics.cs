@@ -2,7 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace Ambry.Gateway;
 
-/// <summary>What the front counts. Tags come from closed sets: operation names and error codes. Thread safe.</summary>
+/// <summary>
+/// Metrics of the S3 gateway. Tags come from closed sets: operation names and error codes. Thread safe.
+/// </summary>
 internal sealed class GatewayMetrics
 {
     private readonly Histogram<double> _duration;
@@ -24,10 +26,10 @@ internal sealed class GatewayMetrics
         new KeyValuePair<string, object?>("operation", operation),
         new KeyValuePair<string, object?>("status", status));
 
-    /// <summary>An answer that had begun could not be finished: the client sees a broken connection.</summary>
+    /// <summary>Counts a response aborted after it started: the client sees a broken connection.</summary>
     public void Aborted(string operation) =>
         _aborts.Add(1, new KeyValuePair<string, object?>("operation", operation));
 
-    /// <param name="reason">The error code answered, or Anonymous for who claimed nothing.</param>
+    /// <param name="reason">The returned error code, or Anonymous for a request without credentials.</param>
     public void Refused(string reason) => _refusals.Add(1, new KeyValuePair<string, object?>("reason", reason));
 }

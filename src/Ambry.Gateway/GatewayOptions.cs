@@ -2,13 +2,13 @@ using Ambry.S3.Auth;
 
 namespace Ambry.Gateway;
 
-/// <summary>Settings of the S3 front. Immutable.</summary>
+/// <summary>Settings of the S3 gateway. Immutable.</summary>
 public sealed record GatewayOptions
 {
-    /// <summary>The owner when nobody configures another: a canonical id in AWS's form, 64 hex digits.</summary>
+    /// <summary>The default owner: a canonical id in AWS's format, 64 hex digits.</summary>
     public const string DefaultOwnerId = "a3b1c9e07f2d4856b1e0c7d2f9a84365a3b1c9e07f2d4856b1e0c7d2f9a84365";
 
-    /// <summary>The account id of that owner.</summary>
+    /// <summary>The account id of the default owner.</summary>
     public const string DefaultAccountId = "000000000000";
 
     /// <summary>The one region that clients sign for. The default is what SDKs assume.</summary>
@@ -19,10 +19,10 @@ public sealed record GatewayOptions
     /// </summary>
     public IReadOnlyList<string> Domains { get; init; } = [];
 
-    /// <summary>Canonical id of the root owner, who reaches every bucket.</summary>
+    /// <summary>Canonical id of the root owner, who has access to every bucket.</summary>
     public string OwnerId { get; init; } = DefaultOwnerId;
 
-    /// <summary>How x-amz-expected-bucket-owner names the root owner, in AWS's form: 12 digits.</summary>
+    /// <summary>The root owner's 12-digit account id, as used in x-amz-expected-bucket-owner.</summary>
     public string AccountId { get; init; } = DefaultAccountId;
 
     /// <summary>Shown in Owner elements.</summary>
@@ -33,18 +33,18 @@ public sealed record GatewayOptions
     public SignatureOptions Signatures { get; init; } = new();
 
     /// <summary>
-    /// Whether every request leaves a line at Information, without the names of buckets and keys. At Debug each does,
-    /// with them.
+    /// Whether every request is logged at Information, without bucket and key. At Debug every request is logged with
+    /// both.
     /// </summary>
     public bool LogsRequests { get; init; }
 
-    /// <summary>Names and values of all request headers together; twice AWS's 8 KB, for presigning proxies.</summary>
+    /// <summary>Maximum total size of header names and values; twice AWS's 8 KB, for presigning proxies.</summary>
     public int HeaderBytesMax { get; init; } = 16 * 1024;
 
-    /// <summary>Names and values of x-amz-meta-* together; AWS's limit.</summary>
+    /// <summary>Maximum total size of x-amz-meta-* names and values; AWS's limit.</summary>
     public int UserMetadataBytesMax { get; init; } = 2 * 1024;
 
-    /// <summary>The longest DeleteObjects document: 1,000 keys of 1,024 bytes are the most that it can say.</summary>
+    /// <summary>The longest DeleteObjects document: it holds at most 1,000 keys of 1,024 bytes.</summary>
     public int DeleteDocumentBytesMax { get; init; } = 2 * 1024 * 1024;
 
     /// <summary>The longest CompleteMultipartUpload document: 10,000 parts with every checksum.</summary>

@@ -5,24 +5,25 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Ambry.Gateway;
 
-/// <summary>How the server has to be set for the pipeline to be right.</summary>
+/// <summary>The Kestrel settings that the pipeline depends on.</summary>
 internal static class KestrelSettings
 {
-    // All three are above the dialect's own limits, so that what is too large still gets a proper error document.
+    // All three exceed the S3 limits, so that an oversized request still gets a proper error document.
     private const int RequestLineBytesMax = S3Target.TargetLengthMax + (8 * 1024);
     private const int HeadersBytesMax = 64 * 1024;
 
-    // A tool may make a header of every item of metadata: the 2 KB of it are at most 1,024 of a name and a value.
+    // Each metadata item may be a header, and 2 KB of metadata holds at most 1,024 name-value pairs.
     private const int HeadersMax = 1_100;
 
-    // What a slow client is ahead of the reader; half of it is still on its way when a fast one gets its next slice.
+    // How far the object reader may run ahead of a slow client. Half of it is still in flight when a fast client gets
+    // its next slice.
     private const long ResponseBufferBytesMax = 128 * 1024;
 
-    // What a client may be ahead of who reads its body: many upload at once.
+    // How far a client may send ahead of the body's reader. Small, because many clients upload at once.
     private const long RequestBufferBytesMax = 256 * 1024;
 
-    // A window of 1 MiB a stream lets an upload fill a long line. One that stalls must not stop the others of its
-    // connection, which therefore has room for several.
+    // A window of 1 MiB per stream lets an upload saturate a high-latency link. The connection window holds several, so
+    // that a stalled stream does not block the others.
     private const int StreamWindowBytes = 1024 * 1024;
     private const int ConnectionWindowBytes = 4 * StreamWindowBytes;
 
@@ -31,7 +32,7 @@ internal static class KestrelSettings
         kestrel.AddServerHeader = false;
         kestrel.AllowSynchronousIO = false;
 
-        // Bytes go through as they are: one character a byte in, UTF-8 out, so that metadata comes back as it was sent.
+        // Decode one character per byte and encode as UTF-8, so that metadata is returned exactly as it was sent.
         kestrel.RequestHeaderEncodingSelector = name =>
             ConnectionHeader.HasName(name) ? ConnectionHeader.Encoding : Encoding.Latin1;
         kestrel.ResponseHeaderEncodingSelector = _ => Encoding.UTF8;

@@ -4,12 +4,13 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway;
 
 /// <summary>
-/// Whom a listener without a proof may answer: it listens at a loopback address, and the request names the loopback as
-/// its host. A web page that had its own name point to this machine names itself there. Stateless.
+/// Restricts an unauthenticated listener to local callers: it binds a loopback address, and the Host header must name
+/// the loopback. This stops DNS rebinding, where a web page sends its own host name. Stateless.
 /// </summary>
 public static class LocalCaller
 {
-    /// <summary>Whether the Host header is localhost or a loopback address, with any port: a tunnel has another.
+    /// <summary>
+    /// Whether the Host header is localhost or a loopback address. Any port is accepted, to allow tunnels.
     /// </summary>
     public static bool IsNamed(HttpRequest request)
     {

@@ -3,12 +3,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Gateway;
 
-/// <summary>Messages of the S3 front, ids 7000 to 7999.</summary>
+/// <summary>Log messages of the S3 gateway, ids 7000 to 7999.</summary>
 internal static partial class Log
 {
-    /// <summary>One line a request.</summary>
-    /// <param name="accessKey">Who asked; its secret is nowhere.</param>
-    /// <param name="target">The path as sent, which has bucket and key: at Debug only.</param>
+    /// <summary>One line per request.</summary>
+    /// <param name="accessKey">The caller's access key; the secret is never logged.</param>
+    /// <param name="target">The path as sent. It contains bucket and key, so it is logged at Debug only.</param>
     [LoggerMessage(
         EventId = 7000,
         Message = "{RequestId} {AccessKey} {Operation} answered {Status} {ErrorCode} in {Milliseconds:0.0} ms, "
@@ -39,7 +39,7 @@ internal static partial class Log
     [LoggerMessage(7004, LogLevel.Warning, "{RequestId} {Operation} cannot be answered now: {Reason}")]
     public static partial void Unavailable(ILogger logger, string requestId, string operation, string reason);
 
-    /// <param name="accessKey">As it was claimed: anybody's text.</param>
+    /// <param name="accessKey">The claimed key: untrusted input.</param>
     [LoggerMessage(7005, LogLevel.Warning, "Refused {Address}, who said to have access key {AccessKey}: {Reason}")]
     public static partial void ProofRefused(ILogger logger, PlainText accessKey, string address, string reason);
 

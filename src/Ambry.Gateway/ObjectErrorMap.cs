@@ -6,8 +6,8 @@ using Ambry.S3.Errors;
 namespace Ambry.Gateway;
 
 /// <summary>
-/// What an outcome below becomes for a client. Whatever has no line here is an internal error: nothing of the inside
-/// shows unless a line says so.
+/// Maps object store outcomes to S3 errors. Unlisted outcomes become internal errors, so no internal detail leaks by
+/// default.
 /// </summary>
 internal static class ObjectErrorMap
 {
@@ -35,7 +35,9 @@ internal static class ObjectErrorMap
         _ => S3Errors.InternalError,
     };
 
-    /// <summary>The value of an outcome, or its error with the extras that name what was asked for.</summary>
+    /// <summary>
+    /// Returns the outcome's value, or throws its error with extras that name the requested resource.
+    /// </summary>
     public static T Require<T>(this Outcome<T> outcome, S3Call call)
         where T : class
     {
@@ -55,7 +57,7 @@ internal static class ObjectErrorMap
         }
     }
 
-    /// <param name="marker">The delete marker that stands where an object was asked for.</param>
+    /// <param name="marker">The delete marker found instead of the requested object.</param>
     public static Exception ToException(ObjectError error, S3Call call, StoredObject? marker = null)
     {
         if (error == ObjectError.InvalidVersionId)

@@ -1,18 +1,20 @@
 namespace Ambry.Gateway;
 
-/// <summary>Why a request was not answered to who sent it.</summary>
+/// <summary>Why a caller was denied access.</summary>
 public enum Refusal
 {
-    /// <summary>It showed nothing.</summary>
+    /// <summary>The request had no credentials.</summary>
     NoProof,
 
-    /// <summary>What it showed is not known, was changed, or has ended.</summary>
+    /// <summary>The credentials are unknown, altered or expired.</summary>
     WrongProof,
 
-    /// <summary>Its token may do less.</summary>
+    /// <summary>The token lacks the required right.</summary>
     TooLittle,
 
-    /// <summary>It named another host than this machine, where only this machine is answered without a proof.</summary>
+    /// <summary>
+    /// The request named a non-local host on a listener that allows only local unauthenticated access.
+    /// </summary>
     ForeignHost,
 
     /// <summary>A web page sent it.</summary>

@@ -15,9 +15,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Gateway;
 
 /// <summary>
-/// The S3 front: answers every request it is given, as the last middleware. The steps of a request stand in
-/// <see cref="RunAsync"/> in their order; everything that ends one early is an exception that only this class catches.
-/// Thread safe.
+/// The S3 endpoint, a terminal middleware. <see cref="RunAsync"/> lists the steps of a request in order. A request ends
+/// early only through an exception, which only this class catches. Thread safe.
 /// </summary>
 public sealed class S3Gateway : IDisposable
 {
@@ -65,7 +64,7 @@ public sealed class S3Gateway : IDisposable
         });
     }
 
-    /// <summary>The limits and encodings that the front relies on; every listener gets them.</summary>
+    /// <summary>Applies the limits and encodings that the gateway relies on; every listener gets them.</summary>
     public static void ConfigureKestrel(KestrelServerOptions kestrel, GatewayOptions options) =>
         KestrelSettings.Apply(kestrel, options);
 
@@ -198,7 +197,7 @@ public sealed class S3Gateway : IDisposable
     {
         if (call.Http.Response.HasStarted && !call.IsKeptAlive)
         {
-            // There is no way to say it any more: a cut connection is the only truth that is left.
+            // The response has started, so aborting the connection is the only way to signal the error.
             Log.ResponseAborted(_logger, exception, call.Ids.RequestId, call.OperationName, call.BytesSent);
             _metrics.Aborted(call.OperationName);
             call.Http.Abort();
@@ -208,7 +207,7 @@ public sealed class S3Gateway : IDisposable
         var error = RequestFaults.ToS3Exception(exception);
         if (error is null && exception is IOException)
         {
-            // A shard without a leader, a disk that fails: what is asked again may well succeed.
+            // A leaderless shard or a failing disk: a retry may succeed.
             Log.Unavailable(_logger, call.Ids.RequestId, call.OperationName, exception.Message);
             error = new S3Exception(S3Errors.ServiceUnavailable);
         }

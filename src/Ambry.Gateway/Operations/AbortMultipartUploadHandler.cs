@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>DELETE ?uploadId: gives up an upload and its parts.</summary>
+/// <summary>DELETE ?uploadId: aborts an upload and discards its parts.</summary>
 internal sealed class AbortMultipartUploadHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.AbortMultipartUpload;

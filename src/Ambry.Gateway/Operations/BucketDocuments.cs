@@ -8,15 +8,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>
-/// Settings of a bucket that are kept as the documents that S3 answers: set by a document, shown, and removed.
-/// </summary>
+/// <summary>Sets, returns and removes the bucket settings that are stored as S3 response documents.</summary>
 internal static class BucketDocuments
 {
-    /// <summary>AWS takes CORS rules and tags of buckets only with a digest of them.</summary>
+    /// <summary>AWS requires a body digest for CORS rules and bucket tags.</summary>
     public static readonly BodyRules WithDigest = BodyRules.Document with { RequiresIntegrityHeader = true };
 
-    /// <summary>The body of a request, once its bucket is known to be there.</summary>
+    /// <summary>Checks that the bucket exists, then reads the request body.</summary>
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(
         IObjectStore store, S3Call call, BodyRules rules, int bytesMax)
     {
@@ -34,7 +32,7 @@ internal static class BucketDocuments
         await ResponseDocuments.WriteEmptyAsync(call, status);
     }
 
-    /// <summary>Answers the document, or the error that says that there is none.</summary>
+    /// <summary>Responds with the document, or with the given error when it is unset.</summary>
     public static async Task AnswerAsync(IObjectStore store, S3Call call, string name, S3Error absence)
     {
         var bucket = (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);

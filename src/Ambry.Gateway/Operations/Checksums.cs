@@ -6,7 +6,7 @@ using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>Checksums between the store's words and the dialect's.</summary>
+/// <summary>Converts checksums between their stored and S3 representations.</summary>
 internal static class Checksums
 {
     public const string AlgorithmHeader = "x-amz-checksum-algorithm";
@@ -32,12 +32,14 @@ internal static class Checksums
             "Checksum algorithm provided is unsupported. Please try again with any of the valid types: "
             + $"[{ChecksumAlgorithms.NameList}]");
 
-    /// <summary>What is computed of every part, so that Complete can tell the object's: the algorithm that was named at
-    /// Create, or AWS's default.</summary>
+    /// <summary>
+    /// The algorithm computed for every part, so that Complete can derive the object's checksum: the one named at
+    /// Create, or AWS's default.
+    /// </summary>
     public static ChecksumAlgorithm OfParts(MultipartUpload upload) =>
         upload.ChecksumAlgorithm is { } name ? Parse(name) : ChecksumAlgorithm.Crc64Nvme;
 
-    /// <summary>FULL_OBJECT or COMPOSITE as asked for; null when the header did not come.</summary>
+    /// <summary>Whether COMPOSITE is requested instead of FULL_OBJECT; null when the header is absent.</summary>
     public static bool? IsCompositeAskedFor(S3Call call) => call.Header(TypeHeader) switch
     {
         null => null,
@@ -46,7 +48,9 @@ internal static class Checksums
         _ => throw new S3Exception(S3Errors.InvalidRequest, $"Value for {TypeHeader} header is invalid."),
     };
 
-    /// <summary>What a body comes with, told from its head: a value, a trailer to come, or a mere wish.</summary>
+    /// <summary>
+    /// The body's checksum algorithm, from a value header, a declared trailer or a bare algorithm header.
+    /// </summary>
     public static ChecksumAlgorithm? OfBody(S3Call call)
     {
         foreach (var field in call.Request.Headers.AsSpan())
@@ -66,7 +70,7 @@ internal static class Checksums
         return request is null ? OfPresigned(call) : Parse(request.Trim());
     }
 
-    // The value was made over an empty body and is no promise, but it tells which algorithm the client thinks of.
+    // A presigned checksum covers an empty body and is not binding, but it shows the client's algorithm.
     private static ChecksumAlgorithm? OfPresigned(S3Call call)
     {
         if (call.Authentication.IsPresigned)
@@ -83,7 +87,7 @@ internal static class Checksums
         return null;
     }
 
-    /// <summary>Puts the value, and where it has one the type, into the answer's headers.</summary>
+    /// <summary>Sets the response headers for the checksum and its type, if any.</summary>
     public static void Answer(S3Call call, StoredChecksum checksum, bool withType = true)
     {
         var headers = call.Http.Response.Headers;

@@ -10,16 +10,16 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// POST ?uploadId: makes an object of parts. A Complete that is sent again with the same parts, because its answer got
-/// lost, is answered as the first was while its object is the current one.
+/// POST ?uploadId: creates an object from parts. A retry with the same parts gets the same response as long as the
+/// object is current.
 /// </summary>
 internal sealed class CompleteMultipartUploadHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
     : IOperationHandler
 {
-    // The checksum headers here speak of the object and not of this document.
+    // The checksum headers here describe the object, not this document.
     private static readonly BodyRules Rules = BodyRules.Document with { ReadsChecksumHeaders = false };
 
-    // A client that lost an answer may send a part again while this runs: its tag holds, and its bytes are elsewhere.
+    // A client that lost a response may re-upload a part concurrently: same ETag, different blob.
     private const int AttemptsMax = 5;
 
     public S3OperationKind Kind => S3OperationKind.CompleteMultipartUpload;
@@ -32,7 +32,7 @@ internal sealed class CompleteMultipartUploadHandler(IObjectStore store, Gateway
         var listing = found.Error == ObjectError.NoSuchUpload ? null : found.Require(call);
         if (listing is not null)
         {
-            // Not for a repeated one: its condition held when the upload became the object that it would now find.
+            // Skipped on a retry: the condition held at the first Complete, whose object it would now find.
             await LookAhead.CheckAsync(store, call, conditions);
         }
 
@@ -88,7 +88,7 @@ internal sealed class CompleteMultipartUploadHandler(IObjectStore store, Gateway
             throw ObjectErrorMap.ToException(ObjectError.Unavailable, call);
         }
 
-        // Another Complete may have been faster, and with other parts.
+        // A concurrent Complete with different parts may have won.
         var stored = completed.Require(call);
         return stored.ETag == request.ETag ? stored : RequireSame(call, uploadId, document, stored);
     }

@@ -11,15 +11,15 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// PUT with a copy source: a second name for the same bytes. Only a checksum of another algorithm than the source's
-/// makes them be read.
+/// PUT with a copy source: adds a second key for the same bytes. The bytes are read only to compute a checksum of a
+/// different algorithm than the source's.
 /// </summary>
 internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
     : IOperationHandler
 {
     private const string DirectiveHeader = "x-amz-metadata-directive";
 
-    // Each turn reads the whole source; one that changes faster than that is somebody else's race.
+    // Each attempt reads the whole source, so give up on a source that keeps changing.
     private const int AttemptsMax = 3;
 
     public S3OperationKind Kind => S3OperationKind.CopyObject;
@@ -60,7 +60,7 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
             }
             catch (SourceChangedException)
             {
-                // The checksum is of other bytes than those that would be named: read again.
+                // The source changed after its checksum was computed: read it again.
                 continue;
             }
 
@@ -152,6 +152,6 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
         return Checksums.ToStored(hasher.GetCurrentValue());
     }
 
-    /// <summary>Leaves the store's decision when the source is not the one that was read.</summary>
+    /// <summary>Aborts the store's decision callback when the source has changed since it was read.</summary>
     private sealed class SourceChangedException() : Exception("The source of a copy changed while it was read.");
 }

@@ -6,14 +6,13 @@ using Ambry.S3.Errors;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>The source of a copy: found, allowed, and as the client expects it.</summary>
+/// <summary>Looks up an authorized copy source and checks the client's conditions.</summary>
 internal static class CopySources
 {
-    /// <summary>The most that one part may take, as AWS has it. A copy of an object has no limit: it moves
-    /// nothing.</summary>
+    /// <summary>AWS's maximum part size. CopyObject has no limit, because it moves no data.</summary>
     public const long PartBytesMax = 5L * 1024 * 1024 * 1024;
 
-    /// <summary>The source, whose absence is told with its own names and not with the target's.</summary>
+    /// <summary>Finds the source. A not-found error names the source, not the target.</summary>
     public static async ValueTask<StoredObject> FindAsync(IObjectStore store, S3Call call, NamedSource source)
     {
         var found = await store.FindObjectAsync(source.Path, source.VersionId, call.Aborted);
@@ -49,7 +48,7 @@ internal static class CopySources
         }
     }
 
-    /// <summary>Whether an object would become what it is already; an older version does not.</summary>
+    /// <summary>Whether an object is copied onto itself; copying an older version does not count.</summary>
     public static bool IsSame(NamedSource source, ObjectPath target) =>
         source.VersionId is null
         && source.Path.Bucket == target.Bucket

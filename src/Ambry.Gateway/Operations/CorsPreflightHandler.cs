@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>OPTIONS: a browser asks whether a page may do what it is about to do.</summary>
+/// <summary>OPTIONS: a CORS preflight request.</summary>
 internal sealed class CorsPreflightHandler(Cors cors) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.CorsPreflight;

@@ -12,12 +12,12 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// PUT on a bucket. One that the client has already is a success in AWS's oldest region, where scripts count on it, and
-/// BucketAlreadyOwnedByYou elsewhere.
+/// PUT on a bucket. If the client already owns it, the request succeeds in us-east-1, where scripts rely on that, and
+/// returns BucketAlreadyOwnedByYou elsewhere.
 /// </summary>
 internal sealed class CreateBucketHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
-    // The name that AWS's first region outside America had, and older clients still say.
+    // The legacy name of AWS's first region outside America, which older clients still send.
     private const string OldEurope = "EU";
     private const string Ireland = "eu-west-1";
 
@@ -58,7 +58,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, GatewayOptions opt
             throw new S3Exception(S3Errors.BucketAlreadyExists) { Extras = [new("BucketName", call.BucketName)] };
         }
 
-        // What else was asked for, the bucket that is there does not get.
+        // Additional requested settings are not applied to an existing bucket.
         var isThereAsAsked = created.Error == ObjectError.BucketExists && options.Region == OldestRegion
             && settings.Count == 0;
         if (!isThereAsAsked)

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>DELETE ?cors: from now on the rules of the process hold, if it has any.</summary>
+/// <summary>DELETE ?cors: the bucket falls back to the process's rules, if any.</summary>
 internal sealed class DeleteBucketCorsHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.DeleteBucketCors;

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>DELETE on an empty bucket: without versions and delete markers, too.</summary>
+/// <summary>DELETE on a bucket, which must have no objects, versions or delete markers.</summary>
 internal sealed class DeleteBucketHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.DeleteBucket;

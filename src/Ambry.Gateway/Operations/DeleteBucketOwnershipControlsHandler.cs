@@ -5,9 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>
-/// DELETE ?ownershipControls. The setting stays, empty: one that is not there stands for the default.
-/// </summary>
+/// <summary>DELETE ?ownershipControls. Stores an empty setting, because an absent one means the default.</summary>
 internal sealed class DeleteBucketOwnershipControlsHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.DeleteBucketOwnershipControls;

@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// DELETE on an object or one of its versions. What is not there is a success as well, because a retried delete must be
-/// one; with a condition it is not, because then the client said what it expects to delete.
+/// DELETE on an object or one of its versions. Deleting a missing object succeeds, so that retries do. With a condition
+/// it fails, because the client expects a specific object.
 /// </summary>
 internal sealed class DeleteObjectHandler(IObjectStore store) : IOperationHandler
 {
@@ -16,7 +16,7 @@ internal sealed class DeleteObjectHandler(IObjectStore store) : IOperationHandle
 
     public async Task HandleAsync(S3Call call)
     {
-        // If-None-Match has no meaning for a delete and was refused with what is not built.
+        // If-None-Match has no meaning for a delete and was already rejected as an unsupported header.
         var conditions = DeleteConditions.Parse(call.Request.Headers);
         var condition = new ObjectCondition(
             conditions.IfMatch, IfNoneMatch: null, conditions.IfLastModified, conditions.IfSizeBytes);

@@ -10,17 +10,17 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// POST ?delete: up to 1,000 keys, each with an outcome of its own. They are independent, so several are under way at
-/// once; one key named twice is deleted and then absent, both successes.
+/// POST ?delete: up to 1,000 keys, each with its own outcome. The keys are independent and deleted concurrently. A key
+/// listed twice succeeds both times.
 /// </summary>
 internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
-    // Enough to share the group commits of the mapping's log, few enough to leave room for others.
+    // Enough to share group commits of the metadata log, few enough to leave room for other requests.
     private const int ConcurrencyMax = 16;
 
     private static readonly BodyRules Rules = BodyRules.Document with { RequiresIntegrityHeader = true };
 
-    /// <summary>The request has shown that the client may delete at all; each key is another question.</summary>
+    /// <summary>The pipeline authorized the request as a whole; each key is authorized separately.</summary>
     private static readonly S3Ask Right = S3OperationTable.Find(S3OperationKind.DeleteObject).Asks[0];
 
     public S3OperationKind Kind => S3OperationKind.DeleteObjects;
@@ -60,7 +60,7 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
             token);
         if (deleted.Error == ObjectError.NoSuchBucket)
         {
-            // True of all keys, and no client would ask again for a single one.
+            // Fail the whole request: this applies to all keys, and clients do not retry single keys.
             deleted.Require(call);
         }
 
@@ -70,7 +70,7 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
             : Failed(item, ToError(deleted.Error));
     }
 
-    // Alone, such an id is an argument that cannot be read; among a thousand it is one that names nothing.
+    // A malformed version id is an invalid argument in a single delete, but a missing version in a bulk delete.
     private static S3Error ToError(ObjectError error) =>
         error == ObjectError.InvalidVersionId ? S3Errors.NoSuchVersion : ObjectErrorMap.ToS3Error(error);
 

@@ -2,10 +2,10 @@ using Ambry.Objects;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>What one deletion and a bulk of them have in common.</summary>
+/// <summary>Code shared by single and bulk deletes.</summary>
 internal static class Deletions
 {
-    /// <summary>Whether there was nothing to delete, and the client did not say that there is.</summary>
+    /// <summary>Whether the object was absent and no condition required it to exist.</summary>
     public static bool WasAbsent(this Outcome<StoredObject> deleted, ObjectCondition condition) =>
         deleted.Error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion && !condition.RequiresOne;
 }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>GET ?location: the first thing that minio-go and restic ask.</summary>
+/// <summary>GET ?location: the first request of minio-go and restic.</summary>
 internal sealed class GetBucketLocationHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetBucketLocation;

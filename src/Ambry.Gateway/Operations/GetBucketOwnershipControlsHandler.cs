@@ -6,7 +6,7 @@ using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>GET ?ownershipControls: a bucket that nobody set them for has those of every new bucket.</summary>
+/// <summary>GET ?ownershipControls: returns the default if they were never set.</summary>
 internal sealed class GetBucketOwnershipControlsHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetBucketOwnershipControls;

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>GET ?versioning: without a status for a bucket that never had any.</summary>
+/// <summary>GET ?versioning: returns no status for a bucket that never had versioning.</summary>
 internal sealed class GetBucketVersioningHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetBucketVersioning;

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>GET ?attributes: what HEAD knows, and the parts, as a document.</summary>
+/// <summary>GET ?attributes: the HEAD attributes and the parts, as a document.</summary>
 internal sealed class GetObjectAttributesHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObjectAttributes;
@@ -38,14 +38,14 @@ internal sealed class GetObjectAttributesHandler(IObjectStore store) : IOperatio
         bool Has(ObjectAttributes attribute) => query.Attributes.HasFlag(attribute);
     }
 
-    // Unlike everywhere else a composite value ends here without the number of parts.
+    // Only in this document, a composite checksum has no part count suffix.
     private static XmlChecksum WithoutCount(StoredChecksum checksum)
     {
         var end = checksum.Value.IndexOf('-', StringComparison.Ordinal);
         return new XmlChecksum(checksum.Algorithm, end < 0 ? checksum.Value : checksum.Value[..end]);
     }
 
-    /// <summary>AWS lists parts only where each has a checksum that the object's is made of.</summary>
+    /// <summary>AWS lists parts only for objects with a composite checksum.</summary>
     private static XmlPartPage PageOf(StoredObject found, StoredChecksum checksum, ObjectAttributesQuery query)
     {
         var rest = found.Parts.Where(part => part.Number > query.PartNumberMarker).ToList();

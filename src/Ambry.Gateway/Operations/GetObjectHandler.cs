@@ -5,7 +5,7 @@ using Ambry.S3.Operations;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// GET on an object. The first block is there before 200 is said; after that a failure can only cut the connection.
+/// GET on an object. The first block is read before 200 is sent; a later failure can only abort the connection.
 /// </summary>
 internal sealed class GetObjectHandler(IObjectStore store) : IOperationHandler
 {

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>GET ?tagging on an object: its tags; unlike for a bucket, none are an empty set.</summary>
+/// <summary>GET ?tagging on an object. Unlike a bucket, an untagged object returns an empty set.</summary>
 internal sealed class GetObjectTaggingHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObjectTagging;

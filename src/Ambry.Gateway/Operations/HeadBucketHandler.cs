@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>HEAD on a bucket: whether it is there, and in which region, which SDKs look up this way.</summary>
+/// <summary>HEAD on a bucket: reports whether it exists, and its region, which SDKs look up this way.</summary>
 internal sealed class HeadBucketHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.HeadBucket;

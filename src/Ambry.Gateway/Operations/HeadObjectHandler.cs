@@ -4,7 +4,7 @@ using Ambry.S3.Operations;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>HEAD on an object: what GET would answer, without the bytes; ranged and by part as well.</summary>
+/// <summary>HEAD on an object: the GET response without a body, also for ranges and parts.</summary>
 internal sealed class HeadObjectHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.HeadObject;

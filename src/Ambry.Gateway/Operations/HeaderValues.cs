@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>Which texts may stand in a header of an answer.</summary>
+/// <summary>Validates and encodes response header values.</summary>
 internal static class HeaderValues
 {
     private static readonly SearchValues<char> Forbidden = SearchValues.Create(
@@ -11,7 +11,7 @@ internal static class HeaderValues
 
     public static bool IsSendable(string value) => !value.AsSpan().ContainsAny(Forbidden);
 
-    /// <summary>As AWS answers metadata: what is not ASCII as one encoded word of RFC 2047.</summary>
+    /// <summary>Encodes a non-ASCII value as one RFC 2047 encoded word, as AWS does for metadata.</summary>
     public static string ToMailSafe(string value) => Ascii.IsValid(value)
         ? value
         : $"=?UTF-8?B?{Convert.ToBase64String(Encoding.UTF8.GetBytes(value))}?=";

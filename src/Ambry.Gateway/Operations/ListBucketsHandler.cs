@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>GET on the service: the buckets of who asks, by name; the root owner's too are only its own.</summary>
+/// <summary>GET on the service: lists the caller's own buckets by name, even for the root owner.</summary>
 internal sealed class ListBucketsHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.ListBuckets;

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>GET ?uploads: the uploads under way, by key and then by id.</summary>
+/// <summary>GET ?uploads: the uploads in progress, by key and then by id.</summary>
 internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.ListMultipartUploads;

@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// GET ?versions: versions and delete markers by key, each key's newest first, in the order of their commits. What a
-/// bucket without versioning holds are null versions.
+/// GET ?versions: versions and delete markers by key, then newest commit first. Objects in an unversioned bucket are
+/// null versions.
 /// </summary>
 internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperationHandler
 {
@@ -30,7 +30,7 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
 
     private static ListVersionsDocument ToDocument(S3Call call, ListVersionsQuery query, VersionListing listing)
     {
-        // A page of nothing leads nowhere: its client would ask for ever.
+        // An empty page has no next marker: the client would loop forever.
         var next = listing.IsTruncated && listing.Items.Count > 0 ? listing.Items[^1] : default(ObjectVersionListItem?);
         var owner = call.Owners.Show(call.BucketOwner);
         return new ListVersionsDocument(

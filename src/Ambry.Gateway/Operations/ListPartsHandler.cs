@@ -40,7 +40,7 @@ internal sealed class ListPartsHandler(IObjectStore store) : IOperationHandler
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, document);
     }
 
-    // The first is the client's; what is kept beside it is ours.
+    // The first checksum is the client's; the others are internal.
     private static XmlPart Show(StoredPart part) => new(
         part.Number,
         part.LastModified,

@@ -5,8 +5,8 @@ using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>One page of a listing, as both versions show it.</summary>
-/// <param name="LastItem">Key or common prefix, from which the next page goes on; empty on an empty page.</param>
+/// <summary>One page of a listing, for both API versions.</summary>
+/// <param name="LastItem">The key or common prefix after which the next page starts; empty on an empty page.</param>
 internal sealed record ListingPage(
     IReadOnlyList<XmlObject> Contents,
     IReadOnlyList<ReadOnlyMemory<byte>> CommonPrefixes,
@@ -35,7 +35,7 @@ internal sealed record ListingPage(
 
         var last = listing.Items.Count > 0 ? listing.Items[^1].Key : default;
 
-        // A page of nothing leads nowhere: its client would ask for ever.
+        // An empty page is never truncated: the client would loop forever.
         return new ListingPage(contents, prefixes, last, listing.IsTruncated && listing.Items.Count > 0);
     }
 

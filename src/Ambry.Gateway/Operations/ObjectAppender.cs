@@ -10,8 +10,8 @@ using Ambry.S3.Payload;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// PutObject with x-amz-write-offset-bytes: the body goes to the end of the object, whose size the offset has to be.
-/// AWS has it for directory buckets; here every bucket without versioning has it. Thread safe.
+/// PutObject with x-amz-write-offset-bytes: appends the body. The offset must equal the object's size. AWS supports
+/// this for directory buckets; here every unversioned bucket does. Thread safe.
 /// </summary>
 internal sealed class ObjectAppender(IObjectStore store)
 {
@@ -68,7 +68,7 @@ internal sealed class ObjectAppender(IObjectStore store)
             : [new("ActualObjectSize", current.SizeBytes.ToString(CultureInfo.InvariantCulture))],
     };
 
-    /// <summary>The object keeps what it was created with; what would be passed over is refused.</summary>
+    /// <summary>An append cannot change the object's metadata, so metadata that would be ignored is rejected.</summary>
     private static void CheckMetadata(S3Call call, StoredObject current)
     {
         if (call.Header(StorageClasses.HeaderName) is { } asked && asked != StoredClass.Of(current.Headers))
@@ -93,7 +93,9 @@ internal sealed class ObjectAppender(IObjectStore store)
         }
     }
 
-    /// <summary>The object's checksum can be carried on over new bytes without reading the old ones.</summary>
+    /// <summary>
+    /// The object's checksum algorithm, if the checksum can be extended without reading the old bytes.
+    /// </summary>
     private static ChecksumAlgorithm? Combinable(StoredObject current) =>
         current.Checksum is { IsComposite: false } checksum
         && ChecksumAlgorithms.TryParse(checksum.Algorithm, out var algorithm)

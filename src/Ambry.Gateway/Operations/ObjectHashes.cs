@@ -4,7 +4,7 @@ using Ambry.S3.Checksums;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>MD5 and perhaps one checksum over stored bytes as they pass. Not thread safe.</summary>
+/// <summary>Computes MD5 and an optional checksum over streamed object bytes. Not thread safe.</summary>
 internal sealed class ObjectHashes : IDisposable
 {
     private readonly IncrementalHash _md5;

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>The head of the answer to a GET or HEAD of an object; the same for both.</summary>
+/// <summary>The response headers shared by GET and HEAD of an object.</summary>
 internal static class ObjectHeaders
 {
     private static readonly (string Parameter, string Header)[] Overrides =
@@ -19,7 +19,7 @@ internal static class ObjectHeaders
         ("response-content-encoding", "Content-Encoding"),
     ];
 
-    /// <summary>Throws for an override that no header can hold, so it is called before anything is opened.</summary>
+    /// <summary>Throws for an override that is not a valid header value. Called before the object is opened.</summary>
     public static void CheckOverrides(S3Call call)
     {
         foreach (var (parameter, _) in Overrides)
@@ -33,7 +33,7 @@ internal static class ObjectHeaders
             }
         }
 
-        // Misspelt, it would pass as an answer without it.
+        // Otherwise a misspelt override would be silently ignored.
         foreach (var parameter in call.Target.Query.AsSpan())
         {
             var name = parameter.Name;
@@ -48,7 +48,7 @@ internal static class ObjectHeaders
         }
     }
 
-    /// <summary>A stored header as this request gets it; null when neither it nor the object has one.</summary>
+    /// <summary>The request's override of a header, else the stored value; null when neither exists.</summary>
     public static string? Find(S3Call call, StoredObject source, string name) =>
         call.Parameter($"response-{name.ToLowerInvariant()}")
         ?? source.Headers.Where(header => header.Key == name).Select(header => header.Value).FirstOrDefault();
@@ -104,7 +104,7 @@ internal static class ObjectHeaders
         }
     }
 
-    // Of a range there is no checksum: SDKs would compare that of the whole with the bytes of the range.
+    // A range response has no checksum: SDKs would compare the object's checksum with the range's bytes.
     private static void ApplyChecksum(S3Call call, StoredObject source, ObjectSelection selection)
     {
         var isAskedFor = "ENABLED".Equals(call.Header("x-amz-checksum-mode"), StringComparison.OrdinalIgnoreCase);
@@ -115,7 +115,7 @@ internal static class ObjectHeaders
 
         if (selection.Part is { } part)
         {
-            // AWS shows the checksum of a part where the object's is made of them; a single part is the whole.
+            // AWS returns a part's checksum if the object's is composite; a single part equals the whole object.
             if (part.Checksum is { } ofPart && (checksum.IsComposite || source.Parts.Count == 1))
             {
                 Checksums.Answer(call, checksum with { Value = ofPart });

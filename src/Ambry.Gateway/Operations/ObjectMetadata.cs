@@ -7,8 +7,8 @@ using Ambry.S3.Requests;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>The headers of a write that come back with every read.</summary>
-/// <param name="Headers">Content-Type and its kin, verbatim.</param>
+/// <summary>The headers of a write that every read returns.</summary>
+/// <param name="Headers">Content-Type and related headers, verbatim.</param>
 /// <param name="UserMetadata">x-amz-meta-*, without the prefix, names in lower case.</param>
 internal sealed record ObjectMetadata(
     IReadOnlyList<KeyValuePair<string, string>> Headers, IReadOnlyList<KeyValuePair<string, string>> UserMetadata)
@@ -33,7 +33,7 @@ internal sealed record ObjectMetadata(
             if (name == ContentEncoding
                 && call.Authentication.PayloadKind is not (PayloadKind.SignedHash or PayloadKind.Unsigned))
             {
-                // The chunks were for the journey only; a browser could not undo them.
+                // aws-chunked is only transfer framing; a browser could not decode it.
                 value = ContentEncodings.StripAwsChunked(value);
             }
 
@@ -76,7 +76,7 @@ internal sealed record ObjectMetadata(
         return [.. metadata];
     }
 
-    // A name that is none would make every read of the object fail.
+    // An invalid header name would make every read of the object fail.
     private static string CheckedName(string name) => HeaderNames.IsToken(name)
         ? name
         : throw new S3Exception(S3Errors.InvalidArgument, "The name of a metadata header must be a token")
@@ -84,7 +84,7 @@ internal sealed record ObjectMetadata(
             Extras = [new("ArgumentName", UserPrefix + name)],
         };
 
-    // What could not be sent back must not be stored.
+    // Rejects values that a response header cannot carry.
     private static string Checked(string name, string value) => HeaderValues.IsSendable(value)
         ? value
         : throw new S3Exception(S3Errors.InvalidArgument, "Header values must not contain control characters")

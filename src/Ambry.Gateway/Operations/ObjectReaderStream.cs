@@ -3,8 +3,8 @@ using Ambry.Objects;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// The bytes of a stored object as a stream, hashed as they pass. Forward only, asynchronous only, one reader at a
-/// time; owns the reader.
+/// Streams and hashes the bytes of a stored object. Forward only, asynchronous only, one reader at a time; owns the
+/// reader.
 /// </summary>
 internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, ObjectHashes hashes) : Stream
 {
@@ -48,7 +48,7 @@ internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, 
         hashes.Append(_block.Span[..count]);
         _position += count;
 
-        // Who has these may wait for memory next, and must not do so with more of it in hand.
+        // The caller may wait for memory next, so offer the rest of the block for reclaiming.
         _block = !_block.IsEmpty && reader.TryLend(count) ? default : _block[count..];
         return count;
     }

@@ -7,13 +7,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>Which bytes of an object a GET or HEAD means, and how the answer says so.</summary>
-/// <param name="Part">The part that was asked for by number, of a multipart object.</param>
+/// <summary>The byte range and response status of a GET or HEAD.</summary>
+/// <param name="Part">The part of a multipart object that was requested by number.</param>
 internal readonly record struct ObjectSelection(int Status, long Offset, long Length, StoredPartSummary? Part)
 {
     private static readonly string[] Refreshed = ["Cache-Control", "Expires"];
 
-    /// <summary>Decides conditions, part number and range, in this order.</summary>
+    /// <summary>Evaluates conditions, part number and range, in this order.</summary>
     public static ObjectSelection Of(S3Call call, StoredObject source)
     {
         CheckConditions(call, source);
@@ -43,7 +43,7 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
         }
     }
 
-    // What RFC 9110, section 15.4.5, wants of a 304: a cache refreshes its copy with it.
+    // The headers that RFC 9110, section 15.4.5, requires in a 304. Caches refresh their copy with them.
     private static IEnumerable<KeyValuePair<string, string>> Validators(S3Call call, StoredObject source)
     {
         yield return new("ETag", $"\"{source.ETag}\"");

@@ -7,19 +7,19 @@ using Ambry.S3.Tags;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>The tags that come with a write, and how many an object has.</summary>
+/// <summary>Handles the tags of a write and an object's tag count.</summary>
 internal static class ObjectTags
 {
     public const string CountHeader = "x-amz-tagging-count";
 
     private const string DirectiveHeader = "x-amz-tagging-directive";
 
-    /// <summary>An empty header is none: some clients always send one.</summary>
+    /// <summary>An empty header counts as absent: some clients always send one.</summary>
     /// <exception cref="S3Exception">InvalidArgument, InvalidTag or BadRequest.</exception>
     public static IReadOnlyList<KeyValuePair<string, string>> Read(S3Call call) =>
         call.Header(TaggingHeader.Name) is { } header ? TaggingHeader.Parse(header) : [];
 
-    /// <summary>The tags in a browser's form: a document in a field of its own, or what a header would say.</summary>
+    /// <summary>Reads a form's tags from its XML tagging field or from the field equivalent to the header.</summary>
     /// <exception cref="S3Exception">As <see cref="Read"/>, or MalformedXML.</exception>
     public static IReadOnlyList<KeyValuePair<string, string>> ReadForm(S3Call call, PostForm form)
     {

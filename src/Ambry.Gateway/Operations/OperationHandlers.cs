@@ -5,7 +5,7 @@ using Ambry.S3.Operations;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>Which handler answers which operation. Immutable.</summary>
+/// <summary>Maps operations to handlers. Immutable.</summary>
 internal sealed class OperationHandlers
 {
     private readonly FrozenDictionary<S3OperationKind, IOperationHandler> _handlers;
@@ -63,7 +63,7 @@ internal sealed class OperationHandlers
         _unbuilt = new UnbuiltOperation(store);
     }
 
-    /// <summary>Those that are really handled, for the comparison with the operation table.</summary>
+    /// <summary>The operations that have a handler, for comparison with the operation table.</summary>
     public IEnumerable<S3OperationKind> Kinds => _handlers.Keys;
 
     public Task HandleAsync(S3Call call) => _handlers.TryGetValue(call.Operation.Kind, out var handler)

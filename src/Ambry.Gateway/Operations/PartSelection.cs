@@ -9,7 +9,7 @@ namespace Ambry.Gateway.Operations;
 /// <summary>The parts that a Complete names, compared with those that were uploaded.</summary>
 internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
 {
-    /// <summary>AWS's least size of every part but the last.</summary>
+    /// <summary>AWS's minimum size of every part but the last.</summary>
     public const long PartBytesMin = 5 * 1024 * 1024;
 
     private const string ObjectSizeHeader = "x-amz-mp-object-size";
@@ -33,8 +33,7 @@ internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
     }
 
     /// <summary>
-    /// Whether a Complete that is sent again names the parts of which the object was made; if not, it speaks of an
-    /// upload that is no more.
+    /// Checks that a retried Complete lists the object's parts; otherwise it refers to an upload that no longer exists.
     /// </summary>
     public static void CheckSame(
         S3Call call, CompleteMultipartUploadRequest request, StoredObject stored, string uploadId)
@@ -69,8 +68,8 @@ internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
     }
 
     /// <summary>
-    /// Where the object's checksum is made of the parts' checksums, the client has to name each of them, and the parts
-    /// have to be numbered from 1 without a gap.
+    /// A composite checksum requires the client to list every part's checksum, and the parts to be numbered
+    /// consecutively from 1.
     /// </summary>
     private static void CheckComposite(CompleteMultipartUploadRequest request, MultipartUpload upload)
     {

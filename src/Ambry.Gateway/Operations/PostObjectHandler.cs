@@ -11,8 +11,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// POST on a bucket: a file that a browser sends with a form. The file streams into the store like the body of a PUT,
-/// and is given up at the first byte that the form's policy does not allow.
+/// POST on a bucket: a browser form upload. The file streams into the store like a PUT body and is aborted at the first
+/// byte over the policy's limit.
 /// </summary>
 internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
@@ -83,8 +83,7 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
     }
 
     /// <summary>
-    /// The page that the browser is to go to, told what was stored; null when the form names none. An address that is
-    /// not absolute counts as none.
+    /// The redirect URL, with parameters that identify the stored object; null when the form has no absolute one.
     /// </summary>
     private static string? Redirect(S3Call call, PostForm form, string etag)
     {

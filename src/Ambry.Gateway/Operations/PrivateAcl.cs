@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// Access control lists are off, as in a new bucket of AWS: everything in a bucket is its owner's alone. That can be
-/// read, and written by clients that set what is there already.
+/// ACLs are disabled, as in a new AWS bucket: the bucket owner owns every object. Clients can read this private ACL and
+/// write it back unchanged.
 /// </summary>
 internal static class PrivateAcl
 {
@@ -17,7 +17,7 @@ internal static class PrivateAcl
     public static Task AnswerAsync(S3Call call) => ResponseDocuments.WriteAsync(
         call, StatusCodes.Status200OK, new PrivateAclDocument(call.Owners.Show(call.BucketOwner)));
 
-    /// <summary>Passes a request that changes nothing; canned lists that would are refused before.</summary>
+    /// <summary>Accepts only a request that changes nothing. Other canned ACLs were rejected earlier.</summary>
     public static async Task CheckAsync(S3Call call, GatewayOptions options)
     {
         var body = await RequestBody.ReadDocumentAsync(call, BodyRules.Document, options.SmallDocumentBytesMax);

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>PUT ?cors: which pages may use the bucket. Replaces all rules.</summary>
+/// <summary>PUT ?cors: replaces all CORS rules of the bucket.</summary>
 internal sealed class PutBucketCorsHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PutBucketCors;

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>PUT ?ownershipControls: whom objects belong to that others write.</summary>
+/// <summary>PUT ?ownershipControls: sets the ownership of objects written by other accounts.</summary>
 internal sealed class PutBucketOwnershipControlsHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PutBucketOwnershipControls;

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>PUT ?tagging on a bucket: replaces all of its tags. An empty set is none.</summary>
+/// <summary>PUT ?tagging on a bucket: replaces all of its tags. An empty set removes them.</summary>
 internal sealed class PutBucketTaggingHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PutBucketTagging;

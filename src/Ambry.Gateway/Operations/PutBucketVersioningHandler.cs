@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>PUT ?versioning: enables it or suspends it; it cannot be taken away again.</summary>
+/// <summary>PUT ?versioning: enables or suspends versioning. A bucket cannot become unversioned again.</summary>
 internal sealed class PutBucketVersioningHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     private static readonly byte[] Enabled = "Enabled"u8.ToArray();

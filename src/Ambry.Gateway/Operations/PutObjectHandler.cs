@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>PUT on an object: success is said when bytes and name are durable.</summary>
+/// <summary>PUT on an object: succeeds only after the bytes and the key are durable.</summary>
 internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     private readonly ObjectAppender _appender = new(store);
@@ -22,7 +22,7 @@ internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions option
         {
             stored = await _appender.AppendAsync(call, conditions);
 
-            // Nothing was there: whoever creates it meanwhile has something that this must not replace.
+            // The object does not exist. Do not overwrite one that is created concurrently.
             conditions = new WriteConditions(null, "*");
         }
 

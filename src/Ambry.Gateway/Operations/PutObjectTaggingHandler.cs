@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>PUT ?tagging on an object: replaces all of its tags and nothing else of it.</summary>
+/// <summary>PUT ?tagging on an object: replaces all of its tags and changes nothing else.</summary>
 internal sealed class PutObjectTaggingHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PutObjectTagging;

@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// PUT ?renameObject: another name for an object in its bucket. AWS has it for directory buckets; here every bucket
-/// without versioning has it.
+/// PUT ?renameObject: moves an object to another key in its bucket. AWS supports this for directory buckets; here every
+/// unversioned bucket does.
 /// </summary>
 internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandler
 {
@@ -22,7 +22,7 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
     {
         var key = RenameSource.ParseKey(call.Header(RenameSource.HeaderName), call.BucketName);
 
-        // The old name goes, and what it had can be read under the new one.
+        // A rename deletes the old key and makes its content readable under the new one.
         call.Require("s3:GetObject", key);
         var source = call.Require("s3:DeleteObject", key);
         if (CopySources.IsSame(new NamedSource(source, VersionId: null), call.Path))
@@ -75,7 +75,7 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
             };
     }
 
-    /// <summary>What a request sent again has to have in common with the first, beside its names.</summary>
+    /// <summary>The conditions, which a retry must repeat along with the keys.</summary>
     private static string Conditions(S3Call call) => string.Join('\n', call.Request.Headers.Fields
         .Where(field => RenameConditions.IsOne(field.Key))
         .Select(field => $"{field.Key.ToLowerInvariant()}:{field.Value.Trim()}")

@@ -4,15 +4,13 @@ using Ambry.S3.Payload;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>
-/// Opens a request's body. Nothing is read here, so that 100-continue is only sent when somebody reads.
-/// </summary>
+/// <summary>Opens a request's body without reading it, so that 100-continue is sent only on the first read.</summary>
 internal static class RequestBody
 {
-    /// <summary>Checks what the head says of the body.</summary>
+    /// <summary>Validates the body's headers and opens the body.</summary>
     public static S3BodyStream Open(S3Call call, BodyRules rules) => Open(call, call.Http.Request.Body, rules);
 
-    /// <summary>Checks what the head says of a stream that is the body, or the part of it that counts.</summary>
+    /// <summary>Validates the body's headers and wraps a stream that holds the body or its payload part.</summary>
     public static S3BodyStream Open(S3Call call, Stream stream, BodyRules rules)
     {
         call.Body = S3BodyStream.Create(call.Request, call.Authentication, stream, rules);
@@ -26,7 +24,7 @@ internal static class RequestBody
         return await S3SmallBody.ReadAsync(body, bytesMax, call.Aborted);
     }
 
-    /// <summary>A body as the store takes it.</summary>
+    /// <summary>Wraps a body as content for the store.</summary>
     public static ObjectContent ToContent(S3BodyStream body) =>
         new(body, body.AnnouncedLengthBytes, () => ToDigest(body.Digest));
 

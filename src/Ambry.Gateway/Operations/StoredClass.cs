@@ -3,7 +3,7 @@ using Ambry.S3.Names;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>The storage class of an object: a word that is kept among its headers, where a read shows it.</summary>
+/// <summary>An object's storage class: a label stored with its headers and returned by reads.</summary>
 internal static class StoredClass
 {
     public static string Of(IReadOnlyList<KeyValuePair<string, string>> headers)
@@ -19,7 +19,7 @@ internal static class StoredClass
         return StorageClasses.Standard;
     }
 
-    /// <summary>The headers with the class that this request asks for, whatever class they had.</summary>
+    /// <summary>Returns the headers with their storage class replaced by the requested one.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Apply(
         S3Call call, IReadOnlyList<KeyValuePair<string, string>> headers)
     {

@@ -5,8 +5,8 @@ using Ambry.S3.Errors;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// Renaming and appending change an object in its place. AWS has them where there are no versions, and so has this
-/// store: a version that was written must not change.
+/// Rename and append change an object in place. As at AWS, they require an unversioned bucket, because versions are
+/// immutable.
 /// </summary>
 internal static class Unversioned
 {

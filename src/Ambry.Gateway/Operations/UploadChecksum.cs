@@ -6,7 +6,7 @@ using Ambry.S3.Errors;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// The checksum of an object made of parts, from theirs alone, compared with the one that the client expects. A value
+/// Derives a multipart object's checksum from its parts' checksums and compares it with the client's value. A value
 /// that cannot be verified is never stored.
 /// </summary>
 internal static class UploadChecksum
@@ -14,7 +14,7 @@ internal static class UploadChecksum
     private static readonly ChecksumAlgorithm[] Defaults =
         [ChecksumAlgorithm.Crc64Nvme, ChecksumAlgorithm.Crc32C, ChecksumAlgorithm.Crc32];
 
-    /// <summary>Null when nobody asked for one and the parts have none in common.</summary>
+    /// <summary>Null when no checksum was requested and the parts share no algorithm.</summary>
     public static StoredChecksum? Of(S3Call call, MultipartUpload upload, IReadOnlyList<StoredPart> parts)
     {
         CheckType(call, upload);
@@ -26,7 +26,7 @@ internal static class UploadChecksum
         return checksum;
     }
 
-    /// <summary>Whether a Complete that is sent again expects the checksum that the object has.</summary>
+    /// <summary>Checks that a retried Complete expects the object's checksum.</summary>
     public static void CheckSame(S3Call call, StoredObject stored) => Compare(Expected(call), stored.Checksum);
 
     public static S3Exception Missing(string algorithm, int partNumber) => new(
@@ -78,8 +78,7 @@ internal static class UploadChecksum
     private static bool AllHave(IReadOnlyList<StoredPart> parts, ChecksumAlgorithm algorithm) =>
         parts.All(part => part.Checksums.Any(checksum => checksum.Algorithm == ChecksumAlgorithms.Name(algorithm)));
 
-    /// <summary>What all parts have and the whole can be told from: the default, or what copied objects came
-    /// with.</summary>
+    /// <summary>A combinable algorithm that all parts have: the default, or that of the copied objects.</summary>
     private static ChecksumAlgorithm? Common(IReadOnlyList<StoredPart> parts)
     {
         foreach (var algorithm in Defaults)

@@ -12,8 +12,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// PUT ?partNumber&amp;uploadId with a copy source: one part from another object. A whole object is lent, and nothing
-/// is moved; a range is read and hashed here, because the part needs an ETag of its own.
+/// PUT ?partNumber&amp;uploadId with a copy source: one part from another object. A whole object becomes a shared part
+/// without moving data. A range is read and hashed here, because the part needs its own ETag.
 /// </summary>
 internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider time) : IOperationHandler
 {
@@ -49,7 +49,7 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
     /// <summary>Null when the bytes have to be read.</summary>
     private async Task<StoredPart?> LendAsync(S3Call call, MultipartUpload upload, int number, StoredObject source)
     {
-        // Of a composite checksum the parts are known, and not the whole.
+        // A composite checksum does not give the checksum of the whole content.
         var known = source.Checksum is { IsComposite: false } checksum ? checksum : null;
         if (upload.ChecksumAlgorithm is { } wanted && known?.Algorithm != wanted)
         {
@@ -63,8 +63,8 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
     }
 
     /// <summary>
-    /// The ETag of a part looks like an MD5, or Complete could make none of it. Of an object that was made of parts
-    /// nobody knows its MD5: then it is one of the object's ETag, which says as much.
+    /// Complete needs part ETags in MD5 format. The MD5 of a multipart source is unknown, so the MD5 of its ETag is
+    /// used, which identifies it equally well.
     /// </summary>
     private static string ETagOf(StoredObject source)
     {

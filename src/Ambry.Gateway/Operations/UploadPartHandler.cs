@@ -20,7 +20,7 @@ internal sealed class UploadPartHandler(IObjectStore store) : IOperationHandler
         var upload = (await store.FindUploadAsync(call.Path, uploadId, call.Aborted)).Require(call);
         CheckAlgorithm(call, upload);
 
-        // Complete needs this value of every part, also where the client sends none, or another one.
+        // Complete needs this checksum for every part, even if the client sends none or a different one.
         var kept = Checksums.OfParts(upload);
         await using var body = RequestBody.Open(
             call, BodyRules.Object with { DefaultAlgorithm = kept, ExtraAlgorithms = [kept] });
@@ -30,14 +30,14 @@ internal sealed class UploadPartHandler(IObjectStore store) : IOperationHandler
         call.Http.Response.Headers.ETag = $"\"{part.ETag}\"";
         if (upload.ChecksumAlgorithm is not null || body.Digest.ClientAlgorithm is not null)
         {
-            // The client's own comes first.
+            // The client's checksum comes first.
             Checksums.Answer(call, part.Checksums[0], withType: false);
         }
 
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
     }
 
-    // An algorithm named at Create binds every part; without one a part may bring any, as newer SDKs do on their own.
+    // An algorithm named at Create applies to every part. Otherwise a part may use any, as newer SDKs do by default.
     private static void CheckAlgorithm(S3Call call, MultipartUpload upload)
     {
         if (upload.ChecksumAlgorithm is not { } expected)
@@ -45,7 +45,7 @@ internal sealed class UploadPartHandler(IObjectStore store) : IOperationHandler
             return;
         }
 
-        // What a composite is made of has to be vouched for part by part; the whole is vouched for by Complete.
+        // A composite checksum needs a client value for each part; a full-object one is verified at Complete.
         var actual = Checksums.OfBody(call) is { } algorithm ? ChecksumAlgorithms.Name(algorithm) : null;
         if (actual != expected && (actual is not null || upload.ChecksumIsComposite))
         {

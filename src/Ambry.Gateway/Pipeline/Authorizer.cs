@@ -8,8 +8,8 @@ using Ambry.S3.Operations;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Asks for the rights that a request takes, as its operation's row lists them, and finds the buckets that they are
-/// about. A bucket's record comes from memory; only one that is not there is asked for.
+/// Checks the permissions that the operation's row lists, and resolves the buckets they apply to. Bucket records come
+/// from the cache; only a miss causes a look-up.
 /// </summary>
 internal sealed class Authorizer(IObjectStore store, RefusedProofs refusals)
 {
@@ -17,8 +17,8 @@ internal sealed class Authorizer(IObjectStore store, RefusedProofs refusals)
     private const string ExpectedSourceOwner = "x-amz-source-expected-bucket-owner";
     private const int AccountIdLength = 12;
 
-    /// <summary>Passes who may, and tells the call which buckets and objects that is true of.</summary>
-    /// <exception cref="S3Exception">AccessDenied, or NoSuchBucket, for the source of a copy as well.</exception>
+    /// <summary>Authorizes the request and records the authorized buckets and objects in the call.</summary>
+    /// <exception cref="S3Exception">AccessDenied or NoSuchBucket, also for a copy source.</exception>
     public async ValueTask CheckAsync(S3Call call)
     {
         if (call.Operation.Level == S3Level.Service || call.Operation.Kind == S3OperationKind.CreateBucket)
@@ -49,10 +49,10 @@ internal sealed class Authorizer(IObjectStore store, RefusedProofs refusals)
     }
 
     /// <summary>
-    /// Looks again when a bucket is gone that was there. One that has its name now was made since, or through another
-    /// gateway that was ahead of this one: whether the client may use that nobody has decided.
+    /// Repeats the look-up after an authorized bucket has disappeared. A bucket with the same name was created since,
+    /// or through a gateway that was ahead of this one, and the request is not authorized for it.
     /// </summary>
-    /// <exception cref="S3Exception">ServiceUnavailable, upon which SDKs ask again and are checked anew.</exception>
+    /// <exception cref="S3Exception">ServiceUnavailable, so that SDKs retry and are authorized again.</exception>
     public async ValueTask CheckGoneAsync(S3Call call)
     {
         if (await IsAnewAsync(call, call.Bucket)
@@ -67,7 +67,7 @@ internal sealed class Authorizer(IObjectStore store, RefusedProofs refusals)
     private async ValueTask<bool> IsAnewAsync(S3Call call, BucketRef approved) =>
         (await store.FindBucketAsync(approved.Name, call.Aborted)).Value is { } present && present.Ref != approved;
 
-    /// <summary>Who may nothing with a bucket that is not there does not learn that it is not.</summary>
+    /// <summary>Authorizes first, so that a denied caller does not learn that the bucket is missing.</summary>
     private (Bucket Bucket, Grant Grant) Require(
         S3Call call, Outcome<Bucket> found, Resource resource, string? versionId, bool ofSource)
     {
@@ -77,7 +77,7 @@ internal sealed class Authorizer(IObjectStore store, RefusedProofs refusals)
             : (found.Require(call), grant);
     }
 
-    /// <summary>The first right, which is the one to the resource itself, once there are all.</summary>
+    /// <summary>Requires all permissions and returns the first grant, which is for the resource itself.</summary>
     private Grant Require(S3Call call, Resource resource, string? owner, string? versionId, bool ofSource)
     {
         Grant? first = null;

@@ -6,29 +6,29 @@ using Microsoft.AspNetCore.Connections;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Sends what a reader gives to one client. The server copies what it is handed, so each slice is lent while the client
-/// takes it: others may have the memory of a slow one. Slices follow its pace, for the server keeps two of them. Not
+/// Sends a reader's content to one client. The server copies each slice, so the reader's memory can be reclaimed while
+/// a slow client receives it. The slice size adapts to the client's rate, because the server buffers two slices. Not
 /// thread safe.
 /// </summary>
 public sealed class ContentSender(PipeWriter output, TimeProvider time)
 {
-    /// <summary>What is copied in no time, and is worth a system call.</summary>
+    /// <summary>Small enough to copy quickly, large enough to be worth a system call.</summary>
     private const int SliceBytesMax = 256 * 1024;
 
     private const int SliceBytesMin = 16 * 1024;
 
-    /// <summary>Who takes longer for a slice gets smaller ones.</summary>
+    /// <summary>A client that takes longer for a slice gets smaller slices.</summary>
     private static readonly TimeSpan SlowFrom = TimeSpan.FromMilliseconds(50);
 
     private int _sliceBytes = 64 * 1024;
 
-    /// <summary>What the client was sent, or is about to be.</summary>
+    /// <summary>The bytes sent or buffered for sending.</summary>
     public long SentBytes { get; private set; }
 
-    /// <param name="first">The first block of the reader, which was read before the answer began.</param>
-    /// <param name="length">What the answer promised.</param>
-    /// <exception cref="IOException">The rest cannot be had.</exception>
-    /// <exception cref="ConnectionAbortedException">The client went away.</exception>
+    /// <param name="first">The reader's first block, read before the response started.</param>
+    /// <param name="length">The response's declared length.</param>
+    /// <exception cref="IOException">The remaining content cannot be read.</exception>
+    /// <exception cref="ConnectionAbortedException">The client disconnected.</exception>
     public async Task SendAsync(
         ObjectReader reader, ReadOnlyMemory<byte> first, long length, CancellationToken token)
     {

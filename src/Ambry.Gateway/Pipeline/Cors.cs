@@ -10,26 +10,26 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Cross-origin headers, on errors as well: without them a page sees only "network error". The rules are those of the
-/// bucket, and for a bucket without any those of the process. Thread safe.
+/// Sets CORS headers, also on errors: without them a page sees only "network error". Uses the bucket's rules, or the
+/// process's rules if the bucket has none. Thread safe.
 /// </summary>
 internal sealed class Cors(IObjectStore store, CorsOptions options)
 {
     private const string Vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
 
-    /// <summary>Stands for the rules of a bucket that nobody has to read.</summary>
+    /// <summary>A placeholder for bucket rules that the request does not need to read.</summary>
     private static readonly CorsConfiguration Unread = new([]);
 
     /// <summary>
-    /// Rules by the document that they were read from: it is parsed once for as long as the mapping keeps it in memory.
+    /// Parsed rules by source document, cached as long as the metadata store keeps the document in memory.
     /// </summary>
     private readonly ConditionalWeakTable<byte[], CorsConfiguration> _parsed = [];
 
     /// <summary>The rules of the process; null when it has none.</summary>
     public CorsConfiguration? Default { get; } = options.ToRules();
 
-    /// <param name="name">Of the bucket; null for a request to the service.</param>
-    /// <param name="isPage">Whether a page asks: others need to know only that there are rules.</param>
+    /// <param name="name">The bucket name; null for a request to the service.</param>
+    /// <param name="isPage">Whether the request is cross-origin. Others only need to know that rules exist.</param>
     public async ValueTask<CorsConfiguration?> FindRulesAsync(string? name, bool isPage, CancellationToken token)
     {
         if (name is null
@@ -50,8 +50,8 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
     }
 
     /// <summary>
-    /// Sets the headers of an answer. Vary is there even without an Origin: otherwise a cache would hand the answer for
-    /// one page to another.
+    /// Sets the response headers. Vary is set even without an Origin, so that a cache does not serve one origin's
+    /// response to another.
     /// </summary>
     public static void Apply(S3Call call)
     {
@@ -68,8 +68,8 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
         }
     }
 
-    /// <summary>Refuses a preflight that no rule allows; <see cref="Apply"/> has answered the others.</summary>
-    /// <exception cref="S3Exception">BadRequest or AccessForbidden, in AWS's words.</exception>
+    /// <summary>Rejects a preflight that no rule allows; <see cref="Apply"/> has handled the others.</summary>
+    /// <exception cref="S3Exception">BadRequest or AccessForbidden, with AWS's messages.</exception>
     public async ValueTask CheckPreflightAsync(S3Call call)
     {
         var headers = call.Http.Request.Headers;
@@ -110,7 +110,9 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
         return call.CorsMatch = new CorsMatch(rules, request, request is null ? null : Find(rules, request));
     }
 
-    /// <summary>An answer repeats what was asked for: what no header can carry is allowed by no rule.</summary>
+    /// <summary>
+    /// The response echoes the requested values, so no rule allows a value that a header cannot carry.
+    /// </summary>
     private static CorsRule? Find(CorsConfiguration rules, CorsRequest request) =>
         HeaderValues.IsSendable(request.Origin) && request.Headers.All(HeaderValues.IsSendable)
             ? rules.Find(request)

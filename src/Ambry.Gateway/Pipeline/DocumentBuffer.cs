@@ -3,12 +3,12 @@ using System.Buffers;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// A document until it is sent, in memory of the shared pool, which gets it back on dispose. A listing has some 300 KB:
-/// as garbage for each request that makes the collector look through the whole heap again and again. Not thread safe.
+/// Buffers a response document in pooled memory, which is returned on dispose. A listing is about 300 KB; allocating
+/// that per request would cause frequent full garbage collections. Not thread safe.
 /// </summary>
 internal sealed class DocumentBuffer : IBufferWriter<byte>, IDisposable
 {
-    /// <summary>More than an error has.</summary>
+    /// <summary>Fits an error document.</summary>
     private const int CapacityAtFirst = 2 * 1024;
 
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(CapacityAtFirst);

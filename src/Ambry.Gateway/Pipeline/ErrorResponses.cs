@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Writes errors: status, headers and the document that SDKs switch on. HEAD and 304 carry no document. Only called
-/// before the answer has begun, or while it is kept alive: then the document alone tells.
+/// Writes errors: status, headers and the document that SDKs switch on. HEAD and 304 carry no document. Called only
+/// before the response has started, or during keep-alive, when only the document can report the error.
 /// </summary>
 internal sealed class ErrorResponses(GatewayOptions options, Action<S3Call> applyStandardHeaders)
 {
@@ -42,7 +42,7 @@ internal sealed class ErrorResponses(GatewayOptions options, Action<S3Call> appl
 
         if (exception.Error.Status != StatusCodes.Status304NotModified)
         {
-            // A CDN keeps a 404 for minutes unless it is told not to, and the object may be there a moment later.
+            // By default a CDN caches a 404 for minutes, and the object may exist a moment later.
             response.Headers.CacheControl = "no-store";
         }
 

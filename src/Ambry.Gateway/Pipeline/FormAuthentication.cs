@@ -6,17 +6,17 @@ using Ambry.S3.Requests;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Makes of a browser's form the request that a signed PUT would have been: the key becomes the target, the fields
-/// become headers, and who signed the policy sends it. Thread safe.
+/// Converts a browser form to the equivalent signed PUT: the key becomes the target, the fields become headers, and the
+/// policy's signer becomes the sender. Thread safe.
 /// </summary>
 internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProofs refusals, TimeProvider time)
 {
     /// <summary>
-    /// What a page can only set as headers and what narrows the request alone. Nothing else that is not signed counts.
+    /// The only unsigned headers that apply. A page can set them only as headers, and they only restrict the request.
     /// </summary>
     private static readonly string[] Guards = ["If-Match", "If-None-Match", "x-amz-expected-bucket-owner"];
 
-    /// <summary>Reads the fields and proves them; the file is left to be read.</summary>
+    /// <summary>Reads and verifies the fields, and leaves the file unread.</summary>
     /// <exception cref="S3Exception">The form is malformed, or its policy does not allow it.</exception>
     public async Task AuthenticateAsync(S3Call call)
     {
@@ -34,7 +34,7 @@ internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProo
         }
 
 
-        // Who signs has a policy, and who has none signs nothing.
+        // A signed form always has a policy; a form without one is anonymous.
         var sizes = form["policy"] is { } policy
             ? PostPolicy.Parse(policy).Check(form, call.BucketName, time.GetUtcNow())
             : FileSizes.Any;

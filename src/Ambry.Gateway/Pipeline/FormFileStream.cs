@@ -1,10 +1,10 @@
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// The file of a form. It ends, with a read that returns 0, only when the form is known to be whole and to have no
-/// second one. Forward only, asynchronous only, one reader at a time.
+/// The file of a form. A read returns 0 only once the form is known to be complete and to have no second file. Forward
+/// only, asynchronous only, one reader at a time.
 /// </summary>
-/// <param name="checkEnd">Run once, before the end is told; what it throws, the reader gets.</param>
+/// <param name="checkEnd">Runs once before the end is reported; its exceptions reach the reader.</param>
 internal sealed class FormFileStream(Stream part, Func<CancellationToken, ValueTask> checkEnd) : Stream
 {
     private bool _isAtEnd;

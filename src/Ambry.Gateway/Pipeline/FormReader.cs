@@ -7,18 +7,18 @@ using Microsoft.Net.Http.Headers;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Reads a body of multipart/form-data: the fields, which are bounded, and then the file as a stream. Nothing is kept
-/// of the file. One reader at a time.
+/// Reads a multipart/form-data body: the size-limited fields, then the file as a stream. The file is not retained. One
+/// reader at a time.
 /// </summary>
 internal sealed class FormReader
 {
-    // As many as ASP.NET allows; RFC 2046 has 70.
+    // ASP.NET's limit; RFC 2046 allows 70.
     private const int BoundaryLengthMax = 128;
 
     // The end of the boundary's line, the empty line after the headers and the line end after the value, with dashes.
     private const int PartOverheadBytes = 10;
 
-    // A file goes through in pieces of this size.
+    // The file is streamed in blocks of this size.
     private const int BufferBytes = 16 * 1024;
 
     private static readonly UTF8Encoding StrictUtf8 =
@@ -37,7 +37,7 @@ internal sealed class FormReader
     }
 
     /// <summary>Reads up to the first byte of the file.</summary>
-    /// <exception cref="S3Exception">The body is no form, has no file, or too much before it.</exception>
+    /// <exception cref="S3Exception">The body is not a form, has no file, or has too much data before it.</exception>
     public static async Task<(PostForm Form, Stream File)> ReadAsync(
         string? contentType, Stream body, CancellationToken token)
     {
@@ -69,7 +69,7 @@ internal sealed class FormReader
         throw FormErrors.NoFile();
     }
 
-    /// <summary>What follows the file is passed over, as AWS does; but a second file must not get lost.</summary>
+    /// <summary>Skips fields after the file, as AWS does, but rejects a second file instead of dropping it.</summary>
     private async ValueTask CheckNoFileAsync(CancellationToken token)
     {
         if (await ReadPartAsync(token) is { } part && IsFile(Head(part)))
@@ -127,18 +127,20 @@ internal sealed class FormReader
     }
 
     /// <summary>
-    /// The reader complains with plain exceptions of these two types; what the connection throws is derived from them.
+    /// The multipart reader throws exactly these two types; connection errors are subclasses of them.
     /// </summary>
     private static bool IsMalformed(Exception fault, CancellationToken token) =>
         (fault.GetType() == typeof(IOException) || fault is InvalidDataException) && !token.IsCancellationRequested;
 
-    /// <summary>Every part has one; what ends right behind a boundary is read as a part without.</summary>
+    /// <summary>
+    /// Every valid part has this header. A body truncated right after a boundary yields a part without it.
+    /// </summary>
     private static ContentDispositionHeaderValue Head(MultipartSection part) =>
         ContentDispositionHeaderValue.TryParse(part.ContentDisposition, out var head)
             ? head
             : throw FormErrors.Malformed();
 
-    /// <summary>Its name alone makes the file: some clients give every field the name of a file.</summary>
+    /// <summary>Only the field name identifies the file: some clients give every field a file name.</summary>
     private static bool IsFile(ContentDispositionHeaderValue head) =>
         head.DispositionType.Equals("form-data", StringComparison.OrdinalIgnoreCase)
         && HeaderUtilities.RemoveQuotes(head.Name).Equals(PostForm.FileField, StringComparison.OrdinalIgnoreCase);

@@ -2,7 +2,7 @@ using Ambry.S3.Forms;
 
 namespace Ambry.Gateway.Pipeline;
 
-/// <summary>A browser's upload once its fields are read: what is left of the body is the file.</summary>
-/// <param name="File">Read once, forward; it ends only where the form says that the file does.</param>
-/// <param name="Sizes">What the policy lets the file be.</param>
+/// <summary>A browser upload after its fields are read. The rest of the body is the file.</summary>
+/// <param name="File">Read once, forward only; ends only at the file's closing boundary.</param>
+/// <param name="Sizes">The file sizes that the policy allows.</param>
 internal sealed record FormUpload(PostForm Form, Stream File, FileSizes Sizes);

@@ -4,13 +4,13 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Holds the connection of an operation that takes long: after a while 200 is said and white space sent, so that no
-/// proxy takes the client for idle. The document follows when the work is done, and says so when it failed: SDKs look
-/// for an error inside these answers. What ends sooner has a status of its own. Stateless.
+/// Keeps the connection of a long operation open: after a delay it sends 200 and then white space, so that proxies do
+/// not close it as idle. The result or error document follows when the work is done; SDKs check these responses for
+/// errors. A faster operation gets its normal status. Stateless.
 /// </summary>
 internal static class KeepAlive
 {
-    /// <summary>Well below the idle time of common proxies, which is 50 or 60 seconds.</summary>
+    /// <summary>Well below the idle timeout of common proxies, which is 50 or 60 seconds.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     public static async Task<T> WaitAsync<T>(S3Call call, TimeProvider time, Task<T> work)
@@ -23,7 +23,7 @@ internal static class KeepAlive
             }
             catch (Exception gone) when (RequestFaults.IsClientGone(gone, call.Http))
             {
-                // What was begun is not left alone.
+                // Still wait for the running operation.
                 break;
             }
         }

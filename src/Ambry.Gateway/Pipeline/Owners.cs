@@ -3,13 +3,15 @@ using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Pipeline;
 
-/// <summary>Who the owners are: the root owner by the settings, others by the credential store. Thread safe.</summary>
+/// <summary>
+/// Resolves the root owner from the settings and other owners from the credential store. Thread safe.
+/// </summary>
 internal sealed class Owners(GatewayOptions options, ICredentialStore accounts)
 {
-    /// <summary>How an owner is shown. One that is gone has only its id left.</summary>
+    /// <summary>The Owner element for an id. A deleted owner is shown by its id.</summary>
     public XmlOwner Show(string id) => new(id, Find(id)?.DisplayName ?? id);
 
-    /// <summary>Whether a client that expects an owner means this one.</summary>
+    /// <summary>Whether the client's expected owner matches this owner.</summary>
     public bool IsNamed(string id, string expected) => Find(id)?.IsNamed(expected) ?? id == expected;
 
     private S3Owner? Find(string id) => id == options.OwnerId

@@ -5,16 +5,15 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Tells operators who could not prove to be whom they said: the first refusal of a key, an address and a reason at
-/// once, the others together a minute later. However many there are, the log gets some lines a minute. Thread safe,
-/// guarded by <c>_gate</c>.
+/// Logs authentication failures: the first per key, address and reason immediately, and the rest as a summary a minute
+/// later. The log gets only a few lines per minute at any failure rate. Thread safe, guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class RefusedProofs : IDisposable
 {
-    /// <summary>How long refusals are joined.</summary>
+    /// <summary>The aggregation period.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    /// <summary>Keys, addresses and reasons that get lines of their own in a period.</summary>
+    /// <summary>How many combinations of key, address and reason get their own lines per period.</summary>
     public const int LinesMax = 10;
 
     private readonly GatewayMetrics _metrics;
@@ -32,8 +31,8 @@ internal sealed class RefusedProofs : IDisposable
         _timer = time.CreateTimer(_ => Flush(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <param name="accessKey">As claimed; null for who claimed nothing: that is counted alone.</param>
-    /// <param name="address">Of the connection; null when that is not known.</param>
+    /// <param name="accessKey">The claimed key; null for an anonymous request, which is only counted.</param>
+    /// <param name="address">The remote address; null when unknown.</param>
     public void Add(string? accessKey, IPAddress? address, S3Error error)
     {
         _metrics.Refused(accessKey is null ? "Anonymous" : error.Code);

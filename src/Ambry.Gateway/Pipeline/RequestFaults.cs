@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Pipeline;
 
-/// <summary>Tells a client's faults from our own.</summary>
+/// <summary>Distinguishes client errors from server errors.</summary>
 internal static class RequestFaults
 {
-    /// <summary>Whether nobody is left to answer.</summary>
+    /// <summary>Whether the client has disconnected.</summary>
     public static bool IsClientGone(Exception exception, HttpContext http) => exception switch
     {
         ConnectionResetException or ConnectionAbortedException => true,
@@ -15,12 +15,12 @@ internal static class RequestFaults
         _ => false,
     };
 
-    /// <summary>The client's fault as an error of the dialect; null when it is ours.</summary>
+    /// <summary>Converts a client error to an S3 error; null for a server error.</summary>
     public static S3Exception? ToS3Exception(Exception exception) => exception switch
     {
         S3Exception fault => fault,
 
-        // The server gave up on a body that came too slowly. SDKs retry on this code, and on no 408.
+        // The body arrived too slowly. SDKs retry on this code, but not on 408.
         BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } => Closing(S3Errors.RequestTimeout),
         BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } =>
             Closing(S3Errors.EntityTooLarge),

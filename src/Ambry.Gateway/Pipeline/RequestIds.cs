@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Gateway.Pipeline;
 
-/// <summary>What names a request in answers and logs.</summary>
+/// <summary>The ids of a request in responses and logs.</summary>
 /// <param name="RequestId">16 upper-case hex digits.</param>
 /// <param name="HostId">Opaque, in Base64.</param>
 internal readonly record struct RequestIds(string RequestId, string HostId)

@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Takes the head of a request from ASP.NET as it was on the wire. The framework's decoded path is never looked at: it
-/// folds slashes and escapes that are part of keys.
+/// Reads the raw request head from ASP.NET. Never uses the framework's decoded path, which normalises slashes and
+/// escapes that are part of keys.
 /// </summary>
 internal static class RequestReader
 {
@@ -35,8 +35,7 @@ internal static class RequestReader
         return bytes <= headerBytesMax ? request : throw new S3Exception(S3Errors.RequestHeaderSectionTooLarge);
     }
 
-    // Kestrel hands every byte over as one character, so that no byte makes it refuse the request with a bare 400; most
-    // clients mean UTF-8.
+    // Kestrel decodes each byte as one character, so that no byte causes a bare 400. Most clients send UTF-8.
     private static string Text(string latin1)
     {
         if (Ascii.IsValid(latin1))

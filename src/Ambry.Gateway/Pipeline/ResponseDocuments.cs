@@ -15,13 +15,13 @@ internal static class ResponseDocuments
         await WriteAsync(call, status, buffer.Written);
     }
 
-    /// <summary>Sends a document that has been written already.</summary>
+    /// <summary>Sends an already serialised document.</summary>
     public static async Task WriteAsync(S3Call call, int status, ReadOnlyMemory<byte> document)
     {
         var response = call.Http.Response;
         if (call.IsKeptAlive)
         {
-            // The status and the declaration have gone out.
+            // The status and the declaration are already sent.
             var rest = document[XmlOutput.Declaration.Length..];
             await response.BodyWriter.WriteAsync(rest, call.Aborted);
             call.BytesSent += rest.Length;
@@ -36,7 +36,7 @@ internal static class ResponseDocuments
     }
 
     /// <summary>
-    /// An answer without a body. With 200 its length is said, because clients wait for one otherwise.
+    /// Sends a response without a body. A 200 gets an explicit length, or clients would wait for a body.
     /// </summary>
     public static Task WriteEmptyAsync(S3Call call, int status)
     {

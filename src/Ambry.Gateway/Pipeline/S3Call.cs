@@ -11,10 +11,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Pipeline;
 
-/// <summary>
-/// One request on its way through the pipeline; each step fills in what it found. Not thread safe: one request, one
-/// thread at a time.
-/// </summary>
+/// <summary>The state of one request, filled in by each pipeline step. Not thread safe: one thread at a time.</summary>
 internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, AccessState access)
 {
     private S3Request? _request;
@@ -30,13 +27,13 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
 
     public RequestIds Ids { get; } = ids;
 
-    /// <summary>Tells how owners are shown.</summary>
+    /// <summary>Resolves owners for display.</summary>
     public Owners Owners { get; } = owners;
 
     public CancellationToken Aborted => Http.RequestAborted;
 
     /// <summary>
-    /// As operations see it: what a presigned request has in its query in place of headers is among the headers.
+    /// The request as operations see it, with a presigned URL's header parameters restored as headers.
     /// </summary>
     public S3Request Request
     {
@@ -62,7 +59,7 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
         set => _authentication = value;
     }
 
-    /// <summary>Of PostObject alone.</summary>
+    /// <summary>Set only for PostObject.</summary>
     public FormUpload Upload
     {
         get => _upload ?? throw NotYet(nameof(Upload));
@@ -70,12 +67,11 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     }
 
     /// <summary>
-    /// The cross-origin rules that hold for this request: those of the process until its bucket is known. Null for
-    /// none.
+    /// The CORS rules for this request: the process's rules until the bucket is known. Null for none.
     /// </summary>
     public CorsConfiguration? CorsRules { get; set; }
 
-    /// <summary>What those rules say, once that was asked.</summary>
+    /// <summary>The result of the CORS rules, once evaluated.</summary>
     public CorsMatch? CorsMatch { get; set; }
 
     /// <summary>For the log line of a request that may have failed early.</summary>
@@ -84,17 +80,17 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     /// <summary>The path as sent, for error documents.</summary>
     public string Resource => _target?.RawPath ?? "/";
 
-    /// <summary>Who asks. What is written belongs to <see cref="BucketOwner"/>.</summary>
+    /// <summary>The caller's account. Written objects belong to <see cref="BucketOwner"/>.</summary>
     public string Owner => Authentication.Principal.Account;
 
-    /// <summary>The bucket that the client may use, as it was when that was decided.</summary>
+    /// <summary>The authorized bucket, as of the time of authorization.</summary>
     public Bucket Approved
     {
         get => _approved ?? throw NotYet(nameof(Approved));
         set => _approved = value;
     }
 
-    /// <summary>Of a copy alone, in a bucket that the client may use too.</summary>
+    /// <summary>The authorized source; set only for a copy.</summary>
     public NamedSource Source
     {
         get => _source ?? throw NotYet(nameof(Source));
@@ -102,58 +98,59 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     }
 
     /// <summary>
-    /// What the store is asked for: the very bucket that was approved. A body may take hours to come, and the name may
-    /// be another owner's by then.
+    /// Identifies the exact authorized bucket to the store. A body may take hours to arrive, and the bucket name may
+    /// belong to another owner by then.
     /// </summary>
     public BucketRef Bucket => Approved.Ref;
 
-    /// <summary>The object that the client may do with what it asks for.</summary>
+    /// <summary>The authorized object.</summary>
     public ObjectPath Path
     {
         get => _path ?? throw NotYet(nameof(Path));
         set => _path = value;
     }
 
-    /// <summary>The name as sent, for documents and for what is asked before anything is approved.</summary>
+    /// <summary>The bucket name as sent, for documents and for look-ups before authorization.</summary>
     public string BucketName => Target.Bucket ?? throw NotYet(nameof(BucketName));
 
     /// <summary>
-    /// Whose the bucket is, and with it all objects in it, whoever wrote them: AWS's BucketOwnerEnforced. A mapping
-    /// that is made again out of the blobs takes the owner of a bucket from its objects.
+    /// The owner of the bucket and of all its objects, regardless of the writer (AWS's BucketOwnerEnforced). A metadata
+    /// store rebuilt from blobs takes a bucket's owner from its objects.
     /// </summary>
     public string BucketOwner => Approved.Owner;
 
-    /// <summary>Who asks, for the log line of a request that may have failed early.</summary>
+    /// <summary>The caller's access key, for the log line of a request that may have failed early.</summary>
     public string AccessKey => _authentication?.Credential?.AccessKey ?? "-";
 
-    /// <summary>When it was known that the request may go on, as the clock counts; null before.</summary>
+    /// <summary>The timestamp at which the request was authorized; null until then.</summary>
     public long? AuthorizedAt { get; set; }
 
-    /// <summary>The body, once somebody has opened it.</summary>
+    /// <summary>The body, once opened.</summary>
     public S3BodyStream? Body { get; set; }
 
     /// <summary>The version asked for; null for the current one.</summary>
     public string? VersionId => Target.Query["versionId"];
 
-    /// <summary>An answer has begun that only its document can make a success or an error; see <see cref="KeepAlive"/>.
+    /// <summary>
+    /// Whether the response has started, so that only its document can report an error; see <see cref="KeepAlive"/>.
     /// </summary>
     public bool IsKeptAlive { get; set; }
 
-    /// <summary>Bytes of the answer's body so far.</summary>
+    /// <summary>The response body bytes sent so far.</summary>
     public long BytesSent { get; set; }
 
-    /// <summary>The error code answered; null for a success.</summary>
+    /// <summary>The returned error code; null on success.</summary>
     public string? ErrorCode { get; set; }
 
     /// <summary>
-    /// Whether the client may do something; null when not. The pipeline has asked for what the head of the request
-    /// tells; handlers ask for what they learn later.
+    /// Authorizes an action; null when denied. The pipeline authorizes the resources in the request head; handlers
+    /// authorize those they discover later.
     /// </summary>
-    /// <param name="owner">Of the bucket; null when there is none.</param>
+    /// <param name="owner">The bucket's owner; null when there is no bucket.</param>
     public Grant? Ask(string action, Resource resource, string? owner) =>
         AccessRules.Decide(Authentication.Principal, new Ask(action, resource), new Facts(owner), access).Grant;
 
-    /// <summary>The same with another object of the approved bucket.</summary>
+    /// <summary>Authorizes an action on another object of the authorized bucket.</summary>
     public ObjectPath? Ask(string action, ReadOnlyMemory<byte> key) =>
         Ask(action, new Resource(Approved.Name, key), Approved.Owner) is { } grant
             ? ObjectPath.Of(grant, Approved)
@@ -163,7 +160,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     public ObjectPath Require(string action, ReadOnlyMemory<byte> key) =>
         Ask(action, key) ?? throw new S3Exception(S3Errors.AccessDenied);
 
-    /// <summary>A request header; null when absent or empty, which some clients mean by it.</summary>
+    /// <summary>
+    /// A request header; null when absent or empty, because some clients send empty headers for absent ones.
+    /// </summary>
     public string? Header(string name)
     {
         var value = Request.Headers[name];

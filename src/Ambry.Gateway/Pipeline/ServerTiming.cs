@@ -3,16 +3,16 @@ using System.Globalization;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Tells a client that asks for it where the time went before its answer began: "auth" is the head, the signature and
-/// who may do what, "op" the operation, with the reading of a body. Nobody else gets it: how long a refusal took is no
-/// stranger's business, and caches would keep it.
+/// Reports the time spent before the response started: "auth" covers the head, signature and authorization; "op" covers
+/// the operation, including reading the body. Sent only to clients that request it: the timing of a rejection must not
+/// leak to unauthenticated callers, and caches would store the header.
 /// </summary>
 internal static class ServerTiming
 {
     /// <summary>Not x-amz-*: those would have to be signed.</summary>
     public const string AskHeader = "x-ambry-timing";
 
-    /// <param name="started">When the request came, as the clock counts.</param>
+    /// <param name="started">The timestamp at which the request arrived.</param>
     public static void Promise(S3Call call, TimeProvider time, long started)
     {
         if (call.Http.Request.Headers.ContainsKey(AskHeader))

@@ -4,15 +4,15 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// Decides whether a connection outlives a request that failed, perhaps with its body unread. The server drains what
-/// is left after the answer has gone out; a long rest is not worth that, and after an unanswered "Expect:
-/// 100-continue" nobody knows whether the body will come at all.
+/// Decides whether to keep the connection after a failed request whose body may be unread. The server drains the rest
+/// after the response. A long rest is not worth draining, and after an unanswered "Expect: 100-continue" the body may
+/// never arrive.
 /// </summary>
 internal static class UnreadBody
 {
     /// <summary>
-    /// The server answers "Expect: 100-continue" when a body is read, and an empty one never is. botocore, once it got
-    /// a final answer where it waited for an interim one, misreads every later answer of that connection and hangs.
+    /// The server sends 100 Continue when the body is read, which never happens for an empty body. If botocore gets a
+    /// final response instead, it misreads every later response on that connection and hangs.
     /// </summary>
     public static void CloseIfNeverContinued(HttpContext http)
     {
