@@ -5,14 +5,14 @@ using Microsoft.Net.Http.Headers;
 
 namespace Ambry.Handles;
 
-/// <summary>What an answer says of a blob in its headers. Thread safe.</summary>
+/// <summary>Sets the response headers that describe a blob. Thread safe.</summary>
 internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
 {
     /// <summary>Types that a browser would run as a page of this server's origin.</summary>
     private static readonly HashSet<string> ActiveTypes =
         new(["", "text/html", "application/xhtml+xml", "image/svg+xml", "text/xml", "application/xml"]);
 
-    /// <summary>All that the uploader said and the store knows.</summary>
+    /// <summary>Sets all properties, from both the uploader and the store.</summary>
     public static void ApplyInfo(HandleCall call, FoundBlob blob)
     {
         var headers = call.Http.Response.Headers;
@@ -39,7 +39,7 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>What a browser or a cache goes by when it gets the content.</summary>
+    /// <summary>Sets the content headers for browsers and caches.</summary>
     public void ApplyContent(HandleCall call, FoundBlob blob)
     {
         var headers = call.Http.Response.Headers;
@@ -51,7 +51,7 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
         ApplyCaching(call, blob);
     }
 
-    /// <summary>What a cache goes by, also with 304.</summary>
+    /// <summary>Sets the caching headers, also on 304.</summary>
     public void ApplyCaching(HandleCall call, FoundBlob blob)
     {
         var headers = call.Http.Response.Headers;
@@ -69,7 +69,7 @@ internal sealed class BlobHeaders(HandleApiOptions options, TimeProvider time)
         long seconds = blob.Place.Container.CacheTtlSeconds ?? (long)options.CacheTtl.TotalSeconds;
         if (blob.Properties.ExpiresAt is { } expiresAt)
         {
-            // No cache outlives the blob.
+            // A cached copy must not outlive the blob.
             seconds = Math.Clamp((long)(expiresAt - now).TotalSeconds, 0, seconds);
         }
 

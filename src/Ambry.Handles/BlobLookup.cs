@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Handles;
 
-/// <summary>Finds what an id names, as far as a request may see it. Thread safe.</summary>
+/// <summary>Looks up a blob by id, if it is visible to the request. Thread safe.</summary>
 internal sealed class BlobLookup(
     IBlobRouter router, HandleAccounts accounts, HandleKeys keys, TimeProvider time, ILogger logger)
 {
@@ -20,8 +20,9 @@ internal sealed class BlobLookup(
             ?? throw new HandleException(HandleFault.InvalidBlobId, "The path is not a blob id, nor signed here.");
     }
 
-    /// <summary>Where the blob belongs; who does not own it is not told that it exists.</summary>
-    /// <exception cref="HandleException">To no account of this API; or it is a piece of another blob.</exception>
+    /// <summary>The blob's account and container. Does not reveal whether a foreign blob exists.</summary>
+    /// <exception cref="HandleException">The blob belongs to no account of this API, or is part of another
+    /// blob.</exception>
     public HandlePlace PlaceOf(BlobId id) =>
         (id.Kind == BlobKind.Chunk ? null : accounts.Find(id))
         ?? throw HandleErrorMap.ToException(RouterError.NotFound);
@@ -53,7 +54,9 @@ internal sealed class BlobLookup(
             : throw ToException(fault);
     }
 
-    /// <summary>What to say of a blob that an operation did not find: never there, or there once.</summary>
+    /// <summary>
+    /// Builds the error for a blob that an operation did not find: it never existed, or no longer does.
+    /// </summary>
     public async Task<HandleException> ExplainAsync(BlobId id, RouterError error, CancellationToken token)
     {
         if (error != RouterError.NotFound)
@@ -68,7 +71,7 @@ internal sealed class BlobLookup(
     {
         if (gone.Error != RouterError.None)
         {
-            // Its bytes are gone too, or nobody can say: what is certain is that no live blob was found.
+            // The blob is purged or the look-up failed. Either way, no live blob was found.
             return HandleFault.NotFound;
         }
 

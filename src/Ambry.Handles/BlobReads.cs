@@ -9,8 +9,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Handles;
 
 /// <summary>
-/// GET and HEAD of a blob and of what is known of it. The first block is there before 200 is said; after that a
-/// failure can only cut the connection. Thread safe.
+/// GET and HEAD of a blob and of its metadata. The first block is read before 200 is sent; a later failure can only
+/// abort the connection. Thread safe.
 /// </summary>
 internal sealed class BlobReads(IBlobRouter router, BlobLookup lookup, BlobHeaders headers)
 {
@@ -74,7 +74,7 @@ internal sealed class BlobReads(IBlobRouter router, BlobLookup lookup, BlobHeade
         long size = blob.Properties.SizeBytes;
         var request = call.Http.Request.Headers;
 
-        // Blobs have no tags: only a date can say that the client resumes the same one.
+        // Blobs have no ETags, so only a date can match If-Range.
         bool isSame = IfRange.Permits(request.IfRange.ToString(), "\0", blob.BlobMetadata.CreatedAt);
         var range = RangeHeader.Parse(isSame ? request.Range.ToString() : null, size);
         return range.Kind != ByteRangeKind.Unsatisfiable

@@ -6,9 +6,8 @@ using Ambry.Router;
 namespace Ambry.Handles;
 
 /// <summary>
-/// POST /stitch: makes one blob of chunks that were uploaded here, without copying them. Until it is whole everything
-/// expires by itself: the list is written to live as long as its chunks, and only then all are let live as long as was
-/// asked, chunks first. Thread safe.
+/// POST /stitch: combines uploaded chunks into one blob without copying them. An unfinished stitch expires by itself:
+/// the list is written with the chunks' expiry, and only then is the requested TTL applied, chunks first. Thread safe.
 /// </summary>
 internal sealed class BlobStitches(
     IBlobRouter router, UploadHeads heads, HandleKeys keys, HandleApiOptions options, TimeProvider time)
@@ -36,13 +35,13 @@ internal sealed class BlobStitches(
         BlobUploads.Answer(call, head, put, "/" + put.Id);
     }
 
-    /// <summary>Not cancellable: a client that hangs up now must not leave it half done.</summary>
+    /// <summary>Not cancellable: a client disconnect must not leave the TTL update half done.</summary>
     private async Task LetLiveAsync(BlobId id, DateTimeOffset? expiresAt)
     {
         var error = await router.UpdateTtlAsync(id, expiresAt, CancellationToken.None);
         if (error != RouterError.None)
         {
-            // Nobody is told this id. If it stays it expires, unless its list was let live after all.
+            // This id is never returned. If the delete fails the blob expires, unless the TTL update reached the list.
             await router.DeleteAsync(id, DeleteScope.MetadataBlobOnly, CancellationToken.None);
         }
 
@@ -53,7 +52,7 @@ internal sealed class BlobStitches(
     {
         if (error != RouterError.None)
         {
-            // A chunk that is not there any more was named by the client.
+            // The client named a chunk that no longer exists.
             throw error == RouterError.NotFound
                 ? new HandleException(HandleFault.BadRequest, "A chunk is gone.")
                 : HandleErrorMap.ToException(error);
@@ -141,7 +140,7 @@ internal sealed class BlobStitches(
     }
 }
 
-/// <summary>The original's document.</summary>
+/// <summary>The stitch request document of the original Ambry.</summary>
 internal sealed record StitchDocument(List<string>? SignedChunkIds);
 
 [JsonSourceGenerationOptions(

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Handles;
 
-/// <summary>POST /: stores the body, which passes through and is never held whole. Thread safe.</summary>
+/// <summary>POST /: streams the body into the store without buffering all of it. Thread safe.</summary>
 internal sealed class BlobUploads(IBlobRouter router, UploadHeads heads, HandleKeys keys)
 {
     public async Task HandleAsync(HandleCall call)
@@ -25,7 +25,7 @@ internal sealed class BlobUploads(IBlobRouter router, UploadHeads heads, HandleK
         }
     }
 
-    /// <summary>Says where the new blob is.</summary>
+    /// <summary>Responds with the location of the new blob.</summary>
     public static void Answer(HandleCall call, UploadHead head, PutBlobResult put, string location)
     {
         var response = call.Http.Response;

@@ -3,10 +3,10 @@ using Ambry.Protocol;
 
 namespace Ambry.Handles;
 
-/// <summary>Reads fields as what they mean; what cannot be read is the client's fault. Stateless.</summary>
+/// <summary>Parses typed field values; a malformed value is a client error. Stateless.</summary>
 internal static class FieldReader
 {
-    /// <summary>A hundred years: what is meant to live longer is permanent.</summary>
+    /// <summary>A hundred years. Longer-lived blobs should be permanent.</summary>
     private const long TtlSecondsMax = 100L * 365 * 24 * 60 * 60;
 
     public static string Require(this HandleFields fields, string name, int lengthMax)
@@ -33,7 +33,7 @@ internal static class FieldReader
         _ => throw new HandleException(HandleFault.InvalidArguments, $"{name} is true or false."),
     };
 
-    /// <summary>A whole number within bounds; null when it did not come.</summary>
+    /// <summary>An integer within bounds; null when absent.</summary>
     public static long? Number(this HandleFields fields, string name, long min, long max)
     {
         string? value = fields[name];
@@ -50,7 +50,7 @@ internal static class FieldReader
                 HandleFault.InvalidArguments, $"{name} is a whole number from {min} to {max}.");
     }
 
-    /// <summary>How long to live; null for ever, which is what -1 and nothing mean.</summary>
+    /// <summary>The TTL; null (permanent) when the field is -1 or absent.</summary>
     public static TimeSpan? Lifetime(this HandleFields fields)
     {
         long? seconds = fields.Number(HandleHeaders.Ttl, -1, TtlSecondsMax);
@@ -63,10 +63,10 @@ internal static class FieldReader
         };
     }
 
-    /// <summary>The blob that a request without an id in its path is about.</summary>
+    /// <summary>The target blob of a request that has no id in its path.</summary>
     public static BlobId RequireBlobId(this HandleFields fields)
     {
-        // With a slash in front it is what an upload's Location said.
+        // Accepts a leading slash, as in an upload's Location header.
         string text = fields.Require(HandleHeaders.BlobId, 1024);
         return BlobId.TryParse(text.StartsWith('/') ? text.AsSpan(1) : text, out var id)
             ? id

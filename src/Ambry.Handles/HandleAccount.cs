@@ -1,8 +1,6 @@
 namespace Ambry.Handles;
 
-/// <summary>
-/// A tenant of the handle API, as configured. Its id stands in the ids of its blobs and never changes.
-/// </summary>
+/// <summary>A configured tenant of the handle API. Its id is embedded in its blob ids and never changes.</summary>
 internal sealed record HandleAccount(string Name, ushort Id, IReadOnlyList<HandleContainer> Containers);
 
 /// <summary>A group of an account's blobs with common rules.</summary>

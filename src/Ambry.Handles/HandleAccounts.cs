@@ -1,12 +1,12 @@
 namespace Ambry.Handles;
 
 /// <summary>
-/// Which account and container a blob is put into, and which one an id belongs to. Blobs of accounts that are not here
-/// do not exist for this API: the S3 gateway's blobs belong to its mapping. Immutable.
+/// Resolves the account and container of an upload or a blob id. Blobs of other accounts are invisible to this API: the
+/// S3 gateway's blobs belong to its metadata store. Immutable.
 /// </summary>
 internal sealed class HandleAccounts
 {
-    /// <summary>The original's id for uploads that name no account.</summary>
+    /// <summary>The original Ambry's id for uploads that name no account.</summary>
     public const ushort UnknownAccountId = ushort.MaxValue;
 
     private const ushort PublicContainerId = 0;
@@ -35,10 +35,10 @@ internal sealed class HandleAccounts
         }
     }
 
-    /// <summary>Null when the id is nobody's here.</summary>
+    /// <summary>Null when the id belongs to no known account and container.</summary>
     public HandlePlace? Find(Ambry.Protocol.BlobId id) => _byId.GetValueOrDefault((id.Account, id.Container));
 
-    /// <summary>Where an upload goes that names these; without names its privacy decides.</summary>
+    /// <summary>Resolves an upload's container by name or, without names, by its privacy flag.</summary>
     public HandlePlace Resolve(string? account, string? container, bool isPrivate)
     {
         if (account is null && container is null)

@@ -8,9 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Handles;
 
 /// <summary>
-/// The original's REST over blob ids: answers every request it is given, as the last middleware. The steps of a request
-/// stand in <see cref="RunAsync"/> in their order; what ends one early is an exception that only this class catches.
-/// Thread safe.
+/// The original Ambry's REST API over blob ids, a terminal middleware. <see cref="RunAsync"/> lists the steps of a
+/// request in order. A request ends early only through an exception, which only this class catches. Thread safe.
 /// </summary>
 internal sealed class HandleApi
 {
@@ -126,7 +125,7 @@ internal sealed class HandleApi
         }
     }
 
-    /// <summary>The original's words, which load balancers look for.</summary>
+    /// <summary>Returns the original Ambry's health strings, which load balancers check.</summary>
     private Task AnswerHealthAsync(HandleCall call)
     {
         bool isGood = _fault() is null;
@@ -143,7 +142,7 @@ internal sealed class HandleApi
     {
         if (call.Http.Response.HasStarted)
         {
-            // There is no way to say it any more: a cut connection is the only truth that is left.
+            // The response has started, so aborting the connection is the only way to signal the error.
             Log.HandleResponseAborted(_logger, exception, call.RequestId, call.Operation, call.BytesSent);
             _metrics.Aborted(call.Operation);
             call.Http.Abort();
@@ -173,8 +172,8 @@ internal sealed class HandleApi
     }
 }
 
-/// <summary>What the handle API stands on. Immutable.</summary>
-/// <param name="Fault">Why requests should go elsewhere; null when they should come.</param>
+/// <summary>The dependencies of the handle API. Immutable.</summary>
+/// <param name="Fault">Returns why the process is not ready; null when it is.</param>
 internal sealed record HandleApiParts(
     IBlobRouter Router,
     HandleKeys Keys,

@@ -5,15 +5,16 @@ using Ambry.Gateway;
 namespace Ambry.Handles;
 
 /// <summary>
-/// Lets a request in that shows a configured key or carries a signed URL, and says which fields count. Without a key it
-/// lets in whoever names this machine as the host. Thread safe.
+/// Admits requests with a configured key or a signed URL, and determines their effective fields. Without a configured
+/// key, admits any request whose Host names this machine. Thread safe.
 /// </summary>
 internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
 {
     private static readonly Principal Service = new(PrincipalKind.Service, "", "handle key");
     private static readonly Principal SignedUrl = new(PrincipalKind.SignedUrl, "", "signed URL");
 
-    /// <exception cref="HandleException">Neither; or a signed URL that was changed, or is used too late.</exception>
+    /// <exception cref="HandleException">The request has no valid key, or its signed URL is altered or
+    /// expired.</exception>
     public void Check(HandleCall call)
     {
         var request = call.Http.Request;
@@ -77,7 +78,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
             "The URL is not as it was signed.");
         Require(IsAllowed(SignedUrl, call.Route), "A signed URL is not good for that.");
 
-        // Both were signed here: that they can be read was seen to then.
+        // The expiry and the size limit were validated when the URL was signed.
         long expiry = fixedFields.Number(HandleHeaders.Expiry, 0, long.MaxValue) ?? 0;
         Require(time.GetUtcNow().ToUnixTimeSeconds() < expiry, "The signed URL is good no longer.");
         bool isUpload = call.Route.Operation == HandleOperation.PostBlob;
@@ -87,7 +88,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
     }
 
     /// <summary>
-    /// The holder of a URL adds nothing to what was signed but the size of what is sent, which is only a check.
+    /// The bearer of a URL can add only the upload size to the signed fields, and that is only a check.
     /// </summary>
     private static HandleFields Merge(HandleFields fixedFields, HandleFields headers)
     {
@@ -104,7 +105,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
             : fixedFields;
     }
 
-    /// <summary>There is one form of each signature: what decodes to the same bytes is none.</summary>
+    /// <summary>Accepts only the canonical encoding of a signature.</summary>
     private static bool TryDecode(string? text, out byte[] signature)
     {
         signature = [];

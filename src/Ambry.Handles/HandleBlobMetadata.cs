@@ -5,8 +5,8 @@ using System.Text;
 namespace Ambry.Handles;
 
 /// <summary>
-/// What the handle API keeps beside a blob's bytes. There is one encoding of each value: what decodes encodes to the
-/// same bytes again. Layout: docs/formats.md, "Handle annotation". Immutable.
+/// The blob metadata of the handle API. The encoding is canonical: decoding and encoding again gives the same bytes.
+/// Layout: docs/formats.md, "Handle annotation". Immutable.
 /// </summary>
 internal sealed record HandleBlobMetadata
 {
@@ -15,7 +15,7 @@ internal sealed record HandleBlobMetadata
 
     private const int FixedBytes = 11;
 
-    /// <summary>"H": no blob of the S3 gateway begins with it.</summary>
+    /// <summary>"H": the S3 gateway's blob metadata never begins with it.</summary>
     private const byte Magic = 0x48;
 
     private const byte FormatVersion = 1;
@@ -23,7 +23,7 @@ internal sealed record HandleBlobMetadata
 
     private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
 
-    /// <summary>To the millisecond; what clients are told for the life of the blob.</summary>
+    /// <summary>The creation time reported to clients for the life of the blob, in whole milliseconds.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
     public bool IsPrivate { get; init; }
@@ -66,7 +66,7 @@ internal sealed record HandleBlobMetadata
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>False when the bytes are not an annotation of a known version, whole and nothing behind it.</summary>
+    /// <summary>False unless the bytes are exactly one complete record of a known version.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> source, out HandleBlobMetadata? blobMetadata)
     {
         blobMetadata = null;

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Handles;
 
-/// <summary>One request on its way through the handle API. One thread at a time.</summary>
+/// <summary>The state of one handle API request. One thread at a time.</summary>
 internal sealed class HandleCall(HttpContext http, string requestId)
 {
     public HttpContext Http { get; } = http;
@@ -11,10 +11,10 @@ internal sealed class HandleCall(HttpContext http, string requestId)
 
     public HandleRoute Route { get; set; }
 
-    /// <summary>What the request may ask: of a signed URL only what was signed.</summary>
+    /// <summary>The request's effective fields; for a signed URL, only the signed ones.</summary>
     public HandleFields Fields { get; set; } = HandleFields.FromHeaders(new HeaderDictionary());
 
-    /// <summary>What a signed URL lets in; null for no limit of that kind.</summary>
+    /// <summary>The upload size limit of a signed URL; null when none applies.</summary>
     public long? UploadBytesMax { get; set; }
 
     public long BytesSent { get; set; }

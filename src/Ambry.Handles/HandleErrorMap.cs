@@ -2,13 +2,13 @@ using Ambry.Router;
 
 namespace Ambry.Handles;
 
-/// <summary>The one place where what an operation came to becomes what an HTTP client is told. Pure.</summary>
+/// <summary>The only place that maps operation results to HTTP errors. Pure.</summary>
 internal static class HandleErrorMap
 {
-    /// <summary>Long enough for a failure detector to have looked again.</summary>
+    /// <summary>Long enough for a failure detector to check again.</summary>
     private const string RetryAfterSeconds = "1";
 
-    /// <summary>Fails for None, which is no error.</summary>
+    /// <summary>Throws for None, which is not an error.</summary>
     public static HandleFault FaultOf(RouterError error) => error switch
     {
         RouterError.NotFound => HandleFault.NotFound,
@@ -21,7 +21,7 @@ internal static class HandleErrorMap
         _ => throw new System.Diagnostics.UnreachableException($"{error} has no HTTP status."),
     };
 
-    /// <param name="rule">What the error means for this request, where more can be said of it.</param>
+    /// <param name="rule">An optional request-specific explanation of the error.</param>
     public static HandleException ToException(RouterError error, string? rule = null)
     {
         var fault = FaultOf(error);
@@ -38,7 +38,7 @@ internal static class HandleErrorMap
             return [new("Retry-After", RetryAfterSeconds)];
         }
 
-        // The original's status for a change that the blob's state rules out; HTTP wants the header with it.
+        // The original Ambry uses 405 for a change that the blob's state forbids; HTTP then requires Allow.
         return fault == HandleFault.NotAllowed ? [new("Allow", HandleRoute.AllMethods)] : [];
     }
 

@@ -5,10 +5,10 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Ambry.Handles;
 
-/// <summary>Tells a client's faults from our own, and says them. Thread safe.</summary>
+/// <summary>Distinguishes client errors from server errors and writes error responses. Thread safe.</summary>
 internal sealed class HandleErrors(HandleApiOptions options)
 {
-    /// <summary>Whether nobody is left to answer.</summary>
+    /// <summary>Whether the client has disconnected.</summary>
     public static bool IsClientGone(Exception fault, HttpContext http) => fault switch
     {
         ConnectionResetException or ConnectionAbortedException => true,
@@ -16,12 +16,12 @@ internal sealed class HandleErrors(HandleApiOptions options)
         _ => false,
     };
 
-    /// <summary>The client's fault; null when it is ours.</summary>
+    /// <summary>Converts an exception to a client error; null for a server error.</summary>
     public static HandleException? ToClientFault(Exception fault) => fault switch
     {
         HandleException known => known,
 
-        // The server gave up on a body that came too slowly, or on one that is none.
+        // The body arrived too slowly or was malformed.
         BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } =>
             Closing(HandleFault.RequestTimeout, "The body came too slowly."),
         BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } =>
@@ -54,7 +54,7 @@ internal sealed class HandleErrors(HandleApiOptions options)
         }
     }
 
-    /// <summary>What a handler said of a blob before it failed is not true of the error.</summary>
+    /// <summary>Removes the blob headers that a handler set before it failed.</summary>
     private static void Clear(HttpResponse response)
     {
         var kept = response.Headers
@@ -69,8 +69,7 @@ internal sealed class HandleErrors(HandleApiOptions options)
     }
 
     /// <summary>
-    /// A long unread body is not worth draining, and after an unanswered "Expect: 100-continue" nobody knows whether
-    /// it will come.
+    /// A long unread body is not worth draining, and after an unanswered "Expect: 100-continue" it may never arrive.
     /// </summary>
     private void CloseIfLong(HandleCall call)
     {

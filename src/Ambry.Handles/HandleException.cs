@@ -3,21 +3,20 @@ using Ambry.Gateway;
 namespace Ambry.Handles;
 
 /// <summary>
-/// A request that cannot be answered as it was wished, with what its sender is told. Thrown by the handle API only,
-/// caught by <see cref="HandleApi"/> only.
+/// Ends a request with an error response. Thrown only by the handle API and caught only by <see cref="HandleApi"/>.
 /// </summary>
 internal sealed class HandleException(HandleFault fault, string message) : Exception(message)
 {
     public HandleFault Fault { get; } = fault;
 
-    /// <summary>Further headers of the answer, as Allow and Content-Range.</summary>
+    /// <summary>Additional response headers, such as Allow and Content-Range.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
-    /// <summary>Set when it was the proof that was not good enough.</summary>
+    /// <summary>Set for authentication and authorization failures.</summary>
     public Refusal? Refusal { get; init; }
 }
 
-/// <summary>An outcome as its status and the word in x-ambry-failure-reason.</summary>
+/// <summary>An error's HTTP status and its x-ambry-failure-reason value.</summary>
 internal sealed record HandleFault(int Status, string Reason)
 {
     public static readonly HandleFault BadRequest = new(400, "BadRequest");

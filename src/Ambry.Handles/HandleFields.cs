@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Handles;
 
 /// <summary>
-/// The x-ambry-* fields of a request, lower-case, each once: its headers, or for a signed URL what was fixed in it.
-/// Immutable.
+/// The x-ambry-* fields of a request, with distinct lower-case names: its headers, or the signed fields of a signed
+/// URL. Immutable.
 /// </summary>
 internal sealed class HandleFields
 {
@@ -18,10 +18,11 @@ internal sealed class HandleFields
     /// <summary>In the order of their names.</summary>
     public IEnumerable<KeyValuePair<string, string>> All => _fields;
 
-    /// <summary>Null when it did not come; an empty value is one.</summary>
+    /// <summary>Null when absent; an empty value counts as present.</summary>
     public string? this[string name] => _fields.GetValueOrDefault(name);
 
-    /// <exception cref="HandleException">A field came twice, or has characters that no answer could carry.</exception>
+    /// <exception cref="HandleException">A field is repeated, or has characters that a response cannot
+    /// carry.</exception>
     public static HandleFields FromHeaders(IHeaderDictionary headers)
     {
         var fields = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -37,7 +38,7 @@ internal sealed class HandleFields
         return new HandleFields(fields);
     }
 
-    /// <exception cref="HandleException">A parameter came twice, or is none of this API.</exception>
+    /// <exception cref="HandleException">A parameter is repeated or does not belong to this API.</exception>
     public static HandleFields FromQuery(IQueryCollection query)
     {
         var fields = new SortedDictionary<string, string>(StringComparer.Ordinal);

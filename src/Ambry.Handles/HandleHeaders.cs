@@ -1,6 +1,6 @@
 namespace Ambry.Handles;
 
-/// <summary>The names that the handle API speaks, as the original spells them.</summary>
+/// <summary>The header names of the handle API, spelled as in the original Ambry.</summary>
 internal static class HandleHeaders
 {
     public const string Prefix = "x-ambry-";
@@ -32,6 +32,6 @@ internal static class HandleHeaders
     public const string FailureReason = Prefix + "failure-reason";
     public const string RequestId = Prefix + "request-id";
 
-    /// <summary>How the original writes a time: the form of HTTP.</summary>
+    /// <summary>The original Ambry writes times as HTTP dates.</summary>
     public const string TimeFormat = "R";
 }

@@ -7,10 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Handles;
 
 /// <summary>
-/// The secrets of the handle API: for each configured key one for each purpose, so that nothing signed for one purpose
-/// means anything for another. The first key signs, all are taken: a new one is made known everywhere before it signs,
-/// and an old one stays until what it signed has ended. Compares in constant time. Thread safe: <c>_sets</c> is swapped
-/// whole.
+/// The secrets of the handle API. Each configured key yields one derived key per purpose, so a signature is valid for
+/// its own purpose only. The first key signs and all keys verify: distribute a new key before it signs, and keep an old
+/// one until its signatures expire. Compares in constant time. Thread safe: <c>_sets</c> is replaced atomically.
 /// </summary>
 internal sealed class HandleKeys
 {
@@ -21,14 +20,14 @@ internal sealed class HandleKeys
     private IReadOnlyList<string> _ofFile = [];
     private volatile KeySet[] _sets;
 
-    /// <param name="key">Null makes keys that end with this object, and asks nobody for a bearer.</param>
+    /// <param name="key">Null generates ephemeral keys and requires no bearer token.</param>
     public HandleKeys(string? key)
         : this(key is null ? [] : [key], null)
     {
     }
 
-    /// <param name="keys">With those of the file none: then as without a key.</param>
-    /// <param name="file">More keys, which may change.</param>
+    /// <param name="keys">If both this list and the file are empty, behaves as without a key.</param>
+    /// <param name="file">Additional keys, which may change.</param>
     public HandleKeys(IReadOnlyList<string> keys, ISecretSource? file)
     {
         _configured = keys;
@@ -42,7 +41,7 @@ internal sealed class HandleKeys
 
     public bool AsksForBearer { get; }
 
-    /// <summary>Takes over what the file holds, once in a while; mostly it has nothing to do.</summary>
+    /// <summary>Reloads the keys from the file when due; usually a no-op.</summary>
     public async ValueTask RenewAsync(ILogger logger, CancellationToken token)
     {
         if (_file is not null && await _file.FindAsync(logger, token) is var found && found != _ofFile)
@@ -66,12 +65,12 @@ internal sealed class HandleKeys
         return IsAny(set => set.BearerHash, shown);
     }
 
-    /// <summary>Signs a URL: what it allows, on what, with every field that is fixed in it.</summary>
+    /// <summary>Signs a URL's method, path and fixed fields.</summary>
     /// <param name="fields">In any order; each name once.</param>
     public byte[] SignUrl(string method, string path, IEnumerable<KeyValuePair<string, string>> fields) =>
         HMACSHA256.HashData(_sets[0].UrlKey, TextOf(method, path, fields));
 
-    /// <summary>Whether one of the keys signed that URL so.</summary>
+    /// <summary>Whether the URL signature is valid under any key.</summary>
     public bool IsSignatureOfUrl(
         ReadOnlySpan<byte> shown, string method, string path, IEnumerable<KeyValuePair<string, string>> fields)
     {
@@ -81,7 +80,7 @@ internal sealed class HandleKeys
 
     public byte[] SignChunk(ReadOnlySpan<byte> chunk) => HMACSHA256.HashData(_sets[0].ChunkKey, chunk);
 
-    /// <summary>Whether one of the keys signed that chunk so.</summary>
+    /// <summary>Whether the chunk signature is valid under any key.</summary>
     public bool IsSignatureOfChunk(ReadOnlySpan<byte> shown, ReadOnlySpan<byte> chunk)
     {
         bool isOne = false;
@@ -93,7 +92,7 @@ internal sealed class HandleKeys
         return isOne;
     }
 
-    /// <summary>Compares with all, so that the time does not tell which one it was.</summary>
+    /// <summary>Compares with every key, so that timing does not reveal which one matched.</summary>
     private bool IsAny(Func<KeySet, byte[]> expected, ReadOnlySpan<byte> shown)
     {
         bool isOne = false;
@@ -123,7 +122,7 @@ internal sealed class HandleKeys
         return text.WrittenSpan.ToArray();
     }
 
-    /// <summary>With its length in front, so that no two lists of texts are signed alike.</summary>
+    /// <summary>Length-prefixed, so that different string lists never produce the same signed bytes.</summary>
     private static void Append(ArrayBufferWriter<byte> output, string text)
     {
         int length = Encoding.UTF8.GetByteCount(text);
@@ -133,10 +132,10 @@ internal sealed class HandleKeys
         output.Advance(length + 4);
     }
 
-    /// <summary>What comes of one configured key. Immutable.</summary>
+    /// <summary>The keys derived from one configured key. Immutable.</summary>
     private sealed class KeySet
     {
-        /// <param name="secret">Forgotten at once.</param>
+        /// <param name="secret">Zeroed by the constructor.</param>
         public KeySet(byte[] secret)
         {
             BearerHash = SHA256.HashData(secret);

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace Ambry.Handles;
 
 /// <summary>
-/// What the handle API counts. Tags come from closed sets: operation names and status codes. Thread safe.
+/// Metrics of the handle API. Tags come from closed sets: operation names and status codes. Thread safe.
 /// </summary>
 internal sealed class HandleMetrics(Meter meter)
 {
@@ -20,7 +20,7 @@ internal sealed class HandleMetrics(Meter meter)
         new KeyValuePair<string, object?>("operation", operation),
         new KeyValuePair<string, object?>("status", status));
 
-    /// <summary>An answer that had begun could not be finished: the client sees a broken connection.</summary>
+    /// <summary>Counts a response aborted after it started: the client sees a broken connection.</summary>
     public void Aborted(string operation) =>
         _aborts.Add(1, new KeyValuePair<string, object?>("operation", operation));
 }

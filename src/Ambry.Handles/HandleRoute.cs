@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Handles;
 
-/// <summary>What a request wants.</summary>
+/// <summary>The operations of the handle API.</summary>
 internal enum HandleOperation
 {
     HealthCheck,
@@ -19,12 +19,11 @@ internal enum HandleOperation
 }
 
 /// <summary>
-/// A method and a path, understood. HEAD is GET without the body. The id is as it was sent: a blob id, or a signed
-/// chunk id.
+/// A parsed method and path. HEAD is GET without the body. The id is as sent: a blob id or a signed chunk id.
 /// </summary>
 internal readonly record struct HandleRoute(HandleOperation Operation, string Id)
 {
-    /// <summary>In front of a signed chunk id.</summary>
+    /// <summary>The prefix of a signed chunk id.</summary>
     public const string SignedIdPrefix = "/signedId/";
 
     public const string AllMethods = "POST, GET, OPTIONS, HEAD, DELETE, PUT";
@@ -35,7 +34,7 @@ internal readonly record struct HandleRoute(HandleOperation Operation, string Id
     private static readonly HashSet<string> Unbuilt =
         new(["named", "accounts", "peers", "getClusterMapSnapshot", "statsReport", "resourceInfo"]);
 
-    /// <exception cref="HandleException">There is nothing there, or nothing to be done with that method.</exception>
+    /// <exception cref="HandleException">The path is unknown or does not support the method.</exception>
     public static HandleRoute Of(string method, string path)
     {
         if (method == "OPTIONS")

@@ -6,10 +6,10 @@ using Ambry.Protocol;
 namespace Ambry.Handles;
 
 /// <summary>
-/// A chunk that this API stored, as its uploader hands it back for stitching: only ids that were signed here are put
-/// together. Layout: docs/formats.md, "Handle annotation". Immutable.
+/// A stored chunk, as its uploader passes it back for stitching. Only ids signed by this API can be stitched. Layout:
+/// docs/formats.md, "Handle annotation". Immutable.
 /// </summary>
-/// <param name="ExpiresAt">When the chunk goes unless it is stitched; to the millisecond.</param>
+/// <param name="ExpiresAt">When the chunk expires unless it is stitched, in whole milliseconds.</param>
 internal sealed record SignedChunk(BlobId Id, long SizeBytes, DateTimeOffset ExpiresAt, string Session)
 {
     public const int SessionBytesMax = 256;
@@ -17,7 +17,7 @@ internal sealed record SignedChunk(BlobId Id, long SizeBytes, DateTimeOffset Exp
     private const byte FormatVersion = 1;
     private const int FixedBytes = 1 + BlobId.EncodedLength + 16;
 
-    /// <summary>No signed id is longer.</summary>
+    /// <summary>The maximum length of a signed id.</summary>
     private const int TextLengthMax = (FixedBytes + SessionBytesMax + HandleKeys.SignatureBytes + 2) / 3 * 4;
 
     private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);

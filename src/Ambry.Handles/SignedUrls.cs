@@ -5,14 +5,14 @@ using System.Text;
 namespace Ambry.Handles;
 
 /// <summary>
-/// GET /signedUrl: gives away, for a time, the right to one upload, or to read or delete one blob. Thread safe.
+/// GET /signedUrl: issues a temporary URL for an upload, or for reading or deleting one blob. Thread safe.
 /// </summary>
 internal sealed class SignedUrls(HandleApiOptions options, HandleKeys keys, UploadHeads heads, TimeProvider time)
 {
-    /// <summary>What every client, proxy and this server itself takes as a request line.</summary>
+    /// <summary>A request line length that all clients, proxies and this server accept.</summary>
     private const int UrlLengthMax = 8 * 1024;
 
-    /// <exception cref="HandleException">The request is not one that could be made with the URL.</exception>
+    /// <exception cref="HandleException">The URL would describe an invalid request.</exception>
     public void Handle(HandleCall call)
     {
         string type = call.Fields.Require(HandleHeaders.UrlType, 16).ToUpperInvariant();
@@ -43,7 +43,7 @@ internal sealed class SignedUrls(HandleApiOptions options, HandleKeys keys, Uplo
             ?? options.SignedUploadBytes;
         var upload = fields.Without(HandleHeaders.UrlType, HandleHeaders.UrlTtl);
 
-        // What cannot be uploaded is said now, to the one who can mend it.
+        // Validate now, so that the error reaches the signer, who can fix it.
         heads.Read(upload);
         return upload.With(HandleHeaders.MaxUploadSize, bytesMax.ToString(CultureInfo.InvariantCulture));
     }

@@ -1,8 +1,8 @@
 namespace Ambry.Handles;
 
 /// <summary>
-/// A request's body that is as long as was announced and no longer than is allowed; what breaks that throws in the
-/// reader. Asynchronous, forward only, one reader; holds nothing.
+/// Enforces a request body's declared length and size limit; a violation throws from the read. Asynchronous, forward
+/// only, one reader; does not buffer.
 /// </summary>
 internal sealed class UploadBody(Stream body, long? announcedBytes, long? bytesMax) : Stream
 {

@@ -2,7 +2,7 @@ using Ambry.Router;
 
 namespace Ambry.Handles;
 
-/// <summary>Reads what the fields of an upload say of the blob to be. Thread safe.</summary>
+/// <summary>Parses the properties of a new blob from the upload's fields. Thread safe.</summary>
 internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accounts, TimeProvider time)
 {
     private const int TextLengthMax = 256;
@@ -11,7 +11,7 @@ internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accou
     /// <summary>Headers are read as Latin-1, which UTF-8 writes with two bytes at most.</summary>
     private const int MaxBytesOfCharacter = 2;
 
-    /// <exception cref="HandleException">A field is missing, or cannot be what it should.</exception>
+    /// <exception cref="HandleException">A field is missing or invalid.</exception>
     public UploadHead Read(HandleFields fields)
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds());
@@ -48,7 +48,7 @@ internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accou
             : lifetime;
     }
 
-    /// <summary>A chunk that nobody stitches has to go by itself.</summary>
+    /// <summary>A chunk that is never stitched must expire.</summary>
     private TimeSpan LifetimeOfChunk(HandleFields fields)
     {
         var lifetime = fields.Lifetime() ?? options.ChunkTtl;
@@ -87,14 +87,14 @@ internal sealed class UploadHeads(HandleApiOptions options, HandleAccounts accou
     }
 }
 
-/// <summary>A blob to be.</summary>
-/// <param name="ExpiresAt">Null for a permanent one.</param>
+/// <summary>The properties of a blob to be created.</summary>
+/// <param name="ExpiresAt">Null for a permanent blob.</param>
 internal sealed record UploadHead(HandleBlobMetadata BlobMetadata, HandlePlace Place, DateTimeOffset? ExpiresAt)
 {
-    /// <summary>The size that the client announced; null when it did not.</summary>
+    /// <summary>The size that the client declared; null when it declared none.</summary>
     public long? SizeBytes { get; init; }
 
-    /// <summary>Of a chunk that is to be stitched; null for a blob by itself.</summary>
+    /// <summary>The session of a chunk to be stitched; null for a standalone blob.</summary>
     public string? ChunkSession { get; init; }
 
     public PutBlobOptions ToOptions(long? sizeHint) =>
