@@ -3,6 +3,6 @@ using Ambry.Protocol;
 
 namespace Ambry.Store.Compaction;
 
-/// <summary>A corrupt record, with the task that found it and the time.</summary>
+/// <summary>A corrupt record, with the reason and the time it was found.</summary>
 public sealed record DamagedRecord(
     BlobId Id, StoreRecordKind Kind, long Lsn, LogPosition Position, string Reason, DateTimeOffset FoundAt);

@@ -48,7 +48,7 @@ internal sealed partial class BlobIndex
     }
 
     /// <summary>
-    /// Locks the index against other file writes and segment rolls, and flushes the entries up to an LSN. Entries of a
+    /// Takes <c>_writing</c> to block other file writes, and flushes the entries up to an LSN. Entries of a
     /// sealed log segment may still be in the active index segment.
     /// </summary>
     internal async ValueTask HoldForReplacementAsync(long lastLsn, CancellationToken token)
@@ -78,7 +78,9 @@ internal sealed partial class BlobIndex
         }
     }
 
-    /// <summary>Reads the entries after an LSN from the file that covers it. The caller holds the index lock.</summary>
+    /// <summary>
+    /// Reads the entries after an LSN from the file that covers it. The caller holds <c>_writing</c>.
+    /// </summary>
     internal async ValueTask<(IndexRange Range, IndexEntry[] Entries)?> ReadRemainderAsync(
         long lastLsn, CancellationToken token)
     {
@@ -100,7 +102,7 @@ internal sealed partial class BlobIndex
         }
     }
 
-    /// <summary>Returns the replaced files, already retired. The caller holds the index lock.</summary>
+    /// <summary>Returns the replaced files, already retired. The caller holds <c>_writing</c>.</summary>
     internal IReadOnlyList<IndexFile> Switch(long firstLsn, long lastLsn, IReadOnlyList<IndexFile> made)
     {
         IndexFile[] replaced;

@@ -5,7 +5,7 @@ namespace Ambry.Store.Records;
 
 /// <summary>
 /// Part 2 of a PUT record: one CRC-32C per 64 KiB of content, so that a range read verifies only the blocks it touches.
-/// That size keeps the list under 256 bytes for the largest content, with acceptable read amplification for small
+/// That size keeps the list within 256 bytes for the largest content, with acceptable read amplification for small
 /// ranges.
 /// </summary>
 internal static class BlockChecksums
