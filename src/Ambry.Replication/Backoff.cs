@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// How long to wait after so many failures in a row: doubling, with a quarter of jitter either way, so that nodes that
-/// lost the same peer do not come back to it at once. Immutable.
+/// Exponential back-off with 25 % jitter either way, so that nodes that lost the same peer do not retry at the same
+/// time. Immutable.
 /// </summary>
 internal sealed class Backoff(TimeSpan min, TimeSpan max, IIdSource ids)
 {

@@ -1,8 +1,8 @@
 namespace Ambry.Replication;
 
 /// <summary>
-/// Lets so many bytes a second through, a second's worth at once. What was let through may turn out larger than
-/// thought: the debt is waited off before anything else passes. No I/O. Thread safe, under <c>_gate</c>.
+/// Limits bytes per second, with a burst of one second. If a transfer is larger than expected, later ones wait until
+/// the excess is paid off. No I/O. Thread safe, under <c>_gate</c>.
 /// </summary>
 /// <param name="bytesPerSecond">0 for no limit.</param>
 internal sealed class ByteThrottle(long bytesPerSecond)
@@ -11,7 +11,7 @@ internal sealed class ByteThrottle(long bytesPerSecond)
     private double _credit = bytesPerSecond;
     private TimeSpan _asOf;
 
-    /// <summary>Null when bytes may flow now; else when to come back.</summary>
+    /// <summary>Returns null if a transfer may start now, or else the earliest time.</summary>
     public TimeSpan? NotBefore(TimeSpan now)
     {
         if (bytesPerSecond == 0)

@@ -4,14 +4,14 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Writes the tokens of all replicas down every so often, and at once where only a sync is missing for a replica to be
-/// level. One caller at a time.
+/// Persists the tokens of all replicas periodically, and immediately if a replica needs only a disk sync to be in sync.
+/// One caller at a time.
 /// </summary>
 internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> ledgers)
 {
     private readonly Dictionary<PartitionId, TimeSpan> _nextAt = [];
 
-    /// <summary>Those that are due. Answers how many were written down.</summary>
+    /// <summary>Checkpoints the replicas that are due and returns their number.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int written = 0;
@@ -29,7 +29,7 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
         return written;
     }
 
-    /// <summary>All, whatever is due.</summary>
+    /// <summary>Checkpoints all replicas, due or not.</summary>
     public async ValueTask RunAllAsync(CancellationToken token)
     {
         foreach (ReplicaSyncState ledger in ledgers())

@@ -4,13 +4,13 @@ using Ambry.Store;
 
 namespace Ambry.Replication;
 
-/// <summary>The answering side of a fetch: blobs with their content, verified by the store. Thread safe.</summary>
-/// <param name="onDamaged">Told of a blob whose bytes here fail their checksum.</param>
-/// <param name="onUnread">Told of a blob that the device did not read.</param>
+/// <summary>Serves fetch requests with blobs whose content the store has verified. Thread safe.</summary>
+/// <param name="onDamaged">Called for a local blob that fails its checksum.</param>
+/// <param name="onUnread">Called for a blob that the device failed to read.</param>
 internal sealed class FetchAnswers(
     Func<PartitionId, ReplicaSyncState?> find, Action<BlobId> onDamaged, Action<BlobId> onUnread)
 {
-    /// <summary>As many of the blobs as fit; the caller disposes the response, which owns their memory.</summary>
+    /// <summary>Returns as many blobs as fit. The caller disposes the response, which owns their memory.</summary>
     public async ValueTask<FetchBlobsResponse> AnswerAsync(FetchBlobsRequest request, CancellationToken token)
     {
         if (request.Ids.Count is < 1 or > PeerLimits.MaxBlobsPerFetch
@@ -78,7 +78,7 @@ internal sealed class FetchAnswers(
             owner.Take(read);
             if (read.Error == StoreError.Unreadable)
             {
-                // The requester cannot go on behind it, and each further error may take the device many seconds.
+                // The requester cannot advance past this blob, and each further device error may take many seconds.
                 onUnread(id);
                 break;
             }

@@ -3,12 +3,12 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Which blobs of a partition are being fetched from which peer: two peers that are ahead by the same records do not
-/// both send them. A claim ends with its fetch, or when it has taken too long. No I/O. Thread safe, under <c>_gate</c>.
+/// Tracks which blobs of a partition are being fetched from which peer, so that two peers do not both send the same
+/// blob. A claim ends with its fetch or times out. No I/O. Thread safe, under <c>_gate</c>.
 /// </summary>
 internal sealed class FetchClaims
 {
-    /// <summary>A peer that sends nothing for so long holds nobody up any longer.</summary>
+    /// <summary>The claim timeout, after which a silent peer no longer blocks other fetches.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();

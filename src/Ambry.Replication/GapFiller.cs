@@ -5,26 +5,26 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Asks every replica of every data centre for the blobs that are missing here, again and again, ever less often, until
-/// one has them whole. One caller at a time.
+/// Requests missing blobs from all replicas in all data centres, with back-off, until one has an intact copy. One
+/// caller at a time.
 /// </summary>
 internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> ledgers)
 {
-    /// <summary>A source that restarts, or mends its copy from another one, is soon done.</summary>
+    /// <summary>Short, because a source that restarts or repairs its copy is soon ready.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(5);
 
-    /// <summary>So late is a blob at most that an operator brought back.</summary>
+    /// <summary>The longest delay until a blob that an operator restored is fetched.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(30);
 
     private readonly Backoff _backoff = new(PauseMin, PauseMax, services.Setup.Ids);
 
-    /// <summary>One blob of each replica that has one due. Answers how many are here now.</summary>
+    /// <summary>Tries one due blob per replica. Returns the number of gaps filled.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int filled = 0;
         foreach (ReplicaSyncState ledger in ledgers())
         {
-            // Also where nothing is pulled now: until the gaps are read nobody knows what is missing here.
+            // Binds even if nothing is being pulled, because the gaps are unknown until they are loaded.
             if (await ledger.BindAsync(token) is { } binding && binding.Gaps.Next(services.Now) is { } gap)
             {
                 bool isFilled = IsExpired(gap) || await TryFillAsync(ledger, binding, gap, token);

@@ -3,13 +3,14 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// The open gaps of one store, each with when it is asked for again. Bounded, and nothing is forgotten for want of
-/// room: a table that is full takes no more, and the pull waits. No I/O; times are handed in. Thread safe, under
-/// <c>_gate</c>.
+/// The open gaps of one store and their retry times. Bounded, but it never evicts: a full table refuses new gaps, and
+/// the pull waits. No I/O; the caller supplies the time. Thread safe, under <c>_gate</c>.
 /// </summary>
 internal sealed class GapTable
 {
-    /// <summary>More in one partition are no damaged sectors any more: the disk is replaced as a whole.</summary>
+    /// <summary>
+    /// More gaps in one partition indicate a bad disk, which must be replaced, rather than bad sectors.
+    /// </summary>
     public const int MaxGaps = 1024;
 
     private readonly Lock _gate = new();
@@ -18,7 +19,7 @@ internal sealed class GapTable
     private volatile bool _isEmpty = true;
     private long _changes;
 
-    /// <param name="known">What was written down; each is due at once.</param>
+    /// <param name="known">The persisted gaps; each is due at once.</param>
     public GapTable(IEnumerable<ReplicaGap> known)
     {
         foreach (ReplicaGap gap in known)
@@ -31,7 +32,7 @@ internal sealed class GapTable
 
     public bool IsEmpty => _isEmpty;
 
-    /// <summary>Grows with each change: tells whether what was written down is what there is.</summary>
+    /// <summary>A change counter, which shows whether the persisted gaps are current.</summary>
     public long Changes => Interlocked.Read(ref _changes);
 
     public IReadOnlyList<ReplicaGap> Items
@@ -64,7 +65,7 @@ internal sealed class GapTable
         }
     }
 
-    /// <summary>Whether this peer's copy of a blob is known to be of no use.</summary>
+    /// <summary>Whether this peer's copy of a blob is known to be unusable.</summary>
     public bool Has(BlobId id, DataNodeId source)
     {
         if (_isEmpty)
@@ -91,9 +92,7 @@ internal sealed class GapTable
         }
     }
 
-    /// <summary>
-    /// Opens a gap, or takes over what a later record says of the blob. False when there is no room.
-    /// </summary>
+    /// <summary>Opens a gap, or updates it from a later record. Returns false if the table is full.</summary>
     public bool TryAdd(ReplicaGap gap, TimeSpan dueAt)
     {
         lock (_gate)
@@ -101,7 +100,7 @@ internal sealed class GapTable
             (BlobId, DataNodeId) key = (gap.Id, gap.Source);
             if (_gaps.TryGetValue(key, out ReplicaGap? known))
             {
-                // The first record counts: the source must not take it for passed.
+                // Keeps the earliest record, which the source must not consider replicated.
                 FindToken first = known.At.Incarnation == gap.At.Incarnation && known.At.Lsn < gap.At.Lsn
                     ? known.At
                     : gap.At;
@@ -120,13 +119,15 @@ internal sealed class GapTable
         }
     }
 
-    /// <summary>The blob is here, or gone for good; what has other bytes here stays open.</summary>
+    /// <summary>
+    /// Closes the gaps of a blob that has arrived or is permanently gone. Content conflicts stay open.
+    /// </summary>
     public void OnHere(BlobId id) => Remove(id, gap => gap.IsMissing);
 
-    /// <summary>The blob is deleted, or given up. Answers how many gaps that closed.</summary>
+    /// <summary>Closes all gaps of a deleted or abandoned blob and returns their number.</summary>
     public int Close(BlobId id) => Remove(id, _ => true);
 
-    /// <summary>A blob that is missing here and due to be asked for.</summary>
+    /// <summary>Returns a missing blob that is due for a retry.</summary>
     public ReplicaGap? Next(TimeSpan now)
     {
         if (_isEmpty)
@@ -149,7 +150,7 @@ internal sealed class GapTable
         }
     }
 
-    /// <summary>Nobody had it whole: it is asked for again, less often each time.</summary>
+    /// <summary>Schedules a retry with back-off, after no replica had an intact copy.</summary>
     public void OnNotFilled(BlobId id, TimeSpan now, Backoff backoff)
     {
         lock (_gate)
@@ -162,8 +163,8 @@ internal sealed class GapTable
     }
 
     /// <summary>
-    /// How far a source may believe that this store has got: not beyond a blob that it still lacks. So the source keeps
-    /// its tombstones, and does not count as drained, also when it knows nothing of gaps.
+    /// Caps the token reported to a source below the first gap. The source then keeps its tombstones and does not count
+    /// as drained, even if it is unaware of gaps.
     /// </summary>
     public FindToken HoldBack(DataNodeId source, FindToken durable)
     {

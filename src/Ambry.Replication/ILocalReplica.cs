@@ -5,36 +5,36 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>
-/// A replica of this node as replication sees it. Every property may change at any time and is read anew for each use.
-/// Thread safe.
+/// Replication's view of a local replica. Any property may change at any time and is read again for each use. Thread
+/// safe.
 /// </summary>
 public interface ILocalReplica
 {
-    /// <summary>Its place in the cluster.</summary>
+    /// <summary>The replica's entry in the cluster map.</summary>
     Replica Place { get; }
 
     /// <summary>
-    /// Null while it is not open. Another object than before when it was opened anew: tokens are then read again.
+    /// Null while the store is not open. Reopening yields a new object, and tokens are then reloaded.
     /// </summary>
     BlobStore? Store { get; }
 
-    /// <summary>Where it stands in its life as this node decided, which the layout only wishes for.</summary>
+    /// <summary>The actual lifecycle state, as this node decided it. The layout only requests a state.</summary>
     ReplicaState State { get; }
 
     /// <summary>
-    /// Whether it may lack what its peers have, and is catching up: then it decides nothing about what exists.
+    /// Whether the replica is catching up and may lack its peers' data. It then cannot vote "not found".
     /// </summary>
     bool IsBehind => State == ReplicaState.Bootstrap;
 
     /// <summary>
-    /// A peer has, durably, more of this store than the store itself: its disk came back as it was earlier. The peer
-    /// has everything that is in it, and the replica is to be made anew.
+    /// Called when a peer durably has more of this store than the store itself, so the disk was rolled back. The peer
+    /// has all of the store's data, and the replica must be rebuilt.
     /// </summary>
     void OnOutrun(BlobStore store)
     {
     }
 
-    /// <summary>Where its folder is; null while there is none.</summary>
+    /// <summary>The disk with the replica's folder; null while there is none.</summary>
     IDisk? Disk { get; }
 
     /// <summary>The store's folder on <see cref="Disk"/>.</summary>

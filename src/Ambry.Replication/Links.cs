@@ -5,8 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// What follows from one cluster map for one node: its replicas, and its peers with what they share. Immutable; a
-/// replica keeps its ledger from one to the next.
+/// One node's replicas, peers and shared partitions under one cluster map. Immutable; a replica keeps its sync state
+/// across maps.
 /// </summary>
 internal sealed record Links(
     FrozenDictionary<PartitionId, ReplicaSyncState> Ledgers, FrozenDictionary<DataNodeId, PeerLink> Peers)

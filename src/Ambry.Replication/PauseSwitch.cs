@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Replication;
 
-/// <summary>Which data centres are not pulled from, by an operator's will. Thread safe.</summary>
+/// <summary>The data centres from which an operator has paused pulling. Thread safe.</summary>
 internal sealed class PauseSwitch
 {
     private readonly Lock _gate = new();
@@ -12,7 +12,7 @@ internal sealed class PauseSwitch
 
     public bool IsPaused(DataCenterId from) => _all || _some.Contains(from.Value);
 
-    /// <param name="from">Null for all; resuming all forgets what was paused one by one.</param>
+    /// <param name="from">Null for all. Resuming all also clears individual pauses.</param>
     public void Set(DataCenterId? from, bool isPaused)
     {
         lock (_gate)

@@ -2,10 +2,8 @@ using Ambry.Protocol;
 
 namespace Ambry.Replication;
 
-/// <summary>
-/// One peer node with the partitions that it shares with this one. Immutable, but for whose turn it is.
-/// </summary>
-/// <param name="IsLocal">Of this node's data centre.</param>
+/// <summary>One peer node and the partitions shared with it. Immutable, except for the round-robin position.</summary>
+/// <param name="IsLocal">Whether the peer is in this node's data centre.</param>
 internal sealed record PeerLink(
     DataNodeId Node, DataCenterId DataCenter, bool IsLocal, IReadOnlyList<ReplicaSyncState> Ledgers)
 {
@@ -17,9 +15,7 @@ internal sealed record PeerLink(
     /// <summary>The tag in metrics.</summary>
     public string Scope => IsLocal ? Within : Between;
 
-    /// <summary>
-    /// All partitions, beginning with another one each time: where not all fit into a round, each has its turn.
-    /// </summary>
+    /// <summary>Returns all partitions, rotating the start, so that none starves if not all fit into a round.</summary>
     public IEnumerable<ReplicaSyncState> InTurn()
     {
         int first = (int)((uint)Interlocked.Increment(ref _next) % (uint)Math.Max(1, Ledgers.Count));

@@ -3,9 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// How far the peers of a replica have pulled from it, and so which of its tombstones nobody needs any more. Knows
-/// only what peers said; a peer that never asked has passed nothing. No I/O. Thread safe: requests of peers, the token
-/// file and compaction meet here, under <c>_gate</c>.
+/// Tracks how far peers have pulled from a replica, and so which tombstones can be purged. It relies on peers' reports;
+/// a peer that never polled has no progress. No I/O. Thread safe: peer requests, checkpoints and compaction share it
+/// under <c>_gate</c>.
 /// </summary>
 public sealed class PeerProgress
 {
@@ -13,9 +13,9 @@ public sealed class PeerProgress
     private readonly Guid _incarnation;
     private readonly Dictionary<DataNodeId, FindToken> _passed = [];
 
-    /// <param name="incarnation">Of the replica's own store: tokens of another one say nothing about this one.</param>
+    /// <param name="incarnation">The local store's incarnation. Tokens of another one do not count.</param>
     /// <param name="peers">The other replicas of the partition.</param>
-    /// <param name="known">What the token file remembers; peers that are none any more are left out.</param>
+    /// <param name="known">The persisted tokens; former peers are ignored.</param>
     public PeerProgress(Guid incarnation, IEnumerable<DataNodeId> peers, IEnumerable<PeerTokens> known)
     {
         _incarnation = incarnation;
@@ -34,8 +34,8 @@ public sealed class PeerProgress
     }
 
     /// <summary>
-    /// The LSN that every peer has passed: tombstones up to it can go. 0 while a peer has not asked or holds a token of
-    /// another store; <see cref="long.MaxValue"/> for a replica without peers.
+    /// The LSN that every peer has passed; tombstones up to it can be purged. It is 0 while a peer has not polled or
+    /// has a token of another incarnation, and <see cref="long.MaxValue"/> without peers.
     /// </summary>
     public long FloorLsn
     {
@@ -54,7 +54,7 @@ public sealed class PeerProgress
         }
     }
 
-    /// <summary>The LSN that one peer has passed; 0 when it has passed nothing of this store, or is no peer.</summary>
+    /// <summary>The LSN that one peer has passed; 0 if it has no progress in this store or is not a peer.</summary>
     public long PassedBy(DataNodeId peer)
     {
         lock (_gate)
@@ -66,9 +66,9 @@ public sealed class PeerProgress
     }
 
     /// <summary>
-    /// A peer asked. <paramref name="durable"/> is what is durable at the peer, not where it reads on from: a power cut
-    /// there takes the rest back, and it must find the deletes here once more. A lower one than before counts too: the
-    /// peer was rebuilt. A node that is no peer is ignored.
+    /// Records a peer's progress. <paramref name="durable"/> is its durable token, not its read position: after a power
+    /// cut the peer must find the later deletes here again. A lower token is accepted, as the peer was then rebuilt.
+    /// Nodes that are not peers are ignored.
     /// </summary>
     public void OnAsked(DataNodeId peer, FindToken durable)
     {
@@ -81,7 +81,7 @@ public sealed class PeerProgress
         }
     }
 
-    /// <summary>The partition's replicas changed; what is known of those that stay is kept.</summary>
+    /// <summary>Updates the set of peers and keeps the progress of those that remain.</summary>
     public void SetPeers(IReadOnlyCollection<DataNodeId> peers)
     {
         lock (_gate)
@@ -98,7 +98,7 @@ public sealed class PeerProgress
         }
     }
 
-    /// <summary>What the token file is to remember, with how far this replica has pulled from each peer.</summary>
+    /// <summary>Builds the token file's content, including this replica's pull position for each peer.</summary>
     public ReplicaTokens ToPersist(IReadOnlyDictionary<DataNodeId, FindToken> pulled)
     {
         lock (_gate)

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// How far one local store has pulled from one peer, and when it goes on. No I/O; times are handed in. One worker at a
-/// time pulls; status, checkpoint and the replica's life look at it meanwhile. Thread safe, under <c>_gate</c>.
+/// The progress and retry time of one store's pull from one peer. No I/O; the caller supplies the time. One worker
+/// pulls at a time, while status, checkpoint and lifecycle code read it. Thread safe, under <c>_gate</c>.
 /// </summary>
 internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
 {
@@ -27,7 +27,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
     private long _awaitedLsn;
     private TimeSpan _awaitedSince;
 
-    /// <summary>Its place in the layout; only its state changes.</summary>
+    /// <summary>The peer's entry in the layout; only its state changes.</summary>
     public Replica Peer
     {
         get => _peer;
@@ -36,7 +36,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
 
     public TokenProgress Progress { get; } = new(durable);
 
-    /// <summary>Whether this store has, durably, what the peer had when it first answered.</summary>
+    /// <summary>Whether this store durably has all records that the peer had at its first response.</summary>
     public bool IsInSync
     {
         get
@@ -48,7 +48,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>Whether the peer, when it answered last, was not catching up itself.</summary>
+    /// <summary>Whether the peer itself was caught up at its last response.</summary>
     public bool IsSettled
     {
         get
@@ -60,7 +60,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>Whether only a sync is missing to be level.</summary>
+    /// <summary>Whether only a disk sync is needed to be in sync.</summary>
     public bool AwaitsSync
     {
         get
@@ -80,7 +80,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>To be level begins anew: what counts is what the peer has from now on.</summary>
+    /// <summary>Resets the catch-up target, which the peer's next response sets again.</summary>
     public void ForgetTarget()
     {
         lock (_gate)
@@ -89,13 +89,13 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>The peer answered with records, or that there are none.</summary>
+    /// <summary>Handles a successful response, with or without records.</summary>
     public void OnAnswer(ReplicaChanges answer, TimeSpan now, DateTimeOffset wallClock)
     {
         var end = new FindToken(answer.Next.Incarnation, answer.LastLsn);
         lock (_gate)
         {
-            // A peer that was replaced or lost its end never reaches what it had.
+            // A peer that was replaced or lost its tail never reaches the old target.
             _target = _target is not { } target || target.Incarnation != end.Incarnation
                 ? end
                 : target with { Lsn = Math.Min(target.Lsn, end.Lsn) };
@@ -125,7 +125,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>Something was applied: what failed before does no longer.</summary>
+    /// <summary>Clears earlier failures after records were applied.</summary>
     public void OnProgress()
     {
         lock (_gate)
@@ -134,7 +134,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>Nothing can be applied for now; the pull pauses, longer each time.</summary>
+    /// <summary>Pauses the pull with back-off, because no record can be applied now.</summary>
     public void OnFailed(PeerError error, TimeSpan now, Backoff backoff)
     {
         lock (_gate)
@@ -145,7 +145,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>The peer asks about the partition itself, so it has opened it by now.</summary>
+    /// <summary>Called when the peer polls this partition, which shows that its replica is open.</summary>
     public void OnContact()
     {
         lock (_gate)
@@ -166,7 +166,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>The blob of a record failed its checksum again; how often in a row by now.</summary>
+    /// <summary>Counts a checksum failure of a record's blob and returns the number of consecutive failures.</summary>
     public int OnCorrupt(long lsn)
     {
         lock (_gate)
@@ -177,7 +177,9 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>The peer's device did not read the blob of a record; since when that is so.</summary>
+    /// <summary>
+    /// Records that the peer's device failed to read a blob, and returns the time of the first failure.
+    /// </summary>
     public TimeSpan OnUnread(long lsn, TimeSpan now)
     {
         lock (_gate)
@@ -191,7 +193,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>Since when the content of a record is expected from somebody else.</summary>
+    /// <summary>Returns when this pull began to wait for a record's content from another replica.</summary>
     public TimeSpan AwaitedSince(long lsn, TimeSpan now)
     {
         lock (_gate)
@@ -205,7 +207,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <param name="gaps">Blobs that this peer has and that could not be taken over.</param>
+    /// <param name="gaps">The number of this peer's blobs that could not be replicated.</param>
     public ReplicaLag ToLag(int gaps, TimeSpan now, bool isPaused)
     {
         Replica place = Peer;

@@ -3,17 +3,17 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Which peer is asked next: of those that are due and that nobody works on the one that is furthest behind, but
-/// before it any that has waited too long. Decides only; times are handed in. Thread safe, under <c>_gate</c>.
+/// Chooses the next peer to poll among those that are due and idle: first any that has waited too long, then the one
+/// with the largest lag. No I/O; the caller supplies the time. Thread safe, under <c>_gate</c>.
 /// </summary>
-/// <param name="poll">Between two questions to a peer that had nothing new.</param>
+/// <param name="poll">The polling interval for a peer without new records.</param>
 /// <param name="maxWait">A peer that has been due for longer goes first.</param>
 internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff backoff)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<DataNodeId, PeerTurn> _turns = [];
 
-    /// <summary>Those that stay keep their turn; new ones are due at once.</summary>
+    /// <summary>Updates the peers. Existing ones keep their schedule; new ones are due at once.</summary>
     public void SetPeers(IReadOnlyCollection<DataNodeId> peers, TimeSpan now)
     {
         lock (_gate)
@@ -30,7 +30,7 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
         }
     }
 
-    /// <summary>Takes the most urgent peer; it is nobody else's until <see cref="Release"/>.</summary>
+    /// <summary>Takes the most urgent peer exclusively, until <see cref="Release"/>.</summary>
     public DataNodeId? TryTake(TimeSpan now, Func<DataNodeId, bool> isAllowed)
     {
         lock (_gate)
@@ -75,7 +75,7 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
         }
     }
 
-    /// <summary>The peer is alive: it asked something itself.</summary>
+    /// <summary>Clears the back-off of a peer that has sent a request and so is alive.</summary>
     public void OnContact(DataNodeId peer, TimeSpan now)
     {
         lock (_gate)
@@ -118,9 +118,9 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
     }
 }
 
-/// <summary>What came of a round with one peer.</summary>
-/// <param name="Error">Of the round as a whole: the peer is out.</param>
-/// <param name="HasMore">The next round would bring something at once.</param>
-/// <param name="NotBefore">When the next round may be, where that is known better; else null.</param>
+/// <summary>The result of a round with one peer.</summary>
+/// <param name="Error">An error of the whole round: the peer is unavailable.</param>
+/// <param name="HasMore">Whether an immediate next round would bring more records.</param>
+/// <param name="NotBefore">Overrides the time of the next round, unless null.</param>
 internal readonly record struct RoundOutcome(
     PeerError Error, bool HasMore = false, long LagBytes = 0, TimeSpan? NotBefore = null);

@@ -3,8 +3,8 @@ using Ambry.Store;
 
 namespace Ambry.Replication;
 
-/// <summary>Blobs of a window that have been sent; valid as long as the response they came in.</summary>
-/// <param name="First">The place in the window's fetches of the first one.</param>
+/// <summary>The received blobs of a window, valid as long as their response.</summary>
+/// <param name="First">The first blob's index in the window's fetches.</param>
 internal readonly record struct BlobsAtHand(int First, IReadOnlyList<FetchedBlob> Blobs)
 {
     public int End => First + Blobs.Count;
@@ -13,13 +13,13 @@ internal readonly record struct BlobsAtHand(int First, IReadOnlyList<FetchedBlob
 }
 
 /// <summary>
-/// Writes a peer's records into a store and moves the token behind them. Records of different blobs are written
-/// together, so that they share a sync; those of one blob in the peer's order. One worker.
+/// Writes a peer's records to a store and advances the token past them. Records of different blobs are written
+/// concurrently to share a sync; those of one blob keep the peer's order. One worker.
 /// </summary>
 internal sealed class PullApplier(
     ReplicationServices services, PeerLink link, ReplicaBinding binding, PeerPull pull, Guid incarnation)
 {
-    // Small records that wait for one sync; more would not make it cheaper.
+    // The most small records that share one sync; more would gain nothing.
     private const int TogetherMax = 256;
 
     private readonly List<PlannedEntry> _wave = [];
@@ -28,8 +28,8 @@ internal sealed class PullApplier(
     public int Applied { get; private set; }
 
     /// <summary>
-    /// All or a beginning of the entries. False when it stopped: then the pull pauses, and the token stands before the
-    /// entry it stopped at.
+    /// Applies all entries or a prefix. Returns false if it stopped early; the pull then pauses with the token before
+    /// the first unapplied entry.
     /// </summary>
     public async ValueTask<bool> ApplyAsync(
         IReadOnlyList<PlannedEntry> entries, BlobsAtHand blobs, CancellationToken token)
@@ -59,9 +59,7 @@ internal sealed class PullApplier(
         return true;
     }
 
-    /// <summary>
-    /// Everything up to an LSN of the peer is applied. False when the store cannot say what is durable.
-    /// </summary>
+    /// <summary>Advances the token to a peer LSN. Returns false if the store's durable state is unknown.</summary>
     public async ValueTask<bool> AdvanceAsync(long lsn, CancellationToken token)
     {
         TokenProgress progress = pull.Progress;
@@ -136,7 +134,7 @@ internal sealed class PullApplier(
                 var request = new PutBlobRequest(blob.Id, blob.Properties!, blob.UserMetadata, blob.Content);
                 return binding.Store.PutReplicatedAsync(request, entry.LifeVersion, token);
             case PeerError.NotFound or PeerError.Deleted or PeerError.Expired:
-                // Gone at the peer since: the record that says so follows.
+                // The peer has since dropped the blob; the record of that follows.
                 return ValueTask.FromResult(StoreError.NotFound);
             case PeerError.None or PeerError.Corrupt:
                 return ValueTask.FromResult(StoreError.Corrupt);
@@ -151,7 +149,7 @@ internal sealed class PullApplier(
         entry.Kind != StoreRecordKind.Put
         || (entry.SizeBytes == blob.Content.Length && entry.ContentCrc == Crc32C.Compute(blob.Content.Span));
 
-    /// <summary>False when the record holds up those after it.</summary>
+    /// <summary>Returns false if the record blocks later ones.</summary>
     private bool TryFinish(in PlannedEntry planned, StoreError outcome)
     {
         StoreEntry entry = planned.Entry;
@@ -172,8 +170,8 @@ internal sealed class PullApplier(
                 return false;
             case StoreError.NotFound when planned.Action == PullAction.Apply
                 && entry.Kind == StoreRecordKind.Undelete:
-                // Its content came with this window, and a deletion older than the retention took it again. Asked for
-                // anew, it comes as it lives now.
+                // The content came with this window, but a delete past its retention removed it again. The next fetch
+                // returns the blob in its current state.
                 return false;
             case StoreError.NotFound:
                 return true;
@@ -212,8 +210,8 @@ internal sealed class PullApplier(
     }
 
     /// <summary>
-    /// The records behind it matter too: it is left out, as a gap that is written down before the token and holds up
-    /// whoever would take this replica for complete. False when there are too many.
+    /// Skips a record so that later ones can proceed. It becomes a gap, which is recorded before the token advances and
+    /// keeps the replica from counting as complete. Returns false if there are too many gaps.
     /// </summary>
     private bool TryPassOver(in StoreEntry entry, PeerError error)
     {

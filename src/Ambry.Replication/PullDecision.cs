@@ -2,9 +2,9 @@ using Ambry.Protocol;
 
 namespace Ambry.Replication;
 
-/// <summary>What a peer's answer for one partition means. Pure.</summary>
-/// <param name="Error">Why there is nothing to apply; BadRequest for an answer that contradicts itself.</param>
-/// <param name="From">Where its records begin: what was asked for, unless the peer's store is another by now.</param>
+/// <summary>Interprets a peer's response for one partition. Pure.</summary>
+/// <param name="Error">Why there is nothing to apply; BadRequest for an inconsistent response.</param>
+/// <param name="From">The start of the records: the requested token, unless the peer's store was replaced.</param>
 /// <param name="IsRestart">The position asked for does not exist in the peer's store.</param>
 internal readonly record struct PullDecision(PeerError Error, FindToken From, bool IsRestart)
 {
@@ -25,8 +25,7 @@ internal readonly record struct PullDecision(PeerError Error, FindToken From, bo
     }
 
     /// <summary>
-    /// Nothing of an answer counts that contradicts itself: a position beyond records that were not sent would lose
-    /// them.
+    /// An inconsistent response is rejected whole, because advancing past unsent records would lose them.
     /// </summary>
     private static bool IsSound(PartitionId partition, FindToken from, ReplicaChanges answer)
     {

@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// One round with one peer node: asks for the news of all partitions they share, and applies the answers in turns, so
-/// that no partition waits for another. Used once, by one worker.
+/// One round with one peer node: requests the changes of all shared partitions and applies them round-robin, so that no
+/// partition starves. Used once, by one worker.
 /// </summary>
 internal sealed class PullRound(
     ReplicationServices services, PeerLink link, ByteThrottle throttle, Func<ReplicaSyncState, bool> isLeader)
@@ -60,7 +60,7 @@ internal sealed class PullRound(
                 return;
             }
 
-            // Durable first: it may move on between the two, but never beyond the other.
+            // Reads the durable token first. It may advance between the two reads, but never past the current one.
             pull.Progress.OnDurable(binding.Store.SyncedLsn);
             FindToken durable = binding.Gaps.HoldBack(link.Node, pull.Progress.Durable);
             var position = new ReplicaPosition(ledger.Partition, pull.Progress.Current, durable);
@@ -147,7 +147,7 @@ internal sealed class PullRound(
         asked.Pull.Progress.Restart(from);
     }
 
-    /// <summary>A window of each in turn, until all are done or enough bytes came.</summary>
+    /// <summary>Applies one window per session in rotation, until all are done or the byte limit is reached.</summary>
     private async ValueTask ApplyAsync(List<PullSession> sessions, CancellationToken token)
     {
         var open = new Queue<PullSession>(sessions.Where(session => !session.IsDone));

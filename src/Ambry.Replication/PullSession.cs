@@ -4,13 +4,13 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Applies one answer of a peer to one store, window by window: looks which records are new, fetches the contents they
-/// need, and moves the token as far as everything before it is applied. One worker.
+/// Applies one peer response to one store, window by window: finds the new records, fetches their content, and advances
+/// the token over the applied prefix. One worker.
 /// </summary>
 internal sealed class PullSession(
     ReplicationServices services, PeerLink link, ReplicaBinding binding, PeerPull pull, ReplicaChanges changes)
 {
-    // A peer's answer is never larger, so that this bounds the look-ups of one step only.
+    // A peer's response is never larger, so this only bounds the look-ups of one step.
     private const int WindowEntriesMax = 1024;
 
     private static readonly TimeSpan LeaderPoll = TimeSpan.FromSeconds(1);
@@ -20,7 +20,7 @@ internal sealed class PullSession(
 
     public bool IsDone => Stop is not null || _next == changes.Entries.Count;
 
-    /// <summary>Why it does not go on in this round.</summary>
+    /// <summary>Why the session has stopped for this round.</summary>
     public PullStop? Stop { get; private set; }
 
     /// <summary>Whether this replica leaves content to the leader of its data centre.</summary>
@@ -39,13 +39,13 @@ internal sealed class PullSession(
     public long LagBytes => changes.LagBytes + changes.Entries.Skip(_next).Sum(entry => (long)entry.SizeBytes);
 
     /// <summary>
-    /// Whether another round would bring something at once: records that were sent are left, or the peer had more to
-    /// send. An answer without records says that those it has are not to be had yet.
+    /// Whether an immediate next round would make progress: received records remain, or the peer has more. An empty
+    /// response means that the peer's further records are not available yet.
     /// </summary>
     public bool HasMore => Stop is null && changes.Entries.Count > 0
         && (_next < changes.Entries.Count || changes.LastLsn > changes.Next.Lsn);
 
-    /// <summary>One window. Does not throw for faults of the peer or the store: those pause the pull.</summary>
+    /// <summary>Processes one window. Faults of the peer or store pause the pull and do not throw.</summary>
     public async ValueTask StepAsync(CancellationToken token)
     {
         _applier ??= new PullApplier(services, link, binding, pull, changes.Next.Incarnation);
@@ -68,7 +68,7 @@ internal sealed class PullSession(
         }
     }
 
-    /// <summary>All is applied: also the part of the peer's order in which nothing is left.</summary>
+    /// <summary>After all records are applied, also advances past trailing peer LSNs that have no records.</summary>
     public async ValueTask FinishAsync(CancellationToken token)
     {
         if (Stop is not null || _next < changes.Entries.Count)

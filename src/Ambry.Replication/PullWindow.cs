@@ -2,13 +2,13 @@ using Ambry.Protocol;
 
 namespace Ambry.Replication;
 
-/// <summary>What to do about one record of a peer.</summary>
+/// <summary>The action for one record of a peer.</summary>
 internal enum PullAction
 {
-    /// <summary>It says nothing new.</summary>
+    /// <summary>The record has nothing new.</summary>
     Skip,
 
-    /// <summary>It needs no content that is not here.</summary>
+    /// <summary>The record can be applied without fetching content.</summary>
     Apply,
 
     /// <summary>Its content is fetched first.</summary>
@@ -18,7 +18,7 @@ internal enum PullAction
     Conflict,
 }
 
-/// <param name="Fetch">Which of the blobs fetched it needs; only for a put.</param>
+/// <param name="Fetch">For a put, the index of its blob in the fetches.</param>
 internal readonly record struct PlannedEntry(StoreEntry Entry, PullAction Action, int Fetch = -1);
 
 /// <summary>
@@ -27,8 +27,7 @@ internal readonly record struct PlannedEntry(StoreEntry Entry, PullAction Action
 /// </summary>
 internal sealed class PullWindow
 {
-    // A record that is no put does not say how large the content is; most are small, and what does not fit is asked
-    // for again.
+    // Only a put states the content size. Most blobs are small, and those that do not fit are requested again.
     private const int UnknownSizeBytes = 64 * 1024;
 
     private readonly HashSet<BlobId> _ids = [];
@@ -62,18 +61,18 @@ internal sealed class PullWindow
         entry.Kind == StoreRecordKind.Put ? entry.SizeBytes : UnknownSizeBytes;
 }
 
-/// <summary>Why a pull does not go on now.</summary>
+/// <summary>Why a pull has stopped.</summary>
 internal enum PullStop
 {
-    /// <summary>Something failed: it pauses, longer each time.</summary>
+    /// <summary>A failure; the pull backs off.</summary>
     Failed,
 
     /// <summary>Another worker is fetching the next blob from another peer.</summary>
     Claimed,
 
-    /// <summary>The leader of the data centre is expected to fetch it.</summary>
+    /// <summary>The data centre's leader is expected to fetch the blob.</summary>
     LeftToLeader,
 
-    /// <summary>Enough bytes for this second, or this round.</summary>
+    /// <summary>The rate limit or the round's byte limit is reached.</summary>
     Throttled,
 }

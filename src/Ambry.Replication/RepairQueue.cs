@@ -3,15 +3,15 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Blobs whose copy here is damaged, each with when it is tried next. Bounded. No I/O; times are handed in. Thread
-/// safe, under <c>_gate</c>.
+/// The locally damaged blobs and their retry times. Bounded. No I/O; the caller supplies the time. Thread safe, under
+/// <c>_gate</c>.
 /// </summary>
 internal sealed class RepairQueue(Backoff backoff)
 {
-    /// <summary>More at once are no damaged sector but a damaged disk, which is replaced as a whole.</summary>
+    /// <summary>More damaged blobs indicate a bad disk, which must be replaced, rather than a bad sector.</summary>
     public const int MaxBlobs = 1024;
 
-    /// <summary>With the doubling back-off some minutes: a peer that restarts is back by then.</summary>
+    /// <summary>With exponential back-off this spans a few minutes, enough for a peer to restart.</summary>
     public const int MaxAttempts = 8;
 
     /// <summary>Longer than a path, a cable or a controller takes to recover.</summary>
@@ -20,7 +20,7 @@ internal sealed class RepairQueue(Backoff backoff)
     private readonly Lock _gate = new();
     private readonly Dictionary<BlobId, (TimeSpan DueAt, int Attempts)> _blobs = [];
 
-    /// <summary>False when there are too many; a blob that waits already is taken as accepted.</summary>
+    /// <summary>Returns false if the queue is full. A blob that is already queued counts as accepted.</summary>
     public bool TryAdd(BlobId id, TimeSpan dueAt)
     {
         lock (_gate)
@@ -65,7 +65,7 @@ internal sealed class RepairQueue(Backoff backoff)
         }
     }
 
-    /// <summary>No peer could help; false when it is given up.</summary>
+    /// <summary>Records that no peer supplied the blob. Returns false if the repair is abandoned.</summary>
     public bool OnFailed(BlobId id, TimeSpan now)
     {
         lock (_gate)

@@ -4,13 +4,11 @@ using Ambry.Store;
 
 namespace Ambry.Replication;
 
-/// <summary>
-/// Brings blobs anew whose copy here is damaged, from whichever peer has them whole. One caller at a time.
-/// </summary>
+/// <summary>Repairs locally damaged blobs from any peer with an intact copy. One caller at a time.</summary>
 internal sealed class Repairer(
     ReplicationServices services, RepairQueue queue, Func<PartitionId, ReplicaSyncState?> find)
 {
-    /// <summary>One blob that is due. Answers 1 when it is whole again.</summary>
+    /// <summary>Tries one due blob. Returns 1 if it was repaired.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         if (queue.Next(services.Now) is not { } id)
@@ -95,7 +93,7 @@ internal sealed class Repairer(
     {
         Repaired,
 
-        /// <summary>The blob is gone here, or the partition is.</summary>
+        /// <summary>The blob or its partition no longer exists here.</summary>
         Needless,
 
         Retry,

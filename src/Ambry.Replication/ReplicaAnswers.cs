@@ -3,20 +3,20 @@ using Ambry.Store;
 
 namespace Ambry.Replication;
 
-/// <summary>The answering side: what the replicas of this node have after a peer's positions. Thread safe.</summary>
+/// <summary>Serves peers' requests for the local records after their tokens. Thread safe.</summary>
 internal sealed class ReplicaAnswers(ReplicationServices services, Func<PartitionId, ReplicaSyncState?> find)
 {
-    /// <summary>So few records come from memory; they go out whatever else there is to send.</summary>
+    /// <summary>Up to this many records come from memory and are sent regardless of other backlogs.</summary>
     private const long FewRecords = 64;
 
     /// <summary>
-    /// Old records are read by whole index files, which is a waste for a few of them: rather a good many of some
-    /// partitions, and others the next time, as the requester begins with another one each time.
+    /// Old records are read in whole index files, which is wasteful for a few. It is cheaper to send many records of
+    /// some partitions; the others follow later, because the requester rotates its order.
     /// </summary>
     private const int ManyRecords = 256;
 
     /// <summary>
-    /// Who is nearly level gets all there is; the rest is shared among those that are far behind.
+    /// Partitions that are nearly in sync get all their records; lagging ones share the remaining space.
     /// </summary>
     public async ValueTask<ReplicaMetadataResponse> AnswerAsync(
         ReplicaMetadataRequest request, CancellationToken token)
@@ -39,7 +39,9 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
         return new ReplicaMetadataResponse(PeerError.None, answers);
     }
 
-    /// <summary>Those with few records to send, or the others. Answers how many records still fit.</summary>
+    /// <summary>
+    /// Reads either the partitions with few new records or the others. Returns how many records still fit.
+    /// </summary>
     private static async ValueTask<int> ReadAsync(
         List<Place> places, ReplicaChanges[] answers, bool few, int left, CancellationToken token)
     {
@@ -83,12 +85,12 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
         binding.PullFrom(requester)?.OnContact();
         await binding.SyncForPeersAsync(services.Now, services.Options.SyncForPeers, token);
         FindToken from = position.Next.ResumeAt(binding.Store.IncarnationId, binding.Store.SyncedLsn);
-        // Whoever is no peer reads the records, and nothing follows from them for a replica.
+        // A requester that is not a peer only reads the records; no replica's state depends on them.
         bool isCatchingUp = ledger.Local.IsBehind && ledger.Peers.Any(peer => peer.Node == requester);
         return new Place(position.Partition, PeerError.None, binding.Store, from, isCatchingUp);
     }
 
-    /// <summary>A store that lost its end gives those LSNs to other records, which nobody has passed.</summary>
+    /// <summary>A store that lost its tail reassigns those LSNs to new records, which no peer has passed.</summary>
     private static FindToken Clip(FindToken durable, BlobStore store) => durable.Incarnation == store.IncarnationId
         ? durable with { Lsn = Math.Min(durable.Lsn, store.SyncedLsn) }
         : durable;
@@ -114,7 +116,7 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
             next = next with { Lsn = Math.Max(next.Lsn, found.CoveredTo) };
         }
 
-        // Last: what it covers was there before.
+        // Read last, so that it includes every record that the token covers.
         long last = Math.Max(store.LastLsn, next.Lsn);
         return new ReplicaChanges(
             place.Partition, PeerError.None, next, last, store.EstimateBytesSince(next.Lsn), entries)
@@ -123,12 +125,12 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
         };
     }
 
-    /// <param name="From">Where to read on in the store as it is now.</param>
-    /// <param name="IsCatchingUp">The replica is behind itself, and tells the peer so.</param>
+    /// <param name="From">The position to read from in the current store.</param>
+    /// <param name="IsCatchingUp">Whether the replica reports to the peer that it is itself behind.</param>
     private readonly record struct Place(
         PartitionId Partition, PeerError Error, BlobStore? Store, FindToken From, bool IsCatchingUp = false)
     {
-        /// <summary>At most so many records lie behind the position; 0 for none.</summary>
+        /// <summary>An upper bound on the records after the position; 0 for none.</summary>
         public long News { get; } = Store is null ? 0 : Math.Max(0, Store.SyncedLsn - From.Lsn);
     }
 }

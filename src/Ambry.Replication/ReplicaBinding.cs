@@ -5,18 +5,18 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>
-/// One open store with what is known about its peers; another store, opened anew, has another binding. Thread safe:
-/// <c>_gate</c> guards the set of pulls, and one checkpoint runs at a time.
+/// One open store and the state of its peers. A reopened store gets a new binding. Thread safe: <c>_gate</c> guards the
+/// set of pulls, and one checkpoint runs at a time.
 /// </summary>
-/// <param name="openedAt">When what is known was read, right after the store was opened.</param>
+/// <param name="openedAt">When the tokens were loaded, right after the store opened.</param>
 internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTokens known, TimeSpan openedAt)
 {
     /// <summary>
-    /// A peer asks twice a second; one that restarts has done so by then. One that is down holds up nobody.
+    /// Peers poll twice a second, and a restarting one does so within this time. A dead peer blocks no longer.
     /// </summary>
     private static readonly TimeSpan ConfirmedWithin = TimeSpan.FromSeconds(30);
 
-    /// <summary>More than a partition has replicas, and bounded whoever asks.</summary>
+    /// <summary>More than a partition has replicas. It bounds memory regardless of the requesters.</summary>
     private const int HeardMax = ReplicaTokens.MaxPeers;
 
     private static readonly Dictionary<DataNodeId, FindToken> EmptyTokens = [];
@@ -36,7 +36,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
 
     public FetchClaims Claims { get; } = new();
 
-    /// <summary>What was passed over and is still missing.</summary>
+    /// <summary>The skipped blobs that are still missing.</summary>
     public GapTable Gaps { get; } = new(known.Gaps);
 
     /// <summary>How far the peers have pulled from this store.</summary>
@@ -62,15 +62,15 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     }
 
     /// <summary>
-    /// A peer says how much of this store it has. Peers hear only of what no power cut takes back, so one that asks for
-    /// the first time and has more than there was at the opening has seen a later state of it.
+    /// Records a peer's progress in this store. Peers only see synced records, so a first request beyond the store's
+    /// end at opening proves that the peer has seen a later state.
     /// </summary>
-    /// <returns>Whether the store is older than what a peer has of it.</returns>
+    /// <returns>Whether the store is older than the peer's copy of it.</returns>
     public bool OnAsked(DataNodeId peer, FindToken durable)
     {
         lock (_gate)
         {
-            // Also of a node that the map here does not know as a peer yet: what it has later it has from this store.
+            // Includes nodes that the local map does not list as peers yet: their later tokens come from this store.
             bool isFirst = _heard.Count < HeardMax && _heard.Add(peer);
             _isOutrun |= isFirst && _pulls.ContainsKey(peer)
                 && durable.Incarnation == store.IncarnationId && durable.Lsn > _openedLsn;
@@ -79,8 +79,8 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     }
 
     /// <summary>
-    /// Whether each of these has said since the opening how much it has of this store, or has had the time for it:
-    /// before that nobody knows whether the disk came back as it was earlier, and without what was written since.
+    /// Whether all these peers have reported their progress since the opening, or the time for that has passed. Until
+    /// then the disk may have been rolled back undetected, losing later writes.
     /// </summary>
     public bool IsConfirmed(IEnumerable<DataNodeId> peers, TimeSpan now)
     {
@@ -96,7 +96,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
         }
     }
 
-    /// <summary>The other replicas of the partition; what is known of those that stay is kept.</summary>
+    /// <summary>Sets the partition's other replicas and keeps the state of those that remain.</summary>
     public void SetPeers(IReadOnlyList<Replica> peers, TimeSpan now)
     {
         DataNodeId[] nodes = [.. peers.Select(peer => peer.Node)];
@@ -124,7 +124,8 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     }
 
     /// <summary>
-    /// Makes what peers wait for fit to be sent to them; rarely, as each time is a sync. A failure shows in the store.
+    /// Syncs the store so that pending records can be sent to peers. Rate-limited, because syncs are costly. A failure
+    /// shows in the store's status.
     /// </summary>
     public async ValueTask SyncForPeersAsync(TimeSpan now, TimeSpan atMostEvery, CancellationToken token)
     {
@@ -146,9 +147,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
         await store.SyncAsync(token);
     }
 
-    /// <summary>
-    /// Makes durable what was pulled and writes down how far that is, unless nothing has moved. One at a time.
-    /// </summary>
+    /// <summary>Syncs the pulled records and persists the tokens, if they have changed. One call at a time.</summary>
     public async ValueTask<StoreError> CheckpointAsync(CancellationToken token)
     {
         await EnterCheckpointAsync();

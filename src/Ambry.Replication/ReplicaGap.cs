@@ -4,19 +4,16 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// A blob that a peer holds and that could not be taken over, though what the peer wrote after it was. It stays open
-/// until the blob is here, is deleted or has expired, or an operator gives it up. Immutable; layout: docs/formats.md,
-/// "Find token".
+/// A peer's blob that could not be replicated, although the peer's later records were. The gap stays open until the
+/// blob arrives, is deleted or expires, or an operator gives it up. Immutable; layout: docs/formats.md, "Find token".
 /// </summary>
 /// <param name="Source">The peer whose copy could not be used.</param>
 /// <param name="At">The record in that peer's store.</param>
-/// <param name="SizeBytes">Bytes of content; 0 where the record did not say.</param>
-/// <param name="LifeVersion">Of the record.</param>
+/// <param name="SizeBytes">The content size; 0 if the record has none.</param>
+/// <param name="LifeVersion">The record's life version.</param>
 /// <param name="ExpiresAt">When the blob expires; null for never.</param>
-/// <param name="Error">
-/// Corrupt: the peer's bytes fail their checksum. DiskUnavailable: its device does not read them. AlreadyExists: the id
-/// has other bytes here. BadRequest: the record breaks a limit.
-/// </param>
+/// <param name="Error"> Corrupt: the peer's bytes fail their checksum. DiskUnavailable: its device does not read them.
+/// AlreadyExists: the id has other bytes here. BadRequest: the record breaks a limit.</param>
 public sealed record ReplicaGap(
     BlobId Id,
     DataNodeId Source,
@@ -27,7 +24,7 @@ public sealed record ReplicaGap(
     PeerError Error,
     DateTimeOffset FoundAt)
 {
-    /// <summary>Whether the blob itself is missing here, and not only another version of its bytes.</summary>
+    /// <summary>Whether the blob is missing here, as opposed to present with different bytes.</summary>
     public bool IsMissing => Error is PeerError.Corrupt or PeerError.DiskUnavailable;
 
     private const int FixedBytes = 92;
@@ -35,7 +32,7 @@ public sealed record ReplicaGap(
 
     internal const int MaxEncodedLength = FixedBytes + ReplicaTokens.MaxHostBytes;
 
-    /// <summary>The order in a file: one encoding for a set of gaps.</summary>
+    /// <summary>The order in the file, which makes the encoding of a set of gaps canonical.</summary>
     internal static int Compare(ReplicaGap left, ReplicaGap right)
     {
         Span<byte> ids = stackalloc byte[2 * BlobId.EncodedLength];
@@ -80,7 +77,7 @@ public sealed record ReplicaGap(
         return gap;
     }
 
-    /// <param name="host">The source's, encoded.</param>
+    /// <param name="host">The source's encoded host name.</param>
     internal void Write(ref Span<byte> rest, byte[] host)
     {
         rest[..FixedBytes].Clear();

@@ -6,13 +6,13 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>
-/// One local replica for as long as this node has it: follows its store from opening to opening, and what it needs to
-/// join or leave. Thread safe: <c>_gate</c> guards its fields, and tokens are loaded once for a store.
+/// The replication state of one local replica, kept across reopenings of its store, including its progress in joining
+/// or leaving. Thread safe: <c>_gate</c> guards the fields, and tokens are loaded once per store.
 /// </summary>
 internal sealed class ReplicaSyncState(PartitionId partition, ReplicationServices services)
 {
     /// <summary>
-    /// Client writes that were let in before a replica began to leave are in its store by then: longer than any runs.
+    /// Longer than any client write, so writes admitted before the replica began to leave are stored by then.
     /// </summary>
     private static readonly TimeSpan DrainGrace = TimeSpan.FromSeconds(10);
 
@@ -124,12 +124,12 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     }
 
     /// <summary>
-    /// Whether a blob that is not here may exist all the same, as far as this node can know: it was passed over, or
-    /// what was passed over has not been read yet, or the whole store may be of an earlier time.
+    /// Whether a locally absent blob may still exist: it is a gap, the gaps are not loaded yet, or the store may have
+    /// been rolled back.
     /// </summary>
     public bool MayLack(BlobId id)
     {
-        // Every read of a client asks, and takes no lock where nothing is wrong.
+        // Every client read calls this, so the healthy path takes no lock.
         if (_confirmed is { } sure && sure.Gaps.IsEmpty && ReferenceEquals(sure.Store, _local?.Store))
         {
             return false;
@@ -157,10 +157,9 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
         state is not (ReplicaState.Offline or ReplicaState.Dropped or ReplicaState.Error);
 
     /// <summary>
-    /// The peers whose records a replica that catches up still has to take over. Those of its data centre decide,
-    /// unless all of them are catching up themselves: a data centre that comes back empty knows nothing. Then all
-    /// replicas of all data centres do; when every one of them has answered, and this one has what they have, there is
-    /// no more. The operator may have taken peers out.
+    /// The peers that a replica must still catch up with. Those in its data centre suffice, unless all are catching up
+    /// themselves, as when a data centre comes back empty. Then it must catch up with every replica in every data
+    /// centre, which together hold all remaining data. Peers that the operator took out do not count.
     /// </summary>
     public IReadOnlyList<DataNodeId> Awaited()
     {
@@ -184,8 +183,8 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     }
 
     /// <summary>
-    /// Whether all other replicas of the data centre, and at least one, have what a leaving replica had when the last
-    /// client write was in.
+    /// Whether the data centre has other replicas, and all have the leaving replica's records up to its last client
+    /// write.
     /// </summary>
     public bool IsDrained(TimeSpan now)
     {
@@ -212,7 +211,7 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
         return others.Length > 0 && others.All(node => bound.Progress.PassedBy(node) >= wanted);
     }
 
-    /// <summary>A replica that begins to join or to leave begins to count anew.</summary>
+    /// <summary>Resets the progress tracking when the replica begins to join or leave.</summary>
     public void ObserveState(ReplicaState state)
     {
         ReplicaBinding? restarted = null;

@@ -4,27 +4,22 @@ using Ambry.Protocol;
 
 namespace Ambry.Replication;
 
-/// <summary>What a replica remembers about one peer across a restart. Immutable.</summary>
+/// <summary>A replica's persisted tokens for one peer. Immutable.</summary>
 /// <param name="Pulled">How far this replica has pulled from the peer; everything it covers is durable here.</param>
-/// <param name="Passed">
-/// How far the peer has pulled from this replica, durably there, as it last said; <see cref="FindToken.Start"/> when it
-/// never asked.
-/// </param>
+/// <param name="Passed">The peer's last reported durable position in this replica; <see cref="FindToken.Start"/> if it
+/// never polled.</param>
 public readonly record struct PeerTokens(DataNodeId Peer, FindToken Pulled, FindToken Passed);
 
 /// <summary>
-/// The content of a replica's token file: for one incarnation of its store, the tokens of each peer, in order of host
-/// and port, no peer twice, and what was passed over on the way there. One encoding for a value. Layout:
-/// docs/formats.md, "Find token". Immutable.
+/// The content of a replica's token file, for one incarnation of its store: each peer's tokens, unique and sorted by
+/// host and port, and the gaps. The encoding is canonical. Layout: docs/formats.md, "Find token". Immutable.
 /// </summary>
-/// <param name="Incarnation">
-/// Of the replica's own store. A store that was replaced has none of the data that the tokens speak of.
-/// </param>
+/// <param name="Incarnation">The local store's incarnation. A replacement store has none of the data that the tokens
+/// cover.</param>
 public sealed record ReplicaTokens(Guid Incarnation, IReadOnlyList<PeerTokens> Peers)
 {
     /// <summary>
-    /// Blobs that the tokens have passed and that are not here. In the same file, so that no crash keeps one without
-    /// the other.
+    /// Missing blobs that the tokens have passed. They share the file, so that tokens and gaps persist atomically.
     /// </summary>
     public IReadOnlyList<ReplicaGap> Gaps { get; init; } = [];
 
@@ -32,11 +27,11 @@ public sealed record ReplicaTokens(Guid Incarnation, IReadOnlyList<PeerTokens> P
     public const int MaxPeers = 1024;
 
     /// <summary>
-    /// All gaps that can be open, and as many that closed while the file was made: what closed them may not be durable.
+    /// All gaps that can be open, plus as many that closed during the checkpoint, by records that may not be durable.
     /// </summary>
     public const int MaxGaps = 2 * GapTable.MaxGaps;
 
-    /// <summary>Bytes of a peer's host name, as long as a name of DNS may be.</summary>
+    /// <summary>The longest host name of a peer, which is the DNS limit.</summary>
     public const int MaxHostBytes = 255;
 
     /// <summary>The largest file.</summary>
@@ -47,7 +42,7 @@ public sealed record ReplicaTokens(Guid Incarnation, IReadOnlyList<PeerTokens> P
     private const int PeerBytes = 4 + (2 * FindToken.EncodedLength);
     private const int ChecksumBytes = sizeof(uint);
 
-    /// <summary>Without gaps the file is one that earlier versions read.</summary>
+    /// <summary>A file without gaps stays readable by earlier versions.</summary>
     private const ushort Version = 1;
 
     private const ushort VersionWithGaps = 2;
@@ -56,7 +51,7 @@ public sealed record ReplicaTokens(Guid Incarnation, IReadOnlyList<PeerTokens> P
 
     private static ReadOnlySpan<byte> Magic => "AMBRYTOK"u8;
 
-    /// <summary>Reads a whole file; null when its bytes are not exactly one that this version writes.</summary>
+    /// <summary>Parses a whole file. Returns null unless it is exactly in this version's encoding.</summary>
     public static ReplicaTokens? TryRead(ReadOnlySpan<byte> file)
     {
         if (file.Length < HeaderBytes + ChecksumBytes || file.Length > MaxEncodedLength || !file.StartsWith(Magic)
@@ -81,9 +76,7 @@ public sealed record ReplicaTokens(Guid Incarnation, IReadOnlyList<PeerTokens> P
     }
 
     /// <summary>The bytes of the file.</summary>
-    /// <exception cref="ArgumentException">
-    /// Too many peers or gaps, one twice, or a host that is no host's name.
-    /// </exception>
+    /// <exception cref="ArgumentException">Too many peers or gaps, a duplicate, or an invalid host.</exception>
     public byte[] Encode()
     {
         if (Peers.Count > MaxPeers || Gaps.Count > MaxGaps)

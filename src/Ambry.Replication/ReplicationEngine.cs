@@ -5,8 +5,8 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Keeps the replicas of one node level with their peers, and answers the peers that do the same. Owns no threads: the
-/// node drives <see cref="Workers"/>. Thread safe: what follows from the cluster map is replaced as a whole.
+/// Keeps one node's replicas in sync with their peers, and serves the peers' pulls. Owns no threads: the node drives
+/// <see cref="Workers"/>. Thread safe: the state derived from the cluster map is replaced atomically.
 /// </summary>
 public sealed class ReplicationEngine
 {
@@ -50,7 +50,7 @@ public sealed class ReplicationEngine
     /// <summary>The loops to drive, always the same ones.</summary>
     public IReadOnlyList<ReplicationWorker> Workers { get; }
 
-    /// <summary>Each local replica against each of its peers.</summary>
+    /// <summary>The lag of each local replica behind each of its peers.</summary>
     public IReadOnlyList<ReplicaLag> Lags
     {
         get
@@ -67,12 +67,10 @@ public sealed class ReplicationEngine
         }
     }
 
-    /// <summary>Blobs that peers have and that could not be taken over so far.</summary>
+    /// <summary>Peers' blobs that could not be replicated so far.</summary>
     public IReadOnlyList<ReplicaGap> Gaps => [.. _links.Ledgers.Values.SelectMany(GapsOf)];
 
-    /// <summary>
-    /// The map or this node's replicas changed. What is known of replicas and peers that stay is kept.
-    /// </summary>
+    /// <summary>Applies a changed map or replica set. Remaining replicas and peers keep their state.</summary>
     public void SetReplicas(ClusterView view, IReadOnlyList<ILocalReplica> replicas)
     {
         lock (_gate)
@@ -86,13 +84,13 @@ public sealed class ReplicationEngine
     }
 
     /// <summary>
-    /// Reads what each open store remembers of its peers, and of what is missing: a replica says of no blob that it
-    /// does not exist before that. What cannot be read now is read later.
+    /// Loads the tokens and gaps of each open store. Until then a replica cannot vote "not found". A failed load is
+    /// retried later.
     /// </summary>
     public Task RememberAsync(CancellationToken token) =>
         Task.WhenAll(_links.Ledgers.Values.Select(ledger => ledger.BindAsync(token).AsTask()));
 
-    /// <summary>What the replicas of this node have after a peer's positions.</summary>
+    /// <summary>Returns the local replicas' records after a peer's tokens.</summary>
     public ValueTask<ReplicaMetadataResponse> AnswerAsync(ReplicaMetadataRequest request, CancellationToken token)
     {
         TimeSpan now = _services.Now;
@@ -106,11 +104,11 @@ public sealed class ReplicationEngine
         _fetches.AnswerAsync(request, token);
 
     /// <summary>
-    /// Whether a new replica has, durably, all that its peers in this data centre had when each first answered it.
+    /// Whether a new replica durably has all records that each peer in this data centre had at its first response.
     /// </summary>
     public bool IsInSync(PartitionId partition) => Find(partition) is { } ledger && ledger.Awaited().Count == 0;
 
-    /// <summary>The peers that a replica which is not level waits for.</summary>
+    /// <summary>The peers that a replica must still catch up with.</summary>
     public IReadOnlyList<DataNodeId> AwaitedBy(PartitionId partition) => Find(partition)?.Awaited() ?? [];
 
     /// <summary>
@@ -122,12 +120,12 @@ public sealed class ReplicationEngine
     public IReadOnlyList<ReplicaGap> GapsOf(PartitionId partition) =>
         Find(partition) is { } ledger ? GapsOf(ledger) : [];
 
-    /// <summary>Whether a blob that the replica does not have may exist all the same.</summary>
+    /// <summary>Whether a blob that the replica lacks may still exist.</summary>
     public bool MayLack(BlobId id) => Find(id.Partition)?.MayLack(id) == true;
 
     /// <summary>
-    /// The operator says that a blob which is missing here is lost: nobody waits for it any longer. False when it is
-    /// not missing, or that could not be written down.
+    /// Declares a missing blob lost, on an operator's request, and closes its gaps. Returns false if the blob is not
+    /// missing or the change could not be persisted.
     /// </summary>
     public async ValueTask<bool> GiveUpAsync(BlobId id, CancellationToken token)
     {
@@ -143,7 +141,7 @@ public sealed class ReplicationEngine
     /// <summary>Tombstones of a replica up to this LSN have reached every peer; 0 when that is not known.</summary>
     public long FloorOf(PartitionId partition) => Find(partition)?.Bound?.Progress.FloorLsn ?? 0;
 
-    /// <summary>Stops pulling from a data centre, or from everywhere; what is under way is finished.</summary>
+    /// <summary>Pauses pulling from one data centre or from all. Running pulls finish.</summary>
     public void Pause(DataCenterId? from)
     {
         _paused.Set(from, true);
@@ -156,17 +154,13 @@ public sealed class ReplicationEngine
         Log.Switched(_services.Logger, NameOf(from), "on again");
     }
 
-    /// <summary>
-    /// Asks for a blob whose copy here is damaged to be brought anew from a peer. False when too many wait.
-    /// </summary>
+    /// <summary>Queues a damaged blob for repair from a peer. Returns false if the queue is full.</summary>
     public bool RequestRepair(BlobId id) => _repairs.TryAdd(id, _services.Now);
 
-    /// <summary>
-    /// The same for a blob that the device did not read: only a bad sector is still unreadable after a while.
-    /// </summary>
+    /// <summary>Queues an unreadable blob for a delayed repair, since only a bad sector stays unreadable.</summary>
     public bool RequestRepairOfUnread(BlobId id) => _repairs.TryAdd(id, _services.Now + RepairQueue.UnreadPause);
 
-    /// <summary>Makes durable what has been pulled and writes the tokens down: at stop, after the workers.</summary>
+    /// <summary>Syncs the pulled records and persists the tokens. Called at shutdown, after the workers stop.</summary>
     public ValueTask CheckpointAsync(CancellationToken token) => _checkpointer.RunAllAsync(token);
 
     internal string ScopeOf(ReplicaLag lag) =>
@@ -182,7 +176,7 @@ public sealed class ReplicationEngine
     private ReplicationWorker Puller(string name, PullScope scope) =>
         new(name, token => PullAsync(scope, token));
 
-    /// <summary>The most urgent peer that nobody works on.</summary>
+    /// <summary>Pulls from the most urgent idle peer.</summary>
     private async ValueTask<int> PullAsync(PullScope scope, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();

@@ -5,14 +5,14 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// What the replication of a node counts. Tags come from closed sets: the scope, within a data centre or between two,
-/// and the names of errors. The names of the instruments are listed in docs/metrics.md. Thread safe.
+/// A node's replication metrics. Tags come from closed sets: the scope (within or between data centres) and error
+/// names. docs/metrics.md lists the instruments. Thread safe.
 /// </summary>
 public sealed class ReplicationMetrics
 {
     public const string MeterName = "Ambry.Replication";
 
-    /// <summary>Counts where nobody looks: for tests, and for callers without a meter factory.</summary>
+    /// <summary>Unexported metrics, for tests and for callers without a meter factory.</summary>
     public static readonly ReplicationMetrics None = new(new Meter(MeterName + ".None"));
 
     private readonly ConcurrentDictionary<ReplicationEngine, byte> _engines = new();
@@ -53,7 +53,7 @@ public sealed class ReplicationMetrics
 
     internal void Corrupt(string scope) => _corrupt.Add(1, Scope(scope));
 
-    /// <summary>From now on the engine's lags are measured, as long as the meter lives.</summary>
+    /// <summary>Reports the engine's lags for the lifetime of the meter.</summary>
     internal void Register(ReplicationEngine engine) => _engines[engine] = 0;
 
     private static double LongestOf(IEnumerable<ReplicaLag> lags) =>
@@ -61,7 +61,7 @@ public sealed class ReplicationMetrics
 
     private static KeyValuePair<string, object?> Scope(string scope) => new("scope", scope);
 
-    /// <summary>Both scopes, also while nothing lags: an absent number and a good one differ.</summary>
+    /// <summary>Reports both scopes even without lag, because a missing series differs from a healthy one.</summary>
     private List<Measurement<T>> Measure<T>(Func<IEnumerable<ReplicaLag>, T> sum)
         where T : struct
     {

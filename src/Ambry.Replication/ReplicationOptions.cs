@@ -9,8 +9,8 @@ public enum InterMode
     AllToAll,
 
     /// <summary>
-    /// Only the leader of a data centre fetches content from others; the rest expect it from their leader, and help
-    /// themselves when it does not come.
+    /// Only a data centre's leader fetches remote content. The other replicas get it from their leader, and fetch it
+    /// themselves if it does not arrive.
     /// </summary>
     LeaderBased,
 }
@@ -18,36 +18,36 @@ public enum InterMode
 /// <summary>How a node pulls from its peers. Fixed at start.</summary>
 public sealed class ReplicationOptions
 {
-    /// <summary>Rounds at once with peers of the same data centre.</summary>
+    /// <summary>Concurrent rounds with peers in the same data centre.</summary>
     public int WorkersWithin { get; set; } = 4;
 
-    /// <summary>Rounds at once with peers of other data centres.</summary>
+    /// <summary>Concurrent rounds with peers in other data centres.</summary>
     public int WorkersBetween { get; set; } = 2;
 
     /// <summary>
-    /// Between two questions to a peer that had nothing new: a write that missed one node is there within a second.
+    /// The polling interval for a peer without new records. A write that missed a node reaches it within a second.
     /// </summary>
     public TimeSpan PollWithin { get; set; } = TimeSpan.FromMilliseconds(500);
 
     public TimeSpan PollBetween { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>After the first failure of a peer; doubles with each up to <see cref="BackoffMax"/>.</summary>
+    /// <summary>
+    /// The delay after a peer's first failure. It doubles with each failure, up to <see cref="BackoffMax"/>.
+    /// </summary>
     public TimeSpan BackoffMin { get; set; } = TimeSpan.FromMilliseconds(500);
 
     public TimeSpan BackoffMax { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// A peer that has been due for longer goes before those that are further behind: laggards starve nobody.
-    /// </summary>
+    /// <summary>A peer that is overdue by this long precedes peers with more lag, which prevents starvation.</summary>
     public TimeSpan MaxWait { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// With durability by interval peers hear of a record when it is synced; when they ask, that is done at most this
-    /// often, however long the interval is.
+    /// In interval mode peers see a record only once it is synced. Their requests trigger a sync at most this often,
+    /// regardless of the interval.
     /// </summary>
     public TimeSpan SyncForPeers { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How often tokens are written down: what is pulled twice after a crash, no more.</summary>
+    /// <summary>How often tokens are persisted. It bounds the records pulled again after a crash.</summary>
     public TimeSpan CheckpointInterval { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Bytes of content a second from peers of the same data centre; 0 for no limit.</summary>
@@ -56,32 +56,30 @@ public sealed class ReplicationOptions
     /// <summary>Bytes of content a second from other data centres; 0 for no limit.</summary>
     public long BytesPerSecondBetween { get; set; }
 
-    /// <summary>Content fetched in one round with a peer: then others have their turn.</summary>
+    /// <summary>The content limit of one round with a peer, after which other peers are served.</summary>
     public long MaxRoundBytes { get; set; } = 64L << 20;
 
     /// <summary>Records asked for in one round, over all partitions.</summary>
     public int MaxEntries { get; set; } = PeerLimits.MaxEntriesPerResponse;
 
-    /// <summary>
-    /// Rounds in which a blob may fail its checksum at a peer before the next records of the partition go ahead of it.
-    /// </summary>
+    /// <summary>How many rounds a peer's blob may fail its checksum before the pull skips it.</summary>
     public int CorruptRounds { get; set; } = 3;
 
     /// <summary>
-    /// For how long the records of a partition wait behind a blob that the peer's device does not read: longer than a
-    /// path, a controller or a restart takes. Then it is a bad sector, and the blob a gap.
+    /// How long a partition's pull waits for a blob that the peer's device cannot read: longer than a path or
+    /// controller recovery, or a restart. After that a bad sector is assumed, and the blob becomes a gap.
     /// </summary>
     public TimeSpan UnreadPatience { get; set; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>For a peer that neither answers nor fails; transports give up sooner.</summary>
+    /// <summary>The timeout for a peer that neither responds nor fails. Transports time out sooner.</summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     public InterMode InterMode { get; set; } = InterMode.AllToAll;
 
-    /// <summary>For how long a replica expects content of other data centres from its leader.</summary>
+    /// <summary>How long a replica waits for its leader to supply content from other data centres.</summary>
     public TimeSpan LeaderPatience { get; set; } = TimeSpan.FromSeconds(120);
 
-    /// <exception cref="ArgumentException">A number makes no sense.</exception>
+    /// <exception cref="ArgumentException">A value is out of range.</exception>
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(WorkersWithin, 1);

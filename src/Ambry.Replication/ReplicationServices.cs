@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Replication;
 
-/// <summary>What all parts of one engine share. Thread safe.</summary>
+/// <summary>The shared dependencies of one engine. Thread safe.</summary>
 internal sealed class ReplicationServices(ReplicationSetup setup)
 {
     private readonly long _started = setup.Time.GetTimestamp();
@@ -17,7 +17,7 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
 
     public Backoff Backoff { get; } = new(setup.Options.BackoffMin, setup.Options.BackoffMax, setup.Ids);
 
-    /// <summary>Time since the engine was made; never goes back.</summary>
+    /// <summary>Monotonic time since the engine's creation.</summary>
     public TimeSpan Now => setup.Time.GetElapsedTime(_started);
 
     public DateTimeOffset WallClock => setup.Time.GetUtcNow();
@@ -26,7 +26,7 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
     public RequestTimeout StartTimeout(CancellationToken token) => new(Options.RequestTimeout, setup.Time, token);
 }
 
-/// <summary>A token that is cancelled with the caller's, or when its time is over. One request.</summary>
+/// <summary>The token of one request, cancelled by the caller's token or by a timeout.</summary>
 internal sealed class RequestTimeout : IDisposable
 {
     private readonly CancellationTokenSource _timer;

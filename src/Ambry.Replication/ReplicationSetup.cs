@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Replication;
 
-/// <summary>What a node's replication works with. Immutable; all its members are thread safe.</summary>
+/// <summary>The dependencies of a node's replication. Immutable; all members are thread safe.</summary>
 public sealed record ReplicationSetup
 {
     /// <summary>This node.</summary>
@@ -16,13 +16,13 @@ public sealed record ReplicationSetup
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Where jitter comes from.</summary>
+    /// <summary>The source of jitter.</summary>
     public IIdSource Ids { get; init; } = new RandomIdSource();
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     public ReplicationMetrics Metrics { get; init; } = ReplicationMetrics.None;
 
-    /// <summary>Told of every record taken over; null when nobody listens.</summary>
+    /// <summary>Notified of every replicated record; optional.</summary>
     public IReplicationObserver? Observer { get; init; }
 }

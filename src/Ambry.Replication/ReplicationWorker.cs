@@ -1,6 +1,6 @@
 namespace Ambry.Replication;
 
-/// <summary>One of the loops that replication consists of; somebody else drives it. One caller at a time.</summary>
+/// <summary>One replication loop, driven by the caller. One caller at a time.</summary>
 public sealed class ReplicationWorker
 {
     private readonly Func<CancellationToken, ValueTask<int>> _run;
@@ -11,12 +11,12 @@ public sealed class ReplicationWorker
         _run = run;
     }
 
-    /// <summary>What it is called in logs.</summary>
+    /// <summary>The worker's name in logs.</summary>
     public string Name { get; }
 
     /// <summary>
-    /// Does what is most urgent and due, for one peer. Answers how much it brought forward; after 0 the caller pauses.
-    /// Failures of peers and disks are reported and retried later; what is thrown is cancellation or a defect.
+    /// Runs the most urgent due work for one peer and returns the amount of progress; after 0 the caller pauses. Peer
+    /// and disk failures are reported and retried later. Throws only on cancellation or a bug.
     /// </summary>
     public ValueTask<int> RunOnceAsync(CancellationToken token) => _run(token);
 }

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Replication;
 
 /// <summary>
-/// The file in a store's folder that remembers the tokens and the gaps. Losing it costs pulling everything once more,
-/// no data, and finds every gap again: so a file that is missing, damaged or of a replaced store reads as none. Not
+/// The file in a store's folder that persists tokens and gaps. Losing it loses no data: everything is pulled again,
+/// which also finds every gap. A missing or damaged file, or one of a replaced store, therefore reads as empty. Not
 /// thread safe: one replication worker.
 /// </summary>
 public sealed class TokenFile(IDisk disk, string folder, BlobStore store, ILogger logger)
@@ -17,7 +17,7 @@ public sealed class TokenFile(IDisk disk, string folder, BlobStore store, ILogge
     private readonly string _path = $"{folder}/{FileName}";
     private ReplicaTokens? _written;
 
-    /// <summary>What was remembered; no peers when there is nothing that can be used.</summary>
+    /// <summary>Loads the tokens. The result has no peers if the file is unusable.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public async ValueTask<ReplicaTokens> LoadAsync(CancellationToken token)
     {
@@ -55,19 +55,18 @@ public sealed class TokenFile(IDisk disk, string folder, BlobStore store, ILogge
     }
 
     /// <summary>
-    /// Log, then index, then tokens: makes what has been pulled durable, in every mode of durability, and then
-    /// remembers how far that is. Nothing is written when nothing moved, or when the store could not sync.
+    /// Makes the pulled records durable, in any durability mode, and then persists the tokens. Order: log, index,
+    /// tokens. Writes nothing if nothing changed or the store could not sync.
     /// </summary>
-    /// <returns>The store's answer; tokens are kept only with None.</returns>
-    /// <exception cref="IOException">The token file could not be written; the older one stands.</exception>
+    /// <returns>The store's result; tokens are persisted only with None.</returns>
+    /// <exception cref="IOException">The token file could not be written; the old one stays valid.</exception>
     public ValueTask<StoreError> CheckpointAsync(
         IReadOnlyDictionary<DataNodeId, TokenProgress> pulled, PeerProgress peers, CancellationToken token) =>
         CheckpointAsync(pulled, peers, static () => [], token);
 
-    /// <param name="openGaps">
-    /// Asked before the data is synced and after the tokens are taken: a gap that was closed in between may have been
-    /// closed by a record that is not durable, one that was opened may lie before a token. Both are written down.
-    /// </param>
+    /// <param name="openGaps">Called before the data is synced and again after the tokens are taken; both results are
+    /// persisted. A gap closed in between may rely on an unsynced record, and one opened in between may precede a
+    /// token.</param>
     internal async ValueTask<StoreError> CheckpointAsync(
         IReadOnlyDictionary<DataNodeId, TokenProgress> pulled,
         PeerProgress peers,

@@ -3,13 +3,13 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// One pulled position with the local LSN of the last record it brought here: the token may be kept only once that
-/// record is durable, or a crash loses what nobody will ask for again. No I/O. Thread safe: the worker that pulls and
-/// the checkpoint meet here, under <c>_gate</c>.
+/// Pairs each pulled token with the local LSN of its last record. A token may be persisted only once that record is
+/// durable, or a crash would lose records that are never pulled again. No I/O. Thread safe: the pull worker and the
+/// checkpoint share it under <c>_gate</c>.
 /// </summary>
 public sealed class TokenProgress(FindToken durable)
 {
-    /// <summary>Positions that wait for their data; the worker pulls no further when there are more.</summary>
+    /// <summary>The most tokens that may wait for a sync before the worker stops pulling.</summary>
     public const int MaxPending = 64;
 
     private readonly Lock _gate = new();
@@ -29,7 +29,7 @@ public sealed class TokenProgress(FindToken durable)
         }
     }
 
-    /// <summary>What may be persisted: everything it covers is durable here.</summary>
+    /// <summary>The token that may be persisted: everything it covers is durable here.</summary>
     public FindToken Durable
     {
         get
@@ -41,7 +41,7 @@ public sealed class TokenProgress(FindToken durable)
         }
     }
 
-    /// <summary>Whether another position may be taken before some data became durable.</summary>
+    /// <summary>Whether the token may advance again without a sync.</summary>
     public bool CanAdvance
     {
         get
@@ -80,7 +80,7 @@ public sealed class TokenProgress(FindToken durable)
         }
     }
 
-    /// <summary>The peer's store is another one, or ends earlier, than the token says: go on from there.</summary>
+    /// <summary>Restarts at a token, because the peer's store was replaced or ends before the current one.</summary>
     public void Restart(FindToken token)
     {
         lock (_gate)
