@@ -4,14 +4,14 @@ using Ambry.Protocol;
 namespace Ambry.Server;
 
 /// <summary>
-/// Counts requests and bytes at work; turns away what is beyond either limit. When more than half of a limit is taken,
-/// a tenant (account and container) may not hold more than its share of seven eighths of it; the last eighth is for
-/// those that come. The last sixteenth of the requests is for those without content: deletes must get through. Memory
-/// is bounded by the requests at work: a tenant without any is forgotten. Thread safe.
+/// Limits the requests and bytes in flight. Once more than half of a limit is used, a tenant (account and container) is
+/// limited to its share of seven eighths; the last eighth is kept for new tenants. The last sixteenth of the requests
+/// is kept for those without content, so that deletes get through. Idle tenants are removed, so the requests in flight
+/// bound memory. Thread safe.
 /// </summary>
 internal sealed class AdmissionGate(int requestsMax, long bytesMax)
 {
-    // However many tenants there are, each may have a few requests at work before anybody speaks of shares.
+    // Each tenant may have this many requests in flight regardless of its share.
     internal const int RequestsFloor = 4;
     internal const long BytesFloor = 2L * BlobLimits.MaxContentBytes;
 
@@ -42,7 +42,7 @@ internal sealed class AdmissionGate(int requestsMax, long bytesMax)
         }
     }
 
-    /// <summary>Tenants with requests at work.</summary>
+    /// <summary>The number of tenants with requests in flight.</summary>
     public int Tenants
     {
         get
@@ -56,8 +56,8 @@ internal sealed class AdmissionGate(int requestsMax, long bytesMax)
 
     public static uint TenantOf(BlobId id) => ((uint)id.Account << 16) | id.Container;
 
-    /// <summary>A request alone is always let in: one larger than the limit must be answered too.</summary>
-    /// <param name="hasContent">Whether it moves content, which may wait where deletes may not.</param>
+    /// <summary>Always admits a sole request, so that one larger than the limit is served too.</summary>
+    /// <param name="hasContent">Whether the request transfers content, which has lower priority than deletes.</param>
     public bool TryEnter(uint tenant, long bytes, bool hasContent)
     {
         lock (_gate)
@@ -118,18 +118,17 @@ internal sealed class AdmissionGate(int requestsMax, long bytesMax)
 }
 
 /// <summary>
-/// One request that a gate let in, with whatever its answer holds on to. Disposing lets that go and leaves the gate,
-/// once.
+/// An admitted request and the resources of its response. Disposing releases them and exits the gate, once.
 /// </summary>
 internal sealed class Admitted(AdmissionGate gate, uint tenant, long bytes) : System.Buffers.IMemoryOwner<byte>
 {
     private IDisposable? _held;
     private int _left;
 
-    /// <summary>Nobody asks: the answer has slices of it.</summary>
+    /// <summary>Unused: the response holds its own slices.</summary>
     public Memory<byte> Memory => Memory<byte>.Empty;
 
-    /// <summary>From now on what the answer holds is let go with this.</summary>
+    /// <summary>Takes ownership of the response's resources.</summary>
     public Admitted Holding(IDisposable? held)
     {
         _held = held;

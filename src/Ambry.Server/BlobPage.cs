@@ -3,17 +3,15 @@ using Ambry.Protocol;
 namespace Ambry.Server;
 
 /// <summary>
-/// Records of a replica in the order of their LSNs. Whoever folds all pages into blobs knows what the replica holds.
+/// A page of a replica's records in LSN order. Merging all pages by blob gives the replica's contents.
 /// </summary>
-/// <param name="Error">Why there are none; then only this means something.</param>
-/// <param name="Incarnation">Of the store: pages of two of them do not go together.</param>
+/// <param name="Error">Why there are no records. If set, the other fields are meaningless.</param>
+/// <param name="Incarnation">The store's incarnation. Pages of different ones cannot be combined.</param>
 /// <param name="NextLsn">Where the next page begins.</param>
-/// <param name="LastLsn">Of the newest record; the last page reaches it.</param>
+/// <param name="LastLsn">The newest record's LSN, which the last page reaches.</param>
 public sealed record BlobPage(
     PeerError Error, Guid Incarnation, long NextLsn, long LastLsn, IReadOnlyList<BlobRecord> Records);
 
-/// <param name="Content">
-/// Of a put whose content was to be read: None when it is whole, or what a reader would be told. Null where it was not
-/// read.
-/// </param>
+/// <param name="Content">For a verified put: None if the content is intact, or else the read error. Null if not
+/// verified.</param>
 public readonly record struct BlobRecord(StoreEntry Entry, PeerError? Content);

@@ -73,7 +73,7 @@ internal sealed class BlobRequests(
     }
 
     /// <inheritdoc cref="IPeerService.TryOpenContentAsync"/>
-    /// <remarks>Errors are <see cref="GetAsync"/>'s to tell: it is asked next.</remarks>
+    /// <remarks>Reports no errors: the caller falls back to <see cref="GetAsync"/>, which does.</remarks>
     public async ValueTask<PeerContent?> TryOpenContentAsync(GetBlobRequest request, CancellationToken token)
     {
         int bytes = BytesOf(request);
@@ -163,8 +163,8 @@ internal sealed class BlobRequests(
         new(replica.State, replication?.MayLack(id) == true);
 
     /// <summary>
-    /// What the node answers where the store answered <paramref name="error"/>: that a blob does not exist only when
-    /// the replica has not passed it over.
+    /// Maps the store's <paramref name="error"/> to the node's response. It votes "not found" only if replication has
+    /// not skipped the blob.
     /// </summary>
     private PeerError Vote(HostedReplica replica, BlobId id, StoreError error, Standing before)
     {
@@ -175,7 +175,8 @@ internal sealed class BlobRequests(
     }
 
     /// <summary>
-    /// Null, and why, when the request is not let in; else it must exit the gate with the same bytes.
+    /// Admits a request, or returns an error and a null replica. An admitted request must exit the gate with the same
+    /// byte count.
     /// </summary>
     private PeerError Admit(BlobId id, ReplicaOperation operation, long bytes, out HostedReplica? replica)
     {
@@ -235,7 +236,7 @@ internal sealed class BlobRequests(
     }
 
     /// <summary>
-    /// A replica when the store was asked: it may have become level, or got the blob, before the answer is given.
+    /// A replica's state when the store was queried. It may catch up or receive the blob before the response is sent.
     /// </summary>
     private readonly record struct Standing(ReplicaState State, bool MayLack);
 }

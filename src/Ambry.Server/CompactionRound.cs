@@ -3,13 +3,13 @@ using Ambry.Store;
 
 namespace Ambry.Server;
 
-/// <summary>What one round of compaction did to one store.</summary>
-/// <param name="Error">Why the round of this store ended early; None when its policy is content.</param>
-/// <param name="UsedBytes">What the store takes of its capacity now.</param>
+/// <summary>The result of one compaction round for one store.</summary>
+/// <param name="Error">Why the round ended early; None if the policy chose nothing more.</param>
+/// <param name="UsedBytes">The store's used capacity after the round.</param>
 public readonly record struct StoreCompaction(
     PartitionId Partition, StoreError Error, int Cycles, long BytesCopied, long BytesFreed, long UsedBytes);
 
-/// <summary>What one round of compaction did to the stores of a node.</summary>
+/// <summary>The result of one compaction round for a node's stores.</summary>
 public sealed record CompactionRound(IReadOnlyList<StoreCompaction> Stores)
 {
     public int Cycles => Stores.Sum(s => s.Cycles);

@@ -6,14 +6,13 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// Compacts the stores of one disk, one after the other: asks the policy with fresh statistics, and runs cycles until
-/// it is content. A store is looked at again when its next garbage is due. One round at a time; a second one is
-/// refused.
+/// Compacts the stores of one disk sequentially. It gives the policy fresh statistics and runs cycles until the policy
+/// chooses nothing more. A store is rescanned when its next garbage is due. A second concurrent round is refused.
 /// </summary>
 public sealed class CompactionWorker
 {
-    // A PUT's expiry is not known here, so a store that has taken records is looked at again after the grace that an
-    // expired blob has: nothing that came since is garbage before.
+    // The worker does not see the expiry of new PUTs, so it rescans a changed store after the expiry grace period. No
+    // new blob becomes garbage sooner.
     private static readonly TimeSpan LookAgain = TimeSpan.FromDays(1);
 
     private readonly HostedDisk _disk;
@@ -44,7 +43,7 @@ public sealed class CompactionWorker
     public async ValueTask<int> RunOnceAsync(CancellationToken token) =>
         (await TryRunAsync(all: false, only: null, token))?.Cycles ?? 0;
 
-    /// <summary>Compacts every store now, thoroughly, garbage due or not; null while another round goes on.</summary>
+    /// <summary>Compacts every store thoroughly, due or not. Returns null if another round is running.</summary>
     public ValueTask<CompactionRound?> TryRunNowAsync(CancellationToken token) =>
         TryRunAsync(all: true, only: null, token);
 
@@ -86,8 +85,7 @@ public sealed class CompactionWorker
     }
 
     /// <summary>
-    /// New content was refused: space is worth more than the wear of getting it back, also that of the segments that
-    /// are appended to.
+    /// Whether new content was refused. Space then matters more than disk wear, including space in tail segments.
     /// </summary>
     private bool HasNoRoom => _disk.Health.State == DiskState.Full;
 
@@ -103,7 +101,7 @@ public sealed class CompactionWorker
             || (HasNoRoom && !look.HadNoRoom)
             || now >= look.NextGarbageAt
 
-            // A replica that was away for long can be so full of it that it takes over nothing more.
+            // After a long absence a replica can be so full of such garbage that it cannot replicate.
             || store.OverdueDeletes != look.OverdueDeletes
             || (store.DeleteCount != look.Deletes && now - look.At >= _options.DeletedRetention)
             || (store.LastLsn != look.LastLsn && now - look.At >= LookAgain);
@@ -112,7 +110,7 @@ public sealed class CompactionWorker
     private async ValueTask<StoreCompaction> CompactAsync(
         HostedReplica replica, BlobStore store, bool all, CancellationToken token)
     {
-        // Who asks for a round now wants the space, whatever it costs.
+        // An explicitly requested round reclaims space at any cost.
         all |= HasNoRoom;
         ICompactionPolicy policy = all ? StatsBasedPolicy.Thorough : _options.CompactionPolicy;
         var done = new StoreCompaction(replica.Partition, StoreError.None, 0, 0, 0, 0);
@@ -127,7 +125,7 @@ public sealed class CompactionWorker
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            // The other stores of the disk must be compacted all the same.
+            // The disk's other stores must still be compacted.
             done = done with { Error = StoreError.Unavailable };
             MaintenanceFaults.Report(replica, e, _logger);
         }
@@ -150,7 +148,7 @@ public sealed class CompactionWorker
         StoreCompaction done,
         CancellationToken token)
     {
-        // Choosing ends by itself; this is for a policy that cannot make up its mind.
+        // A safeguard against a policy whose choices never end.
         int choices = 8;
         for (int choice = 0; choice <= choices; choice++)
         {
@@ -168,7 +166,7 @@ public sealed class CompactionWorker
             done = await CompactChosenAsync(store, policy, statistics, done, token);
             if (done.Error != StoreError.None)
             {
-                // What was due stays due: the next round tries again.
+                // The store stays due, so the next round retries.
                 _looks.Remove(replica);
             }
 
@@ -182,8 +180,9 @@ public sealed class CompactionWorker
     }
 
     /// <summary>
-    /// Compacts everything that the policy chooses by one look: of a large store a look takes longer than a cycle. What
-    /// was chosen counts as unfit for the next choice, so that this ends; nothing else becomes more valid meanwhile.
+    /// Compacts all ranges that the policy chooses from one scan, because scanning a large store takes longer than a
+    /// cycle. Chosen segments are excluded from later choices, so the loop ends. The other segments gain no valid bytes
+    /// meanwhile.
     /// </summary>
     private async ValueTask<StoreCompaction> CompactChosenAsync(
         BlobStore store,
@@ -234,7 +233,7 @@ public sealed class CompactionWorker
         }
     }
 
-    /// <summary>What a store was like when it was looked at last.</summary>
+    /// <summary>A store's state at its last scan.</summary>
     private readonly record struct Look(
         BlobStore Store,
         DateTimeOffset At,

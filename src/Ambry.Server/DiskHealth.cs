@@ -5,12 +5,11 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// What is known of one disk: learns from every call and from probes, decides whether replicas on it may serve. Thread
-/// safe: one lock, <c>_gate</c>; the state is read without it.
+/// Tracks one disk's health from calls and probes, and decides whether its replicas may serve. Thread safe: one lock,
+/// <c>_gate</c>; the state is read without it.
 /// </summary>
 /// <remarks>
-/// Errors of reads and of writes are counted apart, and reads out of the page cache not at all: they succeed on a disk
-/// that is long dead.
+/// Read and write errors are counted separately. Page cache hits are ignored, because they succeed on a dead disk.
 /// </remarks>
 internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, ILogger logger)
 {
@@ -21,7 +20,7 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
     private int _readErrors;
     private int _writeErrors;
 
-    // Guarded by _gate: room that a refused write asked for; the disk is full until there is as much.
+    // Guarded by _gate. The space that a refused write needed; the disk counts as full until that much is free.
     private long _bytesWanted;
 
     public string MountPath => mountPath;
@@ -30,7 +29,7 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
 
     public string? Reason => _reason;
 
-    /// <summary>Whether a fault was met since the last probe began.</summary>
+    /// <summary>Whether a fault has occurred since the last probe began.</summary>
     public bool IsSuspect => _suspect;
 
     public bool Refuses(ReplicaOperation operation) => _state switch
@@ -56,8 +55,8 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
         }
     }
 
-    /// <summary>A call failed.</summary>
-    /// <param name="bytes">How much room it asked for.</param>
+    /// <summary>Records a failed call.</summary>
+    /// <param name="bytes">The space that the call needed.</param>
     public void OnFault(IOException exception, bool isWrite, long bytes)
     {
         DiskFault fault = DiskException.FaultOf(exception);
@@ -88,10 +87,10 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
         }
     }
 
-    /// <summary>A probe begins: faults from now on ask for another one.</summary>
+    /// <summary>Marks the start of a probe. Later faults trigger another one.</summary>
     public void OnProbing() => _suspect = false;
 
-    /// <param name="hungCalls">While there are any the disk stays out: late writes may still come.</param>
+    /// <param name="hungCalls">Any hung call keeps the disk out of service, because late writes may still land.</param>
     public void OnProbed(DiskProbeResult result, long freeBytes, int hungCalls)
     {
         lock (_gate)

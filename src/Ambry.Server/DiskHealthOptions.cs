@@ -1,36 +1,36 @@
 namespace Ambry.Server;
 
-/// <summary>How a node watches its disks and brings stores back.</summary>
+/// <summary>Settings for monitoring disks and reopening stores.</summary>
 public sealed class DiskHealthOptions
 {
-    /// <summary>A fault that no request meets is found within this time.</summary>
+    /// <summary>A fault that no request hits is detected within this time.</summary>
     public TimeSpan ProbeInterval { get; set; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Of a disk that is not healthy: somebody waits for it to come back.</summary>
+    /// <summary>The probe interval of an unhealthy disk; short, so that recovery is detected quickly.</summary>
     public TimeSpan ProbeIntervalWhenBad { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// A probe is one small write, sync and read: a disk that takes longer serves nobody in time.
+    /// The timeout of a probe: one small write, sync and read. A slower disk cannot serve requests in time.
     /// </summary>
     public TimeSpan ProbeLimit { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// As many errors of one kind of call without a success between them put the disk out before its next probe. One
-    /// bad sector is not a bad disk; a dead controller reaches this in milliseconds.
+    /// This many consecutive errors of one kind of call fail the disk before its next probe. One bad sector should not
+    /// fail a disk; a dead controller reaches the limit in milliseconds.
     /// </summary>
     public int ConsecutiveErrorsMax { get; set; } = 10;
 
-    /// <summary>First pause before a failed store is opened anew; doubled by each failure.</summary>
+    /// <summary>The initial delay before reopening a failed store. It doubles with each failure.</summary>
     public TimeSpan ReopenPauseMin { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A store that fails again and again costs a scan of its newest segment each time.</summary>
+    /// <summary>The longest delay. Every reopening costs a scan of the store's newest segment.</summary>
     public TimeSpan ReopenPauseMax { get; set; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Stores of one disk that open at once: scans that overlap keep a disk busy, many make it seek.</summary>
+    /// <summary>Stores that open concurrently on one disk. A few scans keep it busy; many cause seeks.</summary>
     public int OpeningsAtOnce { get; set; } = 4;
 
     /// <summary>
-    /// The layout's capacities are bounds and not promises: that they exceed the disk is told, but not warned of.
+    /// Treats the layout's capacities as upper bounds. An overcommitted disk is then logged without a warning.
     /// </summary>
     public bool CapacityIsUpperBound { get; set; }
 

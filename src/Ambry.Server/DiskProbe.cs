@@ -4,12 +4,12 @@ using Ambry.Disks;
 namespace Ambry.Server;
 
 /// <summary>
-/// Finds out whether a disk takes a write, makes it durable and gives it back, within a limit. A probe that exceeds it
-/// counts as failed and is left to end by itself; until then every next one fails too. One driver.
+/// Checks that a disk writes, syncs and reads back within a timeout. A probe that times out fails and is left running;
+/// further probes fail until it ends. One caller at a time.
 /// </summary>
 /// <remarks>
-/// What it wrote leaves the page cache before it is read back, as far as the file system has one that can be told to:
-/// else a disk that takes writes and reads nothing any more would pass.
+/// The data is evicted from the page cache before the read, if the file system supports that. Otherwise a disk that
+/// accepts writes but cannot read would pass.
 /// </remarks>
 internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
 {
@@ -20,8 +20,9 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
     private Task _running = Task.CompletedTask;
     private long _rounds;
 
-    /// <param name="expectedFolder">Was there before: without it another file system is mounted, or none.</param>
-    /// <param name="mark">What the disk's root says of itself.</param>
+    /// <param name="expectedFolder">A folder that existed before. If it is missing, the mount has changed or is
+    /// gone.</param>
+    /// <param name="mark">The id expected in the disk's root.</param>
     public async ValueTask<DiskProbeResult> RunAsync(IDisk disk, string? expectedFolder, Guid? mark)
     {
         if (!_running.IsCompleted)
@@ -65,7 +66,7 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
         }
         catch (ObjectDisposedException closed)
         {
-            // The node was closed while a probe of it still hung.
+            // The node was closed while this probe hung.
             answer.TrySetResult(new DiskProbeResult(DiskFault.Gone, closed.Message));
         }
     }
@@ -83,7 +84,7 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
                 {
                     opened = calls.Open(FileName, create: true);
 
-                    // So that the write needs room: a full disk would let the old bytes be overwritten.
+                    // Forces the write to allocate space, since an overwrite would succeed on a full disk.
                     opened.Truncate(0);
                 }
             });
@@ -113,5 +114,5 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
     }
 }
 
-/// <param name="Fault">Null when the disk is well.</param>
+/// <param name="Fault">Null if the disk is healthy.</param>
 internal readonly record struct DiskProbeResult(DiskFault? Fault, string? Reason);

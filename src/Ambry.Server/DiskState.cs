@@ -5,12 +5,12 @@ public enum DiskState
 {
     Healthy,
 
-    /// <summary>It refused a write for want of room. Reads go on, and writes are tried.</summary>
+    /// <summary>A write failed for lack of space. Reads continue, and writes are still attempted.</summary>
     Full,
 
-    /// <summary>It takes no writes. Its stores read on until one of their own writes fails.</summary>
+    /// <summary>The disk refuses writes. Each store serves reads until one of its own writes fails.</summary>
     ReadOnly,
 
-    /// <summary>It did not pass its probe, or did not open: its replicas serve nothing.</summary>
+    /// <summary>The disk failed its probe or did not open. Its replicas do not serve.</summary>
     Failed,
 }

@@ -1,12 +1,13 @@
 namespace Ambry.Server;
 
-/// <summary>What an operator sees of one disk.</summary>
+/// <summary>The status of one disk, for operators.</summary>
 /// <param name="Reason">Why it is not healthy; null when it is.</param>
-/// <param name="TotalBytes">Of its file system; <see cref="long.MaxValue"/> when unknown, as of an absent disk.</param>
+/// <param name="TotalBytes">The file system's size; <see cref="long.MaxValue"/> when unknown, as for a missing
+/// disk.</param>
 /// <param name="FreeBytes">As of the last probe; <see cref="long.MaxValue"/> when unknown.</param>
-/// <param name="HungCalls">Calls that the device has still not answered after their limit.</param>
+/// <param name="HungCalls">Calls that timed out and are still pending.</param>
 /// <param name="OpenReplicas">Replicas whose stores run.</param>
-/// <param name="AssignedBytes">What the layout lets its replicas grow to.</param>
+/// <param name="AssignedBytes">The total capacity of the disk's replicas in the layout.</param>
 public sealed record DiskStatus(
     string MountPath,
     DiskState State,
@@ -18,12 +19,12 @@ public sealed record DiskStatus(
     int OpenReplicas,
     long AssignedBytes)
 {
-    /// <summary>Whether the layout promises more than the file system can hold.</summary>
+    /// <summary>Whether the layout assigns more than the file system can hold.</summary>
     public bool IsOvercommitted => AssignedBytes > TotalBytes;
 
     /// <summary>
-    /// Why a node with these disks should not be sent requests, in one line; null when nothing of them speaks against
-    /// it. A full disk does not: it still reads.
+    /// Returns a one-line reason why these disks make a node unready, or null. A full disk is no reason, because it
+    /// still serves reads.
     /// </summary>
     public static string? FaultOf(IReadOnlyList<DiskStatus> disks)
     {

@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// Keeps one disk in service: probes it now and then and after faults, opens it when it did not open, and opens failed
-/// stores anew once it is well. A quarantined store, and one taken out for a defect, are left alone. Not thread safe:
-/// one driver, about every second.
+/// Supervises one disk: probes it periodically and after faults, retries opening it, and reopens failed stores once it
+/// is healthy. It skips stores that are quarantined or disabled after a bug. Not thread safe: one caller runs it about
+/// every second.
 /// </summary>
 public sealed class DiskWorker
 {
@@ -34,14 +34,14 @@ public sealed class DiskWorker
         (_options, _time, _logger) = (setup.Options.Disks, setup.Time, setup.Logger);
         _probe = new DiskProbe(_time, _options.ProbeLimit);
 
-        // As often as a bad disk is probed: whoever mounts it waits for it, and a look costs nothing.
+        // Retries as often as a bad disk is probed: the check is cheap, and an operator who mounts it is waiting.
         _diskPause = new ReopenPause(_options.ReopenPauseMin, _options.ProbeIntervalWhenBad, _time);
         _probedAt = _time.GetUtcNow();
     }
 
     public string MountPath => _disk.MountPath;
 
-    /// <summary>Does what is due; returns how many probes and openings that were.</summary>
+    /// <summary>Runs the due probes and openings and returns their number.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         await _disk.EnterAsync();
@@ -80,7 +80,7 @@ public sealed class DiskWorker
             ? _options.ProbeInterval
             : _options.ProbeIntervalWhenBad;
 
-        // Before the last probe: the clock was set back.
+        // A time before the last probe means that the clock was set back.
         bool isDue = now - _probedAt >= interval || now < _probedAt;
         return isDue || (_disk.Health.IsSuspect && _disk.Health.State == DiskState.Healthy) ? await ProbeAsync() : 0;
     }
@@ -98,7 +98,7 @@ public sealed class DiskWorker
         }
         else if (result.Fault == DiskFault.Gone)
         {
-            // Files that are open belong to what was mounted before, and would be written to unseen.
+            // Open files belong to the previous mount, where writes would be invisible.
             _stale.UnionWith(_disk.Replicas);
         }
 
@@ -155,7 +155,7 @@ public sealed class DiskWorker
             return false;
         }
 
-        // A closed one is what an earlier try left.
+        // An earlier attempt may have left the store closed.
         return replica.Store is not { } store || store.Status.State is StoreState.Failed or StoreState.Closed
             || (_stale.Contains(replica) && store.Status.State == StoreState.Running);
     }
@@ -165,7 +165,7 @@ public sealed class DiskWorker
         await _disk.CloseStoreAsync(replica, _logger);
         if (await IsFolderMissingAsync(replica))
         {
-            // Opening would begin an empty replica, on whatever is mounted there now.
+            // Opening would create an empty replica on whichever file system is mounted now.
             Log.ReplicaFolderMissing(_logger, replica.Partition, MountPath);
             return false;
         }
@@ -199,7 +199,7 @@ public sealed class DiskWorker
         }
         catch (IOException)
         {
-            // Its health knows of it. Not now, then.
+            // The disk's health has recorded the fault. Retry later.
             isEmpty = true;
         }
 
@@ -217,7 +217,7 @@ public sealed class DiskWorker
         return pause;
     }
 
-    /// <summary>Grows with every try, and is short again after as long a time without one.</summary>
+    /// <summary>A delay that grows with each attempt and resets after an equally long time without one.</summary>
     private sealed class ReopenPause(TimeSpan min, TimeSpan max, TimeProvider time)
     {
         private long _triedAt;

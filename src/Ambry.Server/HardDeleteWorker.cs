@@ -5,12 +5,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// Overwrites what was deleted longer than the retention ago in the stores of one disk, one after the other, at a
-/// configured rate. Not thread safe: one driver.
+/// Erases deleted blobs past their retention in the stores of one disk, sequentially and at a configured rate. Not
+/// thread safe.
 /// </summary>
 public sealed class HardDeleteWorker
 {
-    // One redo file is as large at most, plus one record.
+    // The most bytes that one redo file covers, plus one record.
     private const long StepBytes = 1 << 20;
 
     private readonly StoreRotation _stores;
@@ -33,9 +33,7 @@ public sealed class HardDeleteWorker
 
     public string MountPath { get; }
 
-    /// <summary>
-    /// Erases the next batch, and waits as long as the rate asks for. Returns 1, or 0 when no store is due.
-    /// </summary>
+    /// <summary>Erases the next batch and waits for the rate limit. Returns 1, or 0 if no store is due.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         if (_stores.Current is not { Store: { } store } replica)
@@ -50,7 +48,7 @@ public sealed class HardDeleteWorker
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            // The other stores of the disk have their turn all the same.
+            // The disk's other stores must still be processed.
             MaintenanceFaults.Report(replica, e, _logger);
             step = new EraseStep(StoreError.Unavailable);
         }

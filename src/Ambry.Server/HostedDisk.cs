@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// One disk of the node with the replicas that lie on it now. Thread safe; whoever opens or closes anything on it, or
-/// changes which replicas there are, holds <see cref="EnterAsync"/>. Owns the disk and the stores.
+/// One disk of the node and its current replicas. Owns the disk and the stores. Thread safe; opening, closing and
+/// changing the replica set require the disk lock, <see cref="EnterAsync"/>.
 /// </summary>
 internal sealed class HostedDisk(string mountPath, DiskHealth health)
 {
@@ -22,16 +22,16 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
 
     public DiskHealth Health => health;
 
-    /// <summary>What background work on this disk gives way to.</summary>
+    /// <summary>The client latency that throttles this disk's background work.</summary>
     public ForegroundLatency Latency { get; } = new();
 
-    /// <summary>As they are now: another list when the layout changes them.</summary>
+    /// <summary>The current replicas. A layout change replaces the list.</summary>
     public IReadOnlyList<HostedReplica> Replicas => _replicas;
 
-    /// <summary>What stores use: it tells <see cref="Health"/> how calls end. Null while it is not open.</summary>
+    /// <summary>The disk for stores, which reports call results to <see cref="Health"/>. Null while not open.</summary>
     public IDisk? Disk => _disk;
 
-    /// <summary>What probes use: what they find is told once, as their result.</summary>
+    /// <summary>The disk for probes, so that a fault is reported only once, as the probe's result.</summary>
     public IDisk? Unobserved => _owned;
 
     /// <summary>Changed under <see cref="EnterAsync"/>; nothing is opened afterwards.</summary>
@@ -60,7 +60,7 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
         _disk = new ObservedDisk(disk, health);
     }
 
-    /// <summary>Asks the file system for its size; what cannot be asked stays unknown.</summary>
+    /// <summary>Queries the file system's size. Values stay unknown on failure.</summary>
     public async ValueTask MeasureAsync()
     {
         if (_owned is not { } disk)
@@ -78,7 +78,7 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
         }
         catch (IOException)
         {
-            // The probe says what is wrong with it.
+            // The probe reports the fault.
             Volatile.Write(ref _freeBytes, long.MaxValue);
         }
     }
@@ -116,7 +116,7 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
         }
     }
 
-    /// <summary>Closes a store and remembers that it was closed well; to be called with the disk held.</summary>
+    /// <summary>Closes a store and records a clean stop. The caller holds the disk lock.</summary>
     public async ValueTask CloseStoreAsync(HostedReplica replica, ILogger logger)
     {
         try

@@ -8,9 +8,9 @@ using Ambry.Store;
 namespace Ambry.Server;
 
 /// <summary>
-/// A replica of this node with its store, or the reason why there is none, and what decides its state. Thread safe:
-/// what changes is either one volatile field or guarded by <c>_gate</c>. The store is replaced when it is opened anew,
-/// never taken away.
+/// A local replica: its store, or the reason it has none, and the inputs to its state. Thread safe: mutable state is
+/// either a single volatile field or guarded by <c>_gate</c>. Reopening replaces the store, which never becomes null
+/// again.
 /// </summary>
 internal sealed class HostedReplica(
     Replica place, PartitionState partitionState, HostedDisk disk, DurabilityMode durability) : ILocalReplica
@@ -33,13 +33,13 @@ internal sealed class HostedReplica(
 
     public Replica Place => _place;
 
-    /// <summary>The disk it lies on.</summary>
+    /// <summary>The replica's disk.</summary>
     public HostedDisk Host => disk;
 
     public PartitionId Partition { get; } = place.Partition;
 
     /// <summary>
-    /// Null while it has never been open. A request keeps the one it began with; a replaced one answers Unavailable.
+    /// Null until first opened. A request keeps the store it began with; a replaced store returns Unavailable.
     /// </summary>
     public BlobStore? Store => _store;
 
@@ -57,7 +57,7 @@ internal sealed class HostedReplica(
 
     public bool IsRemoved => _isRemoved;
 
-    /// <summary>Whether its disk came back as it was earlier, so that it has to be made anew.</summary>
+    /// <summary>Whether the disk was rolled back, so that the replica must be rebuilt.</summary>
     public bool IsOutrun => _isOutrun;
 
     /// <summary>Whether the layout has other replicas of the partition.</summary>
@@ -68,13 +68,13 @@ internal sealed class HostedReplica(
     }
 
     /// <summary>
-    /// Whether a stop that was clean is worth a mark: in this mode any other may have lost what it acknowledged.
+    /// Whether a clean stop needs a marker file. In this mode, any other stop may lose acknowledged writes.
     /// </summary>
     public bool NeedsCleanStop => _hasPeers && durability == DurabilityMode.Interval;
 
     /// <summary>
-    /// Whether what lies in its folder is of an earlier life here. Its peers may have deleted since, and forgotten,
-    /// what was alive then: it would come back with it.
+    /// Whether the folder holds data from an earlier placement. Using it could resurrect blobs that peers have since
+    /// deleted and purged.
     /// </summary>
     public bool BeginsAnew
     {
@@ -116,7 +116,7 @@ internal sealed class HostedReplica(
 
     public void OnNotOpened(string reason) => _openError = reason;
 
-    /// <summary>Its store has caught up; nothing happens when that was replaced meanwhile.</summary>
+    /// <summary>Marks the store as caught up, unless it was replaced meanwhile.</summary>
     public bool OnInSync(BlobStore store)
     {
         lock (_gate)
@@ -129,8 +129,8 @@ internal sealed class HostedReplica(
 
     public void OnRanked(bool isFirst) => _isFirst = isFirst;
 
-    /// <summary>The layout changed.</summary>
-    /// <param name="canCatchUp">Whether it replicates with others, whom it could have fallen behind.</param>
+    /// <summary>Applies a layout change.</summary>
+    /// <param name="canCatchUp">Whether the replica replicates with peers and so can fall behind.</param>
     /// <returns>Whether it begins to leave.</returns>
     public bool OnPlaced(Replica place, PartitionState partitionState, bool hasPeers, bool canCatchUp)
     {
@@ -146,7 +146,7 @@ internal sealed class HostedReplica(
         }
     }
 
-    /// <summary>The layout has no such replica any more.</summary>
+    /// <summary>Called when the layout no longer has this replica.</summary>
     /// <returns>Whether its data may be deleted.</returns>
     public bool OnRemoved()
     {
@@ -159,10 +159,10 @@ internal sealed class HostedReplica(
 
     public void OnStarted() => _isStopped = false;
 
-    /// <summary>Stops serving for good: its own logic was caught wrong.</summary>
+    /// <summary>Stops serving permanently, after an invariant violation.</summary>
     public void TakeOutOfService() => _isDefect = true;
 
-    /// <summary>The operator forbids a kind of request, or allows it again.</summary>
+    /// <summary>Disables or enables a kind of request for the operator.</summary>
     public void SetEnabled(PeerOperation operation, bool isEnabled)
     {
         lock (_gate)
@@ -175,8 +175,8 @@ internal sealed class HostedReplica(
     public bool IsDisabled(PeerOperation operation) => (_disabled & (1 << (int)operation)) != 0;
 
     /// <summary>
-    /// Whether it serves an operation now, in the original's order: disk and replica, store, what the operator forbids,
-    /// sealed, state.
+    /// Checks whether the replica serves an operation, in the order of LinkedIn's Ambry: disk and replica, store,
+    /// disabled operations, seal, state.
     /// </summary>
     public PeerError Check(ReplicaOperation operation)
     {
@@ -201,9 +201,9 @@ internal sealed class HostedReplica(
         return refused == PeerError.None && isSealed ? PeerError.PartitionReadOnly : refused;
     }
 
-    /// <summary>What the node answers where the store answered <paramref name="error"/>.</summary>
-    /// <param name="before">The state when the store was asked: it may have become level since, and the store was not
-    /// when it answered.</param>
+    /// <summary>Maps the store's <paramref name="error"/> to the node's response.</summary>
+    /// <param name="before">The state when the store was queried. The replica may have caught up only after
+    /// that.</param>
     public PeerError Vote(StoreError error, ReplicaState before) =>
         ReplicaLifeCycle.Vote(before, ReplicaLifeCycle.Vote(State, PeerErrorMap.Of(error)));
 
@@ -233,7 +233,9 @@ internal sealed class HostedReplica(
         };
     }
 
-    /// <summary>One that only the layout calls offline is up all the same: the layout may be stale.</summary>
+    /// <summary>
+    /// A replica that is offline only in the layout still counts as up, because the layout may be stale.
+    /// </summary>
     private bool IsUp(BlobStore store, out ReplicaState state)
     {
         StoreState running = store.Status.State;

@@ -4,11 +4,11 @@ using Ambry.Protocol;
 
 namespace Ambry.Server;
 
-/// <summary>What a node holds by one layout: requests take it once and keep it to their end. Immutable.</summary>
+/// <summary>A node's disks and replicas under one layout. A request uses one snapshot throughout. Immutable.</summary>
 internal sealed record HostedSet(
     ClusterView View, IReadOnlyList<HostedDisk> Disks, FrozenDictionary<PartitionId, HostedReplica> Replicas)
 {
-    /// <summary>How the layout's change leads from one to the next: what stays is the same object.</summary>
+    /// <summary>Computes the change to a new layout. Remaining disks and replicas keep their objects.</summary>
     public HostedChange To(ClusterView view, StoreOpener opener)
     {
         var disks = Disks.ToDictionary(d => d.MountPath);
@@ -43,7 +43,7 @@ internal sealed record HostedSet(
     }
 }
 
-/// <param name="RemovedDisks">No replica is on them any more.</param>
+/// <param name="RemovedDisks">Disks that no longer have a replica.</param>
 internal sealed record HostedChange(
     HostedSet Next,
     IReadOnlyList<HostedReplica> Added,

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Server;
 
 /// <summary>
-/// Peers in the same process: a call to a node is a call of its method. Who is there is asked anew for each call, so
-/// that nodes can be made that know each other. Thread safe; owns nothing.
+/// Calls peers in the same process directly. Each call looks its node up again, so that nodes can be constructed with
+/// references to each other. Thread safe; owns nothing.
 /// </summary>
 public sealed class InProcessPeerClient(Func<DataNodeId, IPeerService?> find) : IPeerClient, IReplicationClient
 {

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// Writes the indexes of a node's stores now and then, so that a start after a crash scans little. Nothing is lost
-/// without it: the index trails the log. Not thread safe: one driver.
+/// Flushes the stores' indexes periodically to shorten crash recovery. Durability does not depend on it, because the
+/// index is derived from the log. Not thread safe.
 /// </summary>
 public sealed class IndexFlushWorker
 {

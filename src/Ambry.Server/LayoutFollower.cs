@@ -16,14 +16,12 @@ internal sealed class LayoutFollower(
     private Exception? _halfApplied;
 
     /// <summary>
-    /// Takes a newer layout over; one that is not newer changes nothing. Replicas that are new are opened, those that
-    /// are gone are closed, and deleted if they had been leaving and their peers have all of them; what stays goes on
-    /// serving. A changed capacity counts from the next opening of a store. When it is cancelled the layout counts, and
-    /// what is not open yet is opened by the disks' workers.
+    /// Applies a layout if it is newer. Opens new replicas and closes removed ones, deleting them if they were leaving
+    /// and are drained. The others keep serving. A changed capacity takes effect at a store's next opening. After
+    /// cancellation the layout is still in force, and the disk workers open the remaining replicas.
     /// </summary>
-    /// <exception cref="InvalidOperationException">
-    /// A defect ended this change, or an earlier one, half-way: what it left open or closed only a restart mends.
-    /// </exception>
+    /// <exception cref="InvalidOperationException">A bug interrupted this change or an earlier one. Only a restart
+    /// restores a consistent state.</exception>
     public async ValueTask ApplyAsync(ClusterView view, CancellationToken token)
     {
         await EnterAsync(_applying);
@@ -93,7 +91,7 @@ internal sealed class LayoutFollower(
         }
         catch (Exception e)
         {
-            // The stores must be closed all the same. What is not remembered is pulled once more.
+            // The stores must still be closed. Records past the persisted tokens are pulled again.
             Log.NotCheckpointed(logger, e);
         }
     }
@@ -114,7 +112,7 @@ internal sealed class LayoutFollower(
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            // The layout counts as followed by its version: a later call must not take that for success.
+            // The layout's version already counts as applied, which a later call must not mistake for success.
             _halfApplied = e;
             throw;
         }
@@ -169,7 +167,7 @@ internal sealed class LayoutFollower(
 
         try
         {
-            // What is decided is durable first: after a crash it goes on.
+            // The decision is persisted first, so that it is resumed after a crash.
             var marks = new ReplicaMarks(replica.Disk!, replica.Folder);
             await marks.SetAsync(ReplicaMarks.Dropped, CancellationToken.None);
             await replica.Host.CloseStoreAsync(replica, logger);
@@ -204,8 +202,8 @@ internal sealed class LayoutFollower(
     }
 
     /// <summary>
-    /// Nobody sends it new blobs any more: should it come back, even after a restart, it has to catch up before its
-    /// word counts. To be called with the disk held.
+    /// Marks a replica that no longer gets new blobs. If it returns to service, even after a restart, it must catch up
+    /// before it votes. The caller holds the disk lock.
     /// </summary>
     private async ValueTask MarkAsync(HostedReplica replica)
     {
@@ -220,7 +218,7 @@ internal sealed class LayoutFollower(
             await marks.SetAsync(ReplicaMarks.Bootstrap, CancellationToken.None);
             if (replica.IsRemoved)
             {
-                // A later move that leads here is another one.
+                // Any later move to this node is a new placement.
                 await marks.SetAsync(ReplicaMarks.Settled, CancellationToken.None);
             }
         }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
 
-/// <summary>What background work does about an exception of one store: the others go on.</summary>
+/// <summary>Handles one store's exception in background work, so that the other stores continue.</summary>
 internal static class MaintenanceFaults
 {
     public static void Report(HostedReplica replica, Exception fault, ILogger logger)

@@ -3,43 +3,42 @@ using Ambry.Store.Compaction;
 
 namespace Ambry.Server;
 
-/// <summary>How a node's background work goes: compaction, scrub, hard delete. Rates are per disk.</summary>
+/// <summary>Settings for compaction, scrubbing and hard delete. Rates are per disk.</summary>
 public sealed class MaintenanceOptions
 {
-    /// <summary>How long a deleted blob can be undeleted; the original's seven days.</summary>
+    /// <summary>How long a deleted blob can be undeleted; seven days, as in LinkedIn's Ambry.</summary>
     public TimeSpan DeletedRetention { get; set; } = TimeSpan.FromDays(7);
 
     public ICompactionPolicy CompactionPolicy { get; set; } = new StatsBasedPolicy();
 
     public ThrottleOptions CompactionRate { get; set; } = ThrottleOptions.Compaction;
 
-    /// <summary>
-    /// 1 MiB/s: a hundredth of one hard disk's stream, 84 GiB a day. 0 switches the scrubber off.
-    /// </summary>
+    /// <summary>1 MiB/s: 1 % of a hard disk's sequential rate, or 84 GiB a day. 0 disables the scrubber.</summary>
     public long ScrubBytesPerSecond { get; set; } = 1 << 20;
 
     /// <summary>
-    /// A pass over a store begins this long after the one before at the earliest: a small one would be read day and
-    /// night.
+    /// The minimum time between the starts of two passes over a store. Without it a small store is read constantly.
     /// </summary>
     public TimeSpan ScrubInterval { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>Whether content is overwritten once the retention is over, before compaction removes it.</summary>
     public bool HardDelete { get; set; }
 
-    /// <summary>The original's 100 KiB/s.</summary>
+    /// <summary>100 KiB/s, as in LinkedIn's Ambry.</summary>
     public long HardDeleteBytesPerSecond { get; set; } = 100 * 1024;
 
-    /// <summary>A pass looks at every delete of a store, so not more often than it finds new ones worth it.</summary>
+    /// <summary>
+    /// A pass examines every delete of a store, so it runs only often enough to find a useful number of new ones.
+    /// </summary>
     public TimeSpan HardDeleteInterval { get; set; } = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// Up to which LSN of this node's replica the tombstones have reached all others, for tests. Without it replication
-    /// tells; without that none are purged where there are others.
+    /// For tests: overrides the LSN up to which tombstones have reached all peers. Replication normally supplies it.
+    /// Without either, a replica with peers purges no tombstones.
     /// </summary>
     public Func<PartitionId, long>? TombstoneFloorLsn { get; set; }
 
-    /// <exception cref="ArgumentException">A number makes no sense.</exception>
+    /// <exception cref="ArgumentException">A value is out of range.</exception>
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(DeletedRetention, TimeSpan.Zero);
@@ -49,9 +48,9 @@ public sealed class MaintenanceOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(HardDeleteInterval, TimeSpan.Zero);
     }
 
-    /// <summary>What a store may purge of its tombstones.</summary>
-    /// <param name="replicas">Of the partition now; 0 when the layout has none.</param>
-    /// <param name="replicated">Up to where replication knows that all others have them; null without it.</param>
+    /// <summary>The LSN up to which a store may purge tombstones.</summary>
+    /// <param name="replicas">The partition's replica count; 0 if it is not in the layout.</param>
+    /// <param name="replicated">Returns the LSN that all peers have passed; null without replication.</param>
     internal long FloorOf(PartitionId partition, int replicas, Func<PartitionId, long>? replicated) =>
         TombstoneFloorLsn is { } floor ? floor(partition)
         : replicas == 1 ? long.MaxValue

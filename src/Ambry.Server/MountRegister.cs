@@ -5,16 +5,16 @@ using Ambry.Protocol;
 namespace Ambry.Server;
 
 /// <summary>
-/// Remembers, outside of the disks, which disk belongs at a mount path: an empty mount point is else like a disk that
-/// was just added. A disk has its id in its own root, where another file system, or none, shows. Thread safe. Layout:
+/// Records, outside the disks, which disk belongs at each mount path. Otherwise an empty mount point would look like a
+/// new disk. Each disk has its id in its root, which reveals a changed or missing mount. Thread safe. Layout:
 /// docs/formats.md, "Disks of a node".
 /// </summary>
 public sealed class MountRegister
 {
-    /// <summary>In the data folder: an id and a mount path a line.</summary>
+    /// <summary>The file in the data folder, with one id and mount path per line.</summary>
     public const string FileName = "disks";
 
-    /// <summary>In a disk's root: its id.</summary>
+    /// <summary>The file in a disk's root that holds its id.</summary>
     public const string MarkName = "ambry.disk";
 
     private const int RegisterBytesMax = 1 << 20;
@@ -24,7 +24,7 @@ public sealed class MountRegister
     private readonly IIdSource _ids;
     private readonly SemaphoreSlim _writing = new(1);
 
-    // Replaced as a whole, by whoever holds _writing.
+    // Replaced atomically, under _writing.
     private volatile IReadOnlyDictionary<string, Guid> _known;
 
     private MountRegister(IDisk data, IIdSource ids, IReadOnlyDictionary<string, Guid> known)
@@ -49,9 +49,7 @@ public sealed class MountRegister
         return new MountRegister(data, ids, known);
     }
 
-    /// <summary>
-    /// Marks disks that the node has and uses for nothing yet. What cannot be opened is for its first use to tell.
-    /// </summary>
+    /// <summary>Marks the node's unused disks. A disk that fails to open is reported at its first use.</summary>
     public async ValueTask NoteAsync(
         IEnumerable<string> mountPaths, Func<string, IDisk> openDisk, CancellationToken token)
     {
@@ -78,10 +76,10 @@ public sealed class MountRegister
     }
 
     /// <summary>
-    /// Whether a disk may be used at a mount path; answers its id, which a new one is given. Where a file system was
-    /// mounted before, and now none is, only the same disk's content will do.
+    /// Admits a disk at a mount path and returns its id, assigning one to a new disk. If the path was a mount point and
+    /// no longer is, it must hold the same disk's content.
     /// </summary>
-    /// <returns>Null when the disk took no mark, as a full one may.</returns>
+    /// <returns>Null if the id could not be written, as on a full disk.</returns>
     /// <exception cref="DiskException">Nothing is mounted there. Nothing was written.</exception>
     internal async ValueTask<Guid?> AdmitAsync(IDisk disk, string mountPath, CancellationToken token)
     {
@@ -107,12 +105,12 @@ public sealed class MountRegister
         }
         catch (DiskException refused) when (refused.Fault is DiskFault.Full or DiskFault.ReadOnly)
         {
-            // Its state is the probe's to tell, and what is stored can be read. The next opening tries again.
+            // The probe reports the disk's state, and stored data stays readable. The next opening retries.
             return null;
         }
     }
 
-    /// <summary>Null when there is none, or not a whole one.</summary>
+    /// <summary>Returns null if the id is missing or incomplete.</summary>
     internal static async ValueTask<Guid?> ReadMarkAsync(IDisk disk, CancellationToken token)
     {
         byte[]? bytes = await disk.TryReadAllAsync(MarkName, MarkBytesMax, token);

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// The background work of a node: for each disk one worker of a kind, which somebody else drives, so that a disk that
-/// hangs holds up no other. The lists follow the node's disks. Thread safe; the workers' drivers are not its business.
+/// A node's maintenance workers: one of each kind per disk, so that a hung disk blocks no other. The lists follow the
+/// node's disks. Thread safe; the caller drives the workers.
 /// </summary>
 public sealed class NodeMaintenance
 {
@@ -15,7 +15,7 @@ public sealed class NodeMaintenance
     private readonly Action<BlobId>? _repair;
     private volatile IReadOnlyList<DiskMaintenance> _disks = [];
 
-    /// <param name="repair">Asks for a blob to be brought anew from a peer; null where there are none.</param>
+    /// <param name="repair">Requests a blob's repair from a peer; null without peers.</param>
     internal NodeMaintenance(
         MaintenanceOptions options, TimeProvider time, ILogger logger, Action<BlobId>? repair)
     {
@@ -24,15 +24,15 @@ public sealed class NodeMaintenance
 
     public IReadOnlyList<CompactionWorker> Compaction => [.. _disks.Select(d => d.Compaction)];
 
-    /// <summary>None when the scrubber is off.</summary>
+    /// <summary>Empty if the scrubber is disabled.</summary>
     public IReadOnlyList<ScrubWorker> Scrub => [.. _disks.Select(d => d.Scrub).OfType<ScrubWorker>()];
 
-    /// <summary>None unless it was asked for.</summary>
+    /// <summary>Empty unless hard delete is enabled.</summary>
     public IReadOnlyList<HardDeleteWorker> HardDelete =>
         [.. _disks.Select(d => d.HardDelete).OfType<HardDeleteWorker>()];
 
     /// <summary>
-    /// Compacts all stores now, disks side by side; null when every disk has a round going on that began before.
+    /// Compacts all stores now, disks in parallel. Returns null if every disk already has a round running.
     /// </summary>
     public async ValueTask<CompactionRound?> TryCompactAsync(CancellationToken token)
     {
@@ -44,18 +44,18 @@ public sealed class NodeMaintenance
     }
 
     /// <summary>
-    /// Compacts the store of one partition now; null while a round of its disk goes on that began before, empty when
-    /// it is not here.
+    /// Compacts one partition now. Returns null if its disk already has a round running, and an empty result if the
+    /// partition is not on this node.
     /// </summary>
     public async ValueTask<CompactionRound?> TryCompactAsync(PartitionId partition, CancellationToken token) =>
         _disks.FirstOrDefault(d => d.Disk.Replicas.Any(r => r.Partition == partition)) is { } disk
             ? await disk.Compaction.TryRunNowAsync(partition, token)
             : new CompactionRound([]);
 
-    /// <summary>The workers of a disk; the same ones as long as it is among the node's.</summary>
+    /// <summary>The workers of a disk, which stay the same while the node has the disk.</summary>
     internal DiskMaintenance Of(HostedDisk disk) => _disks.First(d => d.Disk == disk);
 
-    /// <summary>The node has these disks now.</summary>
+    /// <summary>Updates the set of disks.</summary>
     internal void SetDisks(IEnumerable<HostedDisk> disks)
     {
         IReadOnlyList<DiskMaintenance> before = _disks;

@@ -1,28 +1,27 @@
 namespace Ambry.Server;
 
 /// <summary>
-/// One piece of a node's background work, for somebody else to drive in a loop of its own. What is known of one in an
-/// older list of <see cref="StorageNode.Workers"/> is the same object in a newer one; once it is in none any more, its
-/// loop should end, and until then does nothing. One driver each.
+/// One background task of a node, which a single caller drives in its own loop. A worker keeps its identity across
+/// versions of <see cref="StorageNode.Workers"/>. Once removed from that list it does nothing, and its loop should end.
 /// </summary>
 public sealed class NodeWorker(NodeWorkerKind kind, string name, Func<CancellationToken, ValueTask<int>> runOnce)
 {
     public NodeWorkerKind Kind { get; } = kind;
 
-    /// <summary>Tells it from the others of its node, for logs.</summary>
+    /// <summary>A name for logs, unique within the node.</summary>
     public string Name { get; } = name;
 
-    /// <summary>Does what is due; returns how much that was, 0 for nothing.</summary>
+    /// <summary>Runs the due work and returns its amount; 0 if there was none.</summary>
     public ValueTask<int> RunOnceAsync(CancellationToken token) => runOnce(token);
 }
 
 /// <summary>Decides how often a worker is run.</summary>
 public enum NodeWorkerKind
 {
-    /// <summary>Probes a disk, opens stores anew: about every second.</summary>
+    /// <summary>Probes a disk and reopens stores: about every second.</summary>
     Disk,
 
-    /// <summary>Moves replicas on from state to state: about every second.</summary>
+    /// <summary>Advances replica states: about every second.</summary>
     LifeCycle,
 
     /// <summary>Writes indexes: about every ten seconds.</summary>
@@ -34,6 +33,6 @@ public enum NodeWorkerKind
 
     HardDelete,
 
-    /// <summary>Pulls from peers: again at once while there was something, else after 50 ms.</summary>
+    /// <summary>Pulls from peers: immediately after progress, otherwise after 50 ms.</summary>
     Replication,
 }

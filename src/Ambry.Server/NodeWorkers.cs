@@ -29,7 +29,7 @@ internal sealed class NodeWorkers(
 
     public IReadOnlyList<ReplicaLifeCycleWorker> LifeCycle => [.. _diskWorkers.Select(w => w.LifeCycle)];
 
-    /// <summary>Makes replication, the states of replicas and the workers those of what is hosted now.</summary>
+    /// <summary>Updates replication, replica states and workers to match the hosted set.</summary>
     public void Refresh()
     {
         HostedSet hosted = node.Hosted;

@@ -3,7 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Ambry.Server;
 
-/// <summary>A disk whose calls tell its health how they ended. Thread safe as the disk is; owns nothing.</summary>
+/// <summary>
+/// A decorator that reports call results to the disk's health. As thread safe as the disk; owns nothing.
+/// </summary>
 internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
 {
     public string Name => disk.Name;
@@ -61,7 +63,7 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
 
     public IDisposable? TryLock(string path) => Read(() => disk.TryLock(path));
 
-    // No success is told: creating folders and listing them works on disks that hold no more data.
+    // Does not report success, because folder operations still work on a disk that can no longer store data.
     private void Change(Action call)
     {
         try
@@ -103,7 +105,7 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
 
         public void DropCached() => file.DropCached();
 
-        // Without a state machine where the bytes were at hand: nearly every read. Those say nothing of the device.
+        // Avoids an async state machine for cache hits, which are nearly all reads. They do not indicate device health.
         public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)
         {
             token.ThrowIfCancellationRequested();
@@ -125,7 +127,7 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         {
             try
             {
-                // No success is told: it is in memory, whatever has become of the disk. A sync says more.
+                // Success is not reported: a write reaches only the page cache. A sync tests the device.
                 await file.WriteAsync(offset, parts, token);
             }
             catch (IOException fault)

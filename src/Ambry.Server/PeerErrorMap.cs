@@ -4,7 +4,7 @@ using Ambry.Store;
 
 namespace Ambry.Server;
 
-/// <summary>The one place where what a store answers becomes what its node answers. Pure.</summary>
+/// <summary>The only place that maps store errors to peer errors. Pure.</summary>
 internal static class PeerErrorMap
 {
     public static PeerError Of(StoreError error) => error switch
@@ -20,7 +20,7 @@ internal static class PeerErrorMap
         StoreError.ReadOnly or StoreError.Full => PeerError.PartitionReadOnly,
         StoreError.Unavailable => PeerError.ReplicaUnavailable,
 
-        // Another replica has it, or this one later. Whoever watches the disk decides whether the disk is out.
+        // The caller can try another replica or retry later. Disk monitoring decides whether the disk has failed.
         StoreError.Unreadable => PeerError.TemporarilyDisabled,
         StoreError.TooLarge or StoreError.BadRequest => PeerError.BadRequest,
         StoreError.AlreadyUpdated => PeerError.AlreadyUpdated,

@@ -1,6 +1,6 @@
 namespace Ambry.Server;
 
-/// <summary>What a node may be asked for by its peers: names in metrics, and what an operator can forbid.</summary>
+/// <summary>The kinds of peer requests, used as metric labels and for disabling requests.</summary>
 public enum PeerOperation
 {
     Put,

@@ -35,8 +35,8 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
     }
 
     /// <summary>
-    /// Opens a replica that was stopped, or that did not open. One whose folder is gone begins anew, and catches up.
-    /// ReplicaUnavailable when it does not open, for the reason in its status.
+    /// Opens a replica that was stopped or failed to open. If its folder is missing, it starts empty and catches up.
+    /// Returns ReplicaUnavailable on failure; the replica's status has the reason.
     /// </summary>
     public async ValueTask<PeerError> StartReplicaAsync(PartitionId partition, CancellationToken token)
     {
@@ -74,9 +74,7 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
         return PeerError.None;
     }
 
-    /// <summary>
-    /// The operator says that a blob which a replica of this node is missing is lost. NotFound when it is not missing.
-    /// </summary>
+    /// <summary>Declares a blob lost that a local replica is missing. Returns NotFound if it is not missing.</summary>
     public async ValueTask<PeerError> GiveUpAsync(BlobId id, CancellationToken token)
     {
         if (replication is null || replication.GapsOf(id.Partition).All(gap => gap.Id != id))
@@ -90,7 +88,7 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
         }
         catch (IOException)
         {
-            // Not yet durable: after a restart the gap may be there once more.
+            // The change is not durable yet, so the gap may reappear after a restart.
             return PeerError.DiskUnavailable;
         }
     }
@@ -102,16 +100,12 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
         SetEnabled(partition, operation, isEnabled: true);
 
     /// <summary>
-    /// From now on a kind of request answers TemporarilyDisabled for a partition, until it is allowed again or the
-    /// process ends.
+    /// Makes a kind of request return TemporarilyDisabled for a partition, until it is enabled or the process ends.
     /// </summary>
     public PeerError DisableRequests(PartitionId partition, PeerOperation operation) =>
         SetEnabled(partition, operation, isEnabled: false);
 
-    /// <summary>
-    /// Records of a replica after an LSN, for whoever compares replicas. Those that a power cut could take back are not
-    /// among them.
-    /// </summary>
+    /// <summary>Lists a replica's synced records after an LSN, for comparing replicas.</summary>
     /// <param name="max">1 to <see cref="StorageNode.MaxPageRecords"/>.</param>
     /// <param name="verifyContent">Whether the content of every put is read and checked.</param>
     public async ValueTask<BlobPage> ListBlobsAsync(

@@ -4,31 +4,29 @@ using Ambry.Log;
 namespace Ambry.Server;
 
 /// <summary>
-/// Decides, before a store is opened, whether it begins behind its peers, and makes that durable before anybody could
-/// rely on the contrary.
+/// Decides before a store opens whether it starts behind its peers, and persists that before the store serves.
 /// </summary>
 internal static class ReplicaBeginning
 {
-    /// <summary>
-    /// Whether the replica is behind. A replica that nobody replicates with is what there is of its partition, and
-    /// never behind.
-    /// </summary>
-    /// <param name="isMadeAnew">No store is here, so that an empty one will be made.</param>
-    /// <param name="isMarked">It was behind when it was open last.</param>
-    /// <param name="mayHaveLost">What it had acknowledged may be gone, as it was not closed in a mode that allows for
-    /// that; or it was sent nothing new for a while.</param>
+    /// <summary>Whether the replica is behind. A partition's only replica is never behind.</summary>
+    /// <param name="isMadeAnew">No store exists, so an empty one will be created.</param>
+    /// <param name="isMarked">The replica was behind when it was last open.</param>
+    /// <param name="mayHaveLost">An unclean stop in interval mode may have lost acknowledged writes, or the replica got
+    /// no new blobs for a while.</param>
     public static bool IsBehind(
         ReplicaPeers peers, bool isMadeAnew, bool isMarked, bool mayHaveLost) => peers switch
         {
             ReplicaPeers.None => false,
 
-            // Nobody to ask: what is known to lack something goes on doing so, the rest is taken at its word.
+            // No peer is reachable, so a replica marked as behind stays behind, and any other is trusted.
             ReplicaPeers.OutOfReach => isMarked,
             _ => isMarked || isMadeAnew || mayHaveLost,
         };
 
-    /// <summary>To be called with the disk held, before the store is opened. True when it begins behind.</summary>
-    /// <param name="isLeaving">Nobody sends it new blobs: should it stay after all, it has missed some.</param>
+    /// <summary>
+    /// Returns whether the replica starts behind. Call it with the disk lock held, before opening the store.
+    /// </summary>
+    /// <param name="isLeaving">The replica gets no new blobs, so it is behind if it stays after all.</param>
     public static async ValueTask<bool> PrepareAsync(
         IDisk disk, string folder, ReplicaPeers peers, DurabilityMode mode, bool isLeaving, CancellationToken token)
     {
@@ -50,7 +48,7 @@ internal static class ReplicaBeginning
             await marks.ClearAsync(ReplicaMarks.Bootstrap, token);
         }
 
-        // Before the first append: from there on a crash may take something.
+        // Cleared before the first append, after which a crash may lose data.
         if (wasClosed)
         {
             await marks.ClearAsync(ReplicaMarks.CleanStop, token);
@@ -60,12 +58,12 @@ internal static class ReplicaBeginning
     }
 }
 
-/// <summary>Who else has a replica of a partition.</summary>
+/// <summary>Whether a partition has other replicas.</summary>
 internal enum ReplicaPeers
 {
     None,
 
-    /// <summary>The layout has others, but this node replicates with nobody.</summary>
+    /// <summary>The layout has other replicas, but this node has no replication.</summary>
     OutOfReach,
 
     Some,

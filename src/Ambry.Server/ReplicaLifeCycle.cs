@@ -4,14 +4,11 @@ using Ambry.Store;
 
 namespace Ambry.Server;
 
-/// <summary>
-/// Where a replica stands in its life, and what it may do there: a table of the facts. No I/O, no memory. Pure.
-/// </summary>
+/// <summary>Decision tables for a replica's lifecycle state and the operations allowed in it. Pure.</summary>
 internal static class ReplicaLifeCycle
 {
     /// <summary>
-    /// The state of a replica. A removed one comes first, then what is wrong, then what does not run, then the
-    /// operator's wish, then whether it has caught up.
+    /// The state of a replica. Precedence: removed, error, not running, the requested state, catching up.
     /// </summary>
     public static ReplicaState StateOf(in ReplicaFacts facts) => facts switch
     {
@@ -27,9 +24,7 @@ internal static class ReplicaLifeCycle
         _ => ReplicaState.Standby,
     };
 
-    /// <summary>
-    /// What a replica with a running store answers to a request that its state forbids; None when it serves it.
-    /// </summary>
+    /// <summary>Returns the error for an operation that a running replica's state forbids, or None.</summary>
     public static PeerError Check(ReplicaState state, ReplicaOperation operation)
     {
         if (ReplicaEligibility.Allows(state, operation)
@@ -38,15 +33,15 @@ internal static class ReplicaLifeCycle
             return PeerError.None;
         }
 
-        // Nothing is wrong with these two: nobody should take them for broken.
+        // These two states are healthy, so callers must not count a failure.
         return state is ReplicaState.Bootstrap or ReplicaState.Inactive
             ? PeerError.TemporarilyDisabled
             : PeerError.ReplicaUnavailable;
     }
 
     /// <summary>
-    /// What a replica says where its store has no live blob: only one that is level knows. What one that still pulls
-    /// calls deleted or expired may have been undeleted, or be kept for longer, by a record that it has not got to.
+    /// Only an in-sync replica may vote "not found", "deleted" or "expired". One that is catching up may not yet have
+    /// pulled the blob, an undelete or a TTL update.
     /// </summary>
     public static PeerError Vote(ReplicaState state, PeerError error) =>
         error is PeerError.NotFound or PeerError.Deleted or PeerError.Expired
@@ -55,11 +50,10 @@ internal static class ReplicaLifeCycle
             : error;
 
     /// <summary>
-    /// What a replica says that was asked to delete or undelete and has done so. One that is not level may have done it
-    /// to an earlier life of the blob, and the later one, which it has still to pull, overrules that: its word does not
-    /// count towards a quorum.
+    /// The vote of a replica that has applied a delete or undelete. One that is not in sync does not count towards a
+    /// quorum: it may have changed an earlier life version, which a record not yet pulled overrides.
     /// </summary>
-    /// <param name="state">Of the replica before it did it.</param>
+    /// <param name="state">The replica's state before the change.</param>
     public static PeerError VoteChange(ReplicaState state, ReplicaOperation operation, PeerError error) =>
         operation is ReplicaOperation.Delete or ReplicaOperation.Undelete
             && error is PeerError.None or PeerError.Deleted or PeerError.NotDeleted
@@ -68,15 +62,15 @@ internal static class ReplicaLifeCycle
             : error;
 
     /// <summary>
-    /// Whether the layout's change of its wish leaves the replica behind: one that was leaving was sent nothing new.
+    /// Whether a newly requested state leaves the replica behind, because it got no new blobs while leaving.
     /// </summary>
     public static bool FallsBehind(ReplicaState before, ReplicaState request) =>
         before == ReplicaState.Inactive
         && request is ReplicaState.Standby or ReplicaState.Leader or ReplicaState.Bootstrap;
 
     /// <summary>
-    /// Whether the data of a replica that the layout has no more may be deleted: only when the operator had said
-    /// before that it goes, and the others have all of it.
+    /// Whether a removed replica's data may be deleted: only if the operator had marked it as leaving and its peers
+    /// have all its data.
     /// </summary>
     public static bool MayDelete(ReplicaState before, bool isDrained) =>
         before == ReplicaState.Inactive && isDrained;

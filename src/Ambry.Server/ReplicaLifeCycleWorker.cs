@@ -7,15 +7,15 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// Moves the replicas of one disk from state to state as replication gets on: one that has caught up serves and
-/// testifies, one that is leaving becomes drained, the first of those that could lead leads. Not thread safe: one
-/// driver, about every second.
+/// Advances the states of one disk's replicas as replication progresses. A caught-up replica serves and may vote "not
+/// found", a leaving one becomes drained, and the first leader candidate leads. Not thread safe: one caller runs it
+/// about every second.
 /// </summary>
 public sealed class ReplicaLifeCycleWorker
 {
     private static readonly TimeSpan TellWaitsEvery = TimeSpan.FromMinutes(1);
 
-    // A peer that has not answered for so long does not lead.
+    // A peer that is silent for this long cannot be the leader.
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(30);
 
     private readonly HostedDisk _disk;
@@ -33,7 +33,7 @@ public sealed class ReplicaLifeCycleWorker
 
     public string MountPath => _disk.MountPath;
 
-    /// <summary>Looks at every replica of the disk; returns how many it moved on.</summary>
+    /// <summary>Checks every replica of the disk and returns how many changed state.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int moved = 0;
@@ -97,13 +97,13 @@ public sealed class ReplicaLifeCycleWorker
         }
     }
 
-    /// <summary>The mark goes first: what a crash leaves behind must not be behind and unmarked.</summary>
+    /// <summary>Updates the marker file first. A crash must not leave a replica behind but unmarked.</summary>
     private async ValueTask<bool> LevelAsync(HostedReplica replica, CancellationToken token)
     {
         await _disk.EnterAsync();
         try
         {
-            // With the disk held the store stays the one that is level.
+            // The disk lock keeps the in-sync store from being replaced.
             if (replica.Store is not { Status.State: StoreState.Running } store || _disk.Disk is not { } disk
                 || !replica.IsBehind || _replication?.IsInSync(replica.Partition) != true)
             {
@@ -121,7 +121,7 @@ public sealed class ReplicaLifeCycleWorker
         }
         catch (IOException e)
         {
-            // Its health knows of it. It catches up a little longer.
+            // The disk's health has recorded the fault. The replica stays in bootstrap for now.
             Log.MaintenanceFailed(_logger, replica.Partition, e);
             return false;
         }
@@ -132,8 +132,8 @@ public sealed class ReplicaLifeCycleWorker
     }
 
     /// <summary>
-    /// What lies in the folder is of an earlier time: peers may have forgotten by now what was deleted since. One of
-    /// them has all of it.
+    /// Rebuilds a rolled-back replica, since peers may have purged the tombstones of later deletes. One peer has all
+    /// its data.
     /// </summary>
     private async ValueTask<bool> RenewAsync(HostedReplica replica, CancellationToken token)
     {
@@ -148,7 +148,7 @@ public sealed class ReplicaLifeCycleWorker
 
             Log.ReplicaOutrun(_logger, replica.Partition, _disk.MountPath);
 
-            // After a crash in the middle what is left is behind, and a peer tells it so once more.
+            // After a crash in between, the remainder is marked as behind, and a peer reveals the rollback again.
             await new ReplicaMarks(disk, replica.Folder).SetAsync(ReplicaMarks.Bootstrap, token);
             replica.BeginsAnew = true;
             await _disk.CloseStoreAsync(replica, _logger);
@@ -182,7 +182,7 @@ public sealed class ReplicaLifeCycleWorker
         DateTimeOffset now = _time.GetUtcNow();
         if (!_toldAt.TryGetValue(replica, out DateTimeOffset told))
         {
-            // It has just begun.
+            // The replica has just begun to catch up.
             _toldAt[replica] = now;
         }
         else if (now - told >= TellWaitsEvery || now < told)

@@ -4,10 +4,9 @@ using Ambry.Store;
 namespace Ambry.Server;
 
 /// <summary>
-/// The empty files in a replica's folder that remember across a crash what its store cannot know: that it has still to
-/// catch up, that it was closed with everything on the disk, that it is to be deleted, that it has its place from
-/// before any move that the layout shows now. Each is durable when the call that wrote it returns. See docs/formats.md,
-/// "Marks of a replica". Whoever uses it holds the disk.
+/// Empty marker files in a replica's folder. They persist flags that the store does not track: it must catch up, it
+/// stopped cleanly, it must be deleted, or its placement predates any move in the current layout. Each is durable when
+/// its call returns. See docs/formats.md, "Marks of a replica". The caller holds the disk lock.
 /// </summary>
 internal sealed class ReplicaMarks(IDisk disk, string folder)
 {
@@ -39,8 +38,8 @@ internal sealed class ReplicaMarks(IDisk disk, string folder)
     }
 
     /// <summary>
-    /// Deletes the folder with everything in it. What a crash leaves of it carries the mark that it is to go, and is
-    /// finished off by the next call; no remainder passes for a store.
+    /// Deletes the folder recursively. After a crash the remainder is marked as dropped, so it is never mistaken for a
+    /// store, and the next call finishes the deletion.
     /// </summary>
     public async ValueTask DeleteFolderAsync(CancellationToken token)
     {
@@ -55,7 +54,7 @@ internal sealed class ReplicaMarks(IDisk disk, string folder)
             disk.Delete(PathOf(name));
         }
 
-        // The mark goes last: not before everything it speaks of is gone for good.
+        // The marker is deleted last, after all other deletions are durable.
         await disk.SyncDirectoryAsync(folder, token);
         disk.Delete(PathOf(Dropped));
         await disk.SyncDirectoryAsync(folder, token);
@@ -76,7 +75,7 @@ internal sealed class ReplicaMarks(IDisk disk, string folder)
             disk.Delete($"{path}/{name}");
         }
 
-        // A folder of this name may be made again at once: nothing of the old one may turn up in it after a power cut.
+        // The folder may be recreated at once, and a power cut must not restore old files in it.
         await disk.SyncDirectoryAsync(path, token);
         disk.DeleteDirectory(path);
         await disk.SyncDirectoryAsync(ParentOf(path), token);

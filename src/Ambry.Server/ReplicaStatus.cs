@@ -4,7 +4,7 @@ using Ambry.Replication;
 
 namespace Ambry.Server;
 
-/// <summary>What an operator sees of one replica.</summary>
+/// <summary>The status of one replica, for operators.</summary>
 /// <param name="Reason">Why it does not serve; null when it does.</param>
 public sealed record ReplicaStatus(
     PartitionId Partition, bool IsServing, string? Reason, long UsedBytes, long CapacityBytes)
@@ -13,18 +13,20 @@ public sealed record ReplicaStatus(
 
     public string MountPath { get; init; } = "";
 
-    /// <summary>What the layout asks for.</summary>
+    /// <summary>The state requested in the layout.</summary>
     public ReplicaState Request { get; init; }
 
     /// <summary>
-    /// Whether it has all that its peers had when it began to catch up, and has passed nothing over since.
+    /// Whether the replica has all records that its peers had when it began to catch up, and no gaps.
     /// </summary>
     public bool IsInSync { get; init; }
 
-    /// <summary>Blobs that peers have and that could not be taken over.</summary>
+    /// <summary>Peers' blobs that could not be replicated.</summary>
     public IReadOnlyList<ReplicaGap> Gaps { get; init; } = [];
 
-    /// <summary>Whether the peers have all of it: one that is leaving may be taken out of the layout.</summary>
+    /// <summary>
+    /// Whether the peers have all its data, so that a leaving replica may be removed from the layout.
+    /// </summary>
     public bool IsDrained { get; init; }
 
     /// <summary>Too full for new blobs.</summary>
@@ -36,11 +38,11 @@ public sealed record ReplicaStatus(
     /// <summary>Stopped by the operator on this node.</summary>
     public bool IsStopped { get; init; }
 
-    /// <summary>Of its store; null while there is none.</summary>
+    /// <summary>The store's incarnation; null without a store.</summary>
     public Guid? Incarnation { get; init; }
 
     public long LastLsn { get; init; }
 
-    /// <summary>What the operator forbade here.</summary>
+    /// <summary>The operations that the operator disabled here.</summary>
     public IReadOnlyList<PeerOperation> Disabled { get; init; } = [];
 }

@@ -17,7 +17,7 @@ internal sealed class ReplicationRequests(
     TimeProvider time,
     ILogger logger)
 {
-    // What an entry takes in an answer, generously.
+    // A generous estimate of one entry's size in a response.
     private const int EntryBytes = 96;
 
     private volatile EncodedMap? _map;
@@ -106,7 +106,7 @@ internal sealed class ReplicationRequests(
         return ValueTask.FromResult(new ClusterMapResponse(PeerError.None, layout.Version, map.Json));
     }
 
-    /// <summary>Asks the engine for the partitions that may be answered for, and fills in the rest.</summary>
+    /// <summary>Queries the engine for the permitted partitions, and fills in errors for the rest.</summary>
     private async ValueTask<ReplicaMetadataResponse> AnswerAllowedAsync(
         ReplicaMetadataRequest request, CancellationToken token)
     {

@@ -6,12 +6,11 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// Verifies the stores of one disk, one after the other, at a configured rate, over and over. Not thread safe: one
-/// driver.
+/// Repeatedly verifies the stores of one disk, sequentially and at a configured rate. Not thread safe.
 /// </summary>
 public sealed class ScrubWorker
 {
-    // A second's worth at the default rate: a compaction waits no longer for the store.
+    // One second at the default rate, which bounds how long a compaction waits for the store.
     private const long StepBytes = 1 << 20;
 
     private readonly StoreRotation _stores;
@@ -35,8 +34,8 @@ public sealed class ScrubWorker
     public string MountPath { get; }
 
     /// <summary>
-    /// Verifies the next records of the store whose turn it is, and waits as long as the rate asks for. Returns how
-    /// many records, one at least; 0 when no store is due.
+    /// Verifies the current store's next records and waits for the rate limit. Returns the record count, at least 1, or
+    /// 0 if no store is due.
     /// </summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
@@ -57,7 +56,7 @@ public sealed class ScrubWorker
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            // The other stores of the disk must be scrubbed all the same.
+            // The disk's other stores must still be scrubbed.
             MaintenanceFaults.Report(replica, e, _logger);
             step = new ScrubStep(StoreError.Unavailable);
         }

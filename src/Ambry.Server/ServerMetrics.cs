@@ -4,15 +4,14 @@ using Ambry.Protocol;
 namespace Ambry.Server;
 
 /// <summary>
-/// What a node counts of its peers' requests, its replicas and disks, on one meter. Tags come from closed sets:
-/// operations, names of errors and states, and the node's disks and partitions. The instruments are listed in
-/// docs/metrics.md. Thread safe.
+/// A node's metrics for peer requests, replicas and disks, on one meter. Tags come from closed sets: operations, error
+/// and state names, and the node's disks and partitions. docs/metrics.md lists the instruments. Thread safe.
 /// </summary>
 public sealed class ServerMetrics
 {
     public const string MeterName = "Ambry.Server";
 
-    /// <summary>Counts where nobody looks: for tests, and for callers without a meter factory.</summary>
+    /// <summary>Unexported metrics, for tests and for callers without a meter factory.</summary>
     public static readonly ServerMetrics None = new(new Meter(MeterName + ".None"));
 
     private readonly Histogram<double> _duration;
@@ -66,7 +65,7 @@ public sealed class ServerMetrics
 
     internal bool TimesRequests => _duration.Enabled;
 
-    /// <summary>From now on the node's replicas and disks are measured.</summary>
+    /// <summary>Starts reporting the node's replicas and disks.</summary>
     internal void Register(StorageNode node) => _node = node;
 
     internal void Unregister() => _node = null;
@@ -85,7 +84,7 @@ public sealed class ServerMetrics
             : states(node).CountBy(state => state).Select(count =>
                 new Measurement<long>(count.Value, new KeyValuePair<string, object?>("state", count.Key)));
 
-    /// <summary>Clients' requests and those of replication have gates of their own.</summary>
+    /// <summary>Client and replication requests have separate gates.</summary>
     private IEnumerable<Measurement<long>> AtWork(Func<AdmissionGate, long> count) =>
         _node is not { } node
             ? []

@@ -8,12 +8,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// One storage node assembled: its disks, the stores of its replicas, and the answers to peers' requests. Follows the
-/// layout while it runs. Thread safe; owns disks and stores. A bad replica or disk answers an error, the rest serve.
+/// A storage node: owns its disks and stores, serves peers' requests, and follows layout changes at run time. Thread
+/// safe. A bad replica or disk returns errors while the others keep serving.
 /// </summary>
 public sealed class StorageNode : IPeerService, IAsyncDisposable
 {
-    /// <summary>Records of one page at most.</summary>
+    /// <summary>The most records in one page.</summary>
     public const int MaxPageRecords = 4096;
 
     private readonly NodeState _state;
@@ -49,28 +49,25 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
 
     public DataNodeId Id { get; }
 
-    /// <summary>Writes indexes. Somebody else drives it; it is among <see cref="Workers"/>.</summary>
+    /// <summary>Flushes indexes. The host drives it through <see cref="Workers"/>.</summary>
     public IndexFlushWorker IndexFlush { get; }
 
-    /// <summary>Compaction, scrub and hard delete. Somebody else drives them; they are among
-    /// <see cref="Workers"/>.</summary>
+    /// <summary>Compaction, scrub and hard delete. The host drives them through <see cref="Workers"/>.</summary>
     public NodeMaintenance Maintenance { get; }
 
-    /// <summary>Null when the node replicates with nobody.</summary>
+    /// <summary>Null if the node has no replication.</summary>
     public ReplicationEngine? Replication { get; }
 
     /// <summary>
-    /// All background work of this node, for somebody else to drive: one loop for each. The same list until the layout
-    /// changes it; whoever drives looks now and then, starts loops for what is new and ends those that are gone.
+    /// All background workers of this node; the host runs one loop for each. Only a layout change replaces the list.
+    /// The host checks it periodically, starts loops for new workers and stops those of removed ones.
     /// </summary>
     public IReadOnlyList<NodeWorker> Workers => _workers.All;
 
-    /// <summary>
-    /// One for each disk, so that one that hangs holds up no other. They are among <see cref="Workers"/>.
-    /// </summary>
+    /// <summary>One per disk, so that a hung disk blocks no other. Included in <see cref="Workers"/>.</summary>
     public IReadOnlyList<DiskWorker> DiskWorkers => _workers.Disks;
 
-    /// <summary>Moves replicas from state to state, a worker for each disk, among <see cref="Workers"/> too.</summary>
+    /// <summary>One per disk, advancing replica states. Included in <see cref="Workers"/>.</summary>
     public IReadOnlyList<ReplicaLifeCycleWorker> LifeCycle => _workers.LifeCycle;
 
     /// <summary>The layout that this node follows.</summary>
@@ -83,7 +80,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     public IReadOnlyList<ReplicaStatus> Replicas =>
         [.. _state.Hosted.Replicas.Values.Select(r => r.ToStatus(Replication?.GapsOf(r.Partition) ?? []))];
 
-    /// <summary>Whether the node is fit to be sent requests.</summary>
+    /// <summary>Whether the node is ready for requests.</summary>
     public NodeHealth Health
     {
         get
@@ -105,8 +102,8 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
 
     internal AdmissionGate ReplicationAdmission { get; }
 
-    /// <summary>Opens everything that the view puts on this node.</summary>
-    /// <param name="openDisk">From a mount path to its disk; the node disposes the disk if it can be disposed.</param>
+    /// <summary>Opens the disks and replicas that the view assigns to this node.</summary>
+    /// <param name="openDisk">Opens the disk at a mount path. The node disposes it if it is disposable.</param>
     public static async ValueTask<StorageNode> OpenAsync(
         StorageNodeSetup setup, Func<string, IDisk> openDisk, CancellationToken token)
     {
@@ -187,15 +184,13 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     public ValueTask ApplyAsync(ClusterView view, CancellationToken token) =>
         _layout.ApplyAsync(view, token);
 
-    /// <summary>
-    /// Compacts one partition now, or all; null while a round goes on that began before.
-    /// </summary>
+    /// <summary>Compacts one partition or all now. Returns null if a round is already running.</summary>
     public ValueTask<CompactionRound?> TryCompactAsync(PartitionId? partition, CancellationToken token) =>
         partition is { } one ? Maintenance.TryCompactAsync(one, token) : Maintenance.TryCompactAsync(token);
 
     /// <summary>
-    /// Lets nothing more in, writes down how far was pulled from peers, closes every store, then the disks. Whoever
-    /// drives <see cref="Workers"/> ends that before.
+    /// Refuses new requests, persists the replication tokens, and closes the stores and then the disks. Stop the loops
+    /// of <see cref="Workers"/> first.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -3,46 +3,44 @@ using Ambry.Protocol;
 
 namespace Ambry.Server;
 
-/// <summary>How a node stores, and how much it takes on at once.</summary>
+/// <summary>A node's storage settings and admission limits.</summary>
 public sealed class StorageNodeOptions
 {
     public DurabilityMode DurabilityMode { get; set; } = DurabilityMode.Group;
 
     /// <summary>
-    /// How often <see cref="DurabilityMode.Interval"/> syncs. Shorter than the mapping's 5 seconds: the bytes should
-    /// reach the disk before the name that points at them.
+    /// How often <see cref="DurabilityMode.Interval"/> syncs. Shorter than the metadata store's 5 seconds, because a
+    /// blob should reach the disk before the key that refers to it.
     /// </summary>
     public TimeSpan LogFlushInterval { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Log segment of a large replica; a small one is cut into sixteen.</summary>
+    /// <summary>The log segment size of a large replica. A small replica has sixteen segments.</summary>
     public long SegmentBytesMax { get; set; } = 1L << 30;
 
     /// <summary>
-    /// Requests at work at once; the next answers Busy. About what two cores finish in a tenth of a second.
+    /// The limit on requests in flight; further ones get Busy. Two cores finish about this many in 0.1 s.
     /// </summary>
     public int RequestsInFlightMax { get; set; } = 2048;
 
-    /// <summary>Content of those requests, until the answer's memory is given back.</summary>
+    /// <summary>The limit on their content bytes, counted until the response's memory is released.</summary>
     public long BytesInFlightMax { get; set; } = 512L * 1024 * 1024;
 
-    /// <summary>
-    /// Requests of replication at work at once, beside those of clients: peers that catch up starve nobody.
-    /// </summary>
+    /// <summary>A separate limit for replication requests, so that peers that catch up cannot starve clients.</summary>
     public int ReplicationRequestsInFlightMax { get; set; } = 64;
 
     /// <summary>Sixteen full fetches.</summary>
     public long ReplicationBytesInFlightMax { get; set; } = 16L * PeerLimits.MaxFetchBytes;
 
     /// <summary>
-    /// Whether every replica takes the space of its whole capacity when it is opened, so that it never fails for want
-    /// of it. Not where capacities exceed the disk.
+    /// Whether each replica reserves its whole capacity at opening, so that it never runs out of disk space. Unsuitable
+    /// if the capacities exceed the disk.
     /// </summary>
     public bool ReserveSpace { get; set; }
 
     /// <summary>Compaction, scrub and hard delete.</summary>
     public MaintenanceOptions Maintenance { get; set; } = new();
 
-    /// <summary>How disks are watched and stores brought back.</summary>
+    /// <summary>Settings for monitoring disks and reopening stores.</summary>
     public DiskHealthOptions Disks { get; set; } = new();
 
     /// <summary>Smaller only in tests, where blobs are small: the largest record has to fit.</summary>

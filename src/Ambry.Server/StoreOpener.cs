@@ -9,9 +9,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Server;
 
 /// <summary>
-/// Opens the replicas that a layout puts on a node: the disks side by side, a few stores of each at once. What does not
-/// open is logged and answers an error; the others serve. Opens anew what failed. Thread safe; whoever opens something
-/// on a disk holds it.
+/// Opens the replicas that a layout assigns to a node, and reopens failed ones. Disks open in parallel, each a few
+/// stores at a time. A replica that fails to open is logged and returns errors; the others serve. Thread safe; opening
+/// requires the disk lock.
 /// </summary>
 internal sealed class StoreOpener(
     StorageNodeSetup setup, Func<string, IDisk> openDisk, ReplicationEngine? replication)
@@ -33,19 +33,17 @@ internal sealed class StoreOpener(
 
     public DataNodeId Node => setup.Node;
 
-    /// <summary>The layout that counts now.</summary>
+    /// <summary>The current layout.</summary>
     public ClusterView View
     {
         get => _placement.View;
         set => _placement = Placement.Of(value, setup.Node);
     }
 
-    /// <summary>
-    /// Whether the layout makes the replica here to take over from another one, which has all the data.
-    /// </summary>
+    /// <summary>Whether the local replica is the target of a move, whose source has all the data.</summary>
     public bool IsMovedHere(PartitionId partition) => replication is not null && _placement.Moved.Contains(partition);
 
-    /// <summary>Where a replica lies on its disk.</summary>
+    /// <summary>A replica's folder on its disk.</summary>
     public static string FolderOf(PartitionId partition) => $"{PartitionsFolder}/{partition}";
 
     public HostedDisk Host(string mountPath) => new(mountPath, new DiskHealth(mountPath, _options.Disks, _logger));
@@ -56,7 +54,7 @@ internal sealed class StoreOpener(
             HasPeers = HasPeers(place.Partition),
         };
 
-    /// <summary>Tells a replica that stays what the layout says of it now; true when it begins to leave.</summary>
+    /// <summary>Applies the current layout to a remaining replica. Returns true if it begins to leave.</summary>
     public bool Place(HostedReplica replica, Replica place)
     {
         bool hasPeers = HasPeers(place.Partition);
@@ -74,7 +72,7 @@ internal sealed class StoreOpener(
         }
         catch
         {
-            // Cancelled: what did open holds locks.
+            // After cancellation, the stores already opened still hold locks.
             foreach (HostedDisk disk in disks)
             {
                 await disk.CloseAsync(_logger);
@@ -84,7 +82,7 @@ internal sealed class StoreOpener(
         }
     }
 
-    /// <summary>Opens a disk that is not open yet, and its stores; what fails is known to its health.</summary>
+    /// <summary>Opens a closed disk and its stores. Failures are recorded in the disk's health.</summary>
     public async Task OpenDiskAsync(HostedDisk disk, CancellationToken token)
     {
         if (!await TryOpenDiskAsync(disk, token))
@@ -99,7 +97,7 @@ internal sealed class StoreOpener(
         await Task.WhenAll(disk.Replicas.Select(r => OpenInTurnAsync(disk, r, places, token)));
     }
 
-    /// <summary>Opens one store on an open disk; false when it did not, which is logged.</summary>
+    /// <summary>Opens one store on an open disk and returns the outcome. A failure is logged.</summary>
     public async ValueTask<StoreOpening> OpenStoreAsync(
         HostedDisk disk, HostedReplica replica, CancellationToken token)
     {
@@ -127,7 +125,7 @@ internal sealed class StoreOpener(
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            // Whatever is wrong with one replica must not stop the node.
+            // No fault of a single replica may stop the node.
             replica.OnNotOpened($"did not open: {e.Message}");
             Log.ReplicaNotOpened(_logger, place.Partition, place.MountPath, e);
             return e is IOException ? StoreOpening.TryAgain : StoreOpening.Hopeless;
@@ -135,8 +133,8 @@ internal sealed class StoreOpener(
     }
 
     /// <summary>
-    /// Remembers that the replica has its place without a move: should the layout show one later, it is another place,
-    /// and what lies here is of an earlier one. To be called with the disk held.
+    /// Records that the replica is not the target of a move. A later move to this node is then a new placement, and the
+    /// existing data is stale. The caller holds the disk lock.
     /// </summary>
     public async ValueTask SettleAsync(HostedReplica replica, CancellationToken token)
     {
@@ -155,14 +153,14 @@ internal sealed class StoreOpener(
         }
         catch (IOException e)
         {
-            // The disk is full, or its health knows of it. The next opening tries it again.
+            // The disk is full, or its health has recorded the fault. The next opening retries.
             Log.MaintenanceFailed(_logger, replica.Partition, e);
         }
     }
 
     /// <summary>
-    /// Deletes what is of an earlier place: its peers may have deleted since, and forgotten, what was alive then. The
-    /// folder itself says so, so that it makes no difference when the process stopped or was away.
+    /// Deletes the data of an earlier placement, which may hold blobs that peers have since deleted and purged. A
+    /// marker in the folder identifies it, regardless of when the process was down.
     /// </summary>
     private async ValueTask DiscardAsync(IDisk disk, HostedReplica replica, CancellationToken token)
     {
@@ -246,7 +244,7 @@ internal sealed class StoreOpener(
         }
     }
 
-    /// <summary>Tells of folders that are no replica's, and finishes off what was being deleted.</summary>
+    /// <summary>Logs folders that belong to no replica, and finishes interrupted deletions.</summary>
     private async ValueTask ReportFoldersAsync(HostedDisk disk, CancellationToken token)
     {
         HashSet<string> expected = [.. disk.Replicas.Select(r => r.Partition.ToString())];
@@ -290,14 +288,14 @@ internal sealed class StoreOpener(
         replica.CapacityBytes / SegmentsPerReplica, _options.SegmentBytesMin, _options.SegmentBytesMax);
 
     /// <summary>
-    /// A full disk has room for a segment of each store, where its deletes go, and for a compaction's target, with one
-    /// more for what that writes beside it.
+    /// A full disk keeps space for one segment per store for deletes, one for a compaction target, and one for
+    /// compaction's other files.
     /// </summary>
     private long HeadroomOf(Replica replica) =>
         (View.ReplicasOf(setup.Node).Count(r => r.MountPath == replica.MountPath) + 2) * SegmentBytesOf(replica);
 
     /// <summary>
-    /// Up to where tombstones have reached all others, as the layout is now: a replica that joins has passed nothing.
+    /// The LSN up to which tombstones have reached all peers in the current layout. A new replica has passed none.
     /// </summary>
     private long FloorOf(PartitionId partition) => _options.Maintenance.FloorOf(
         partition,
@@ -322,8 +320,8 @@ internal sealed class StoreOpener(
     };
 }
 
-/// <summary>A layout with what it says of moves to one node. Immutable.</summary>
-/// <param name="Moved">Partitions whose replica there takes over from another one.</param>
+/// <summary>A layout and its moves to one node. Immutable.</summary>
+/// <param name="Moved">Partitions whose replica on that node is the target of a move.</param>
 internal sealed record Placement(ClusterView View, FrozenSet<PartitionId> Moved)
 {
     public static Placement Of(ClusterView view, DataNodeId node) => new(
@@ -340,9 +338,9 @@ internal enum StoreOpening
 {
     Opened,
 
-    /// <summary>The disk failed, or somebody else has the folder: later it may work.</summary>
+    /// <summary>The disk failed or the folder is locked. A retry may succeed.</summary>
     TryAgain,
 
-    /// <summary>What is there is not the replica's: an operator has to look.</summary>
+    /// <summary>The folder's content is not this replica's. An operator must intervene.</summary>
     Hopeless,
 }

@@ -1,8 +1,7 @@
 namespace Ambry.Server;
 
 /// <summary>
-/// Whose turn it is among the stores of a disk, when each takes passes that begin an interval apart at least. Not
-/// thread safe.
+/// Rotates passes among a disk's stores. A store's passes start at least an interval apart. Not thread safe.
 /// </summary>
 internal sealed class StoreRotation(HostedDisk disk, TimeSpan interval, TimeProvider time)
 {
@@ -11,7 +10,7 @@ internal sealed class StoreRotation(HostedDisk disk, TimeSpan interval, TimeProv
     private int _next;
 
     /// <summary>
-    /// The replica in the middle of its pass, else the next one that is due, whose pass begins; null when none is.
+    /// The replica whose pass is running, or else the next due one, whose pass then starts. Null if none is due.
     /// </summary>
     public HostedReplica? Current
     {
