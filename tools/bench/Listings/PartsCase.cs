@@ -16,7 +16,7 @@ internal static class PartsCase
         await using var node = await context.StartAsync(token);
         using var bucket = new BucketClient(node.Target);
         int count = context.IsQuick ? 200 : 1000;
-        await Filling.PutAsync(node.Target, ListingsContext.Paths("plain", count), new byte[100], token);
+        await Filling.PutAsync(node.Target, [$"/{BucketClient.Name}/small"], new byte[100], token);
         await Filling.PutAsync(node.Target, [$"/{BucketClient.Name}/part"], new byte[5 << 20], token);
         await FillAsync(bucket, count, token);
 
@@ -53,8 +53,12 @@ internal static class PartsCase
         });
         await bucket.SendAsync(
             HttpMethod.Post, $"source?uploadId={upload}", new XElement("CompleteMultipartUpload", parts), token);
-        await Parallel.ForAsync(
-            0, count, options, async (i, stop) => await bucket.CopyAsync("source", $"large{i:D6}", stop));
+        await Parallel.ForAsync(0, count, options, async (i, stop) =>
+        {
+            // A copy also stores its owning key. Both kinds are copies, so that they differ in their parts alone.
+            await bucket.CopyAsync("source", $"large{i:D6}", stop);
+            await bucket.CopyAsync("small", $"plain{i:D6}", stop);
+        });
 
         // This fails unless a copy keeps the parts of its source.
         await bucket.SendAsync(HttpMethod.Head, $"large000000?partNumber={count}", null, token);
