@@ -10,7 +10,7 @@ namespace Ambry.Replication;
 internal sealed class PullSession(
     ReplicationServices services, PeerLink link, ReplicaBinding binding, PeerPull pull, ReplicaChanges changes)
 {
-    // A peer's response is never larger, so this only bounds the look-ups of one step.
+    // Bounds the look-ups of one step. A larger response takes several windows.
     private const int WindowEntriesMax = 1024;
 
     private static readonly TimeSpan LeaderPoll = TimeSpan.FromSeconds(1);

@@ -217,7 +217,7 @@ public sealed class DiskWorker
         return pause;
     }
 
-    /// <summary>A delay that grows with each attempt and resets after an equally long time without one.</summary>
+    /// <summary>A delay that doubles with each attempt. It resets once it has been over for the maximum delay.</summary>
     private sealed class ReopenPause(TimeSpan min, TimeSpan max, TimeProvider time)
     {
         private long _triedAt;
