@@ -1,15 +1,15 @@
 namespace Ambry.ClusterMap;
 
 /// <summary>
-/// Everything that is written down about a cluster: hardware and partitions. Immutable. What <see cref="Parse"/>
-/// returns without faults keeps every rule of <see cref="ClusterLayoutRules"/>.
+/// The persisted description of a cluster: hardware and partitions. Immutable. A layout that <see cref="Parse"/>
+/// returns without faults satisfies all <see cref="ClusterLayoutRules"/>.
 /// </summary>
 public sealed record ClusterLayout(HardwareLayout HardwareLayout, PartitionLayout PartitionLayout)
 {
     /// <summary>The version of the JSON shape that this code writes and the newest it reads.</summary>
     public const int FormatVersion = 1;
 
-    /// <summary>Which of two layouts of a cluster is newer: every change raises the version of one half.</summary>
+    /// <summary>Orders the layouts of a cluster. Every change raises the hardware or the partition version.</summary>
     public long Version => HardwareLayout.Version + PartitionLayout.Version;
 
     /// <summary>Reads the JSON form; lists every fault it can find, not only the first.</summary>
@@ -20,5 +20,5 @@ public sealed record ClusterLayout(HardwareLayout HardwareLayout, PartitionLayou
 }
 
 /// <param name="Layout">Null when there are faults.</param>
-/// <param name="Faults">Each with the place it is at; empty when the layout is good.</param>
+/// <param name="Faults">Each fault with its location; empty for a valid layout.</param>
 public sealed record ClusterLayoutResult(ClusterLayout? Layout, IReadOnlyList<string> Faults);

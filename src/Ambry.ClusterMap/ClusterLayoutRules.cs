@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.ClusterMap;
 
-/// <summary>What has to hold between the entries of a layout, and how large each may be. Pure.</summary>
+/// <summary>Validates the consistency and size limits of a layout's entries. Pure.</summary>
 public static class ClusterLayoutRules
 {
     public const int MaxDatacenters = 256;
@@ -14,13 +14,13 @@ public static class ClusterLayoutRules
     /// <summary>16 MiB: a few chunks; smaller ones seal themselves at the first write.</summary>
     public const long MinReplicaBytes = 16L * 1024 * 1024;
 
-    /// <summary>10 TiB, the original's limit.</summary>
+    /// <summary>10 TiB, the limit of LinkedIn's Ambry.</summary>
     public const long MaxReplicaBytes = 10L * 1024 * 1024 * 1024 * 1024;
 
     /// <summary>64 TiB: twice the largest disk that is sold.</summary>
     public const long MaxDiskBytes = 64L * 1024 * 1024 * 1024 * 1024;
 
-    /// <summary>Every rule the layout breaks, each with its place.</summary>
+    /// <summary>Returns every rule violation with its location.</summary>
     public static IReadOnlyList<string> Check(ClusterLayout layout)
     {
         var faults = new LayoutFaults();
@@ -28,7 +28,7 @@ public static class ClusterLayoutRules
         return faults.ToList();
     }
 
-    /// <summary>What is allowed and most likely not meant, each with its place.</summary>
+    /// <summary>Returns valid but probably unintended settings, each with its location.</summary>
     public static IReadOnlyList<string> Warnings(ClusterLayout layout) => ClusterLayoutWarnings.Find(layout);
 
     internal static void Check(ClusterLayout layout, LayoutFaults faults)

@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.ClusterMap;
 
-/// <summary>What a layout may say but should not. Pure.</summary>
+/// <summary>Finds valid but inadvisable settings in a layout. Pure.</summary>
 internal static class ClusterLayoutWarnings
 {
     private const int MaxKept = 20;
@@ -25,7 +25,7 @@ internal static class ClusterLayoutWarnings
         return all.Count <= MaxKept ? all : [.. all.Take(MaxKept), $"and {all.Count - MaxKept} more"];
     }
 
-    /// <summary>A replica that is being replaced does not count: it goes.</summary>
+    /// <summary>Ignores a replica that is being replaced, since it will be removed.</summary>
     private static void FindSharedRacks(DatacenterLayout datacenter, PartitionLayout partitions, List<string> all)
     {
         var racks = datacenter.DataNodes.DistinctBy(n => (n.Hostname, n.Port)).ToDictionary(

@@ -4,12 +4,12 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap;
 
 /// <summary>
-/// The cluster as seen from one data centre: partitions, their replicas, who may be written to. Immutable, so thread
-/// safe; a changed layout is another view.
+/// The cluster as seen from one data centre: partitions, their replicas, and which are writable. Immutable and so
+/// thread safe; a changed layout gets a new view.
 /// </summary>
 public sealed class ClusterView
 {
-    /// <summary>The router's quorum of a put.</summary>
+    /// <summary>The router's write quorum.</summary>
     private const int DurableReplicas = 2;
 
     private readonly FrozenDictionary<PartitionId, Partition> _partitions;
@@ -46,8 +46,7 @@ public sealed class ClusterView
     public IReadOnlyList<Partition> Partitions { get; }
 
     /// <summary>
-    /// Partitions that take new blobs, with as many local replicas that may be written to as make a write durable: two,
-    /// or the only one.
+    /// Partitions that accept new blobs and have a quorum of writable local replicas: two, or the only one.
     /// </summary>
     public IReadOnlyList<Partition> WritablePartitions { get; }
 
@@ -58,7 +57,7 @@ public sealed class ClusterView
     public IReadOnlyList<Replica> ReplicasOf(DataNodeId node) => _replicasByNode.GetValueOrDefault(node) ?? [];
 
     /// <summary>
-    /// The replica that speaks for a data centre; null when the partition is not there or none is up.
+    /// A partition's leader in a data centre; null if the partition is not there or no replica is up.
     /// </summary>
     public Replica? FindLeader(PartitionId id, DataCenterId dataCenter, Func<Replica, bool> isUp) =>
         FindPartition(id) is { } partition ? LeaderRule.LeaderOf(partition.Replicas, dataCenter, isUp) : null;

@@ -4,9 +4,9 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap;
 
 /// <summary>
-/// Learns from traffic alone which nodes, disks and replicas are down: so many failures in a row take a resource down
-/// for a back-off; after it one probe is let through, whose success clears it and whose failure takes it down again for
-/// twice as long. Thread safe; holds one small state for each resource that failed and was not seen well since.
+/// Passively detects failed nodes, disks and replicas from request results. Enough consecutive failures mark a resource
+/// down for a back-off. One probe then passes: success clears the state, and failure doubles the back-off. Thread safe;
+/// keeps a small state for each resource that has failed since its last success.
 /// </summary>
 public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider time)
 {
@@ -14,14 +14,14 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
     private int _changes;
 
     /// <summary>
-    /// Another number whenever a resource went down, came back, or gave its probe away: what
-    /// <see cref="Look(Replica)"/> answers changes then, or when a back-off ends.
+    /// Changes whenever a resource goes down, recovers, or hands out its probe. The result of
+    /// <see cref="Look(Replica)"/> changes only then or when a back-off ends.
     /// </summary>
     public int Changes => Volatile.Read(ref _changes);
 
     /// <summary>
-    /// What to think of a replica now. <see cref="ReplicaHealth.Probe"/> is answered to one caller a back-off: who gets
-    /// it should send a request and report what came of it.
+    /// Returns a replica's health. One caller per back-off gets <see cref="ReplicaHealth.Probe"/> and should send a
+    /// request and report its result.
     /// </summary>
     public ReplicaHealth Check(Replica replica)
     {
@@ -35,14 +35,14 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
         return health == ReplicaHealth.Probe && !TryTakeProbe(replica, now) ? ReplicaHealth.Down : health;
     }
 
-    /// <summary>The same without taking the probe.</summary>
+    /// <summary>Returns a replica's health without taking the probe.</summary>
     public ReplicaHealth Look(Replica replica) =>
         _states.IsEmpty ? ReplicaHealth.Up : Look(replica, time.GetTimestamp());
 
-    /// <summary>Whether nothing speaks against a replica, without taking the probe.</summary>
+    /// <summary>Whether a replica is up. Does not take the probe.</summary>
     public bool IsUp(Replica replica) => Look(replica) == ReplicaHealth.Up;
 
-    /// <summary>Learns from what a replica answered.</summary>
+    /// <summary>Records the result of a request to a replica.</summary>
     public void Report(Replica replica, PeerError error)
     {
         switch (error)
@@ -66,10 +66,10 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
                 Clear(Resource.ReplicaOf(replica));
                 break;
             case PeerError.Busy:
-                // Said by the node, or by this process, whose queue for the node was too long: no news of either.
+                // May come from the node or from this process's full queue, so it proves neither health nor failure.
                 break;
             default:
-                // Refused, or damaged: the node lives, of disk and replica it says nothing.
+                // A refusal or corruption shows that the node is alive, but not the state of the disk or replica.
                 Clear(Resource.NodeOf(replica));
                 break;
         }
@@ -132,7 +132,7 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
         public static Resource ReplicaOf(Replica replica) => new(replica.Node, null, replica.Partition);
     }
 
-    /// <summary>Failures in a row of one resource; guarded by its own lock.</summary>
+    /// <summary>The consecutive failures of one resource; guarded by its own lock.</summary>
     private sealed class ResourceState
     {
         private readonly Lock _gate = new();
@@ -150,7 +150,7 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
             }
         }
 
-        /// <summary>False when somebody else took the probe between the look and now.</summary>
+        /// <summary>Returns false if another caller has taken the probe meanwhile.</summary>
         public bool TryTakeProbe(long now, long until)
         {
             lock (_gate)
@@ -166,7 +166,7 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
             }
         }
 
-        /// <summary>True when it went down, or stays down for longer.</summary>
+        /// <summary>Returns true if the resource went down or its back-off was extended.</summary>
         public bool Fail(int threshold, long now, long first, long max)
         {
             lock (_gate)
@@ -178,8 +178,8 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
                     return false;
                 }
 
-                // A hundred requests that were sent before it was known to be down and time out one after another are
-                // one failure, not a hundred: only the probe doubles the wait.
+                // Requests sent before the resource was marked down count as one failure, even if they time out one
+                // after another. Only the probe doubles the back-off.
                 if (_down && now < _downUntil && !_probing)
                 {
                     return false;
@@ -195,13 +195,13 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
     }
 }
 
-/// <summary>What a detector thinks of a replica; ordered from good to bad.</summary>
+/// <summary>A replica's health according to the detector, ordered from good to bad.</summary>
 public enum ReplicaHealth
 {
-    /// <summary>Nothing speaks against it.</summary>
+    /// <summary>Not marked down.</summary>
     Up,
 
-    /// <summary>Was down, its back-off is over: this caller may try it.</summary>
+    /// <summary>The back-off has ended, and this caller may send a probe.</summary>
     Probe,
 
     /// <summary>Failed lately, and its back-off is not over.</summary>

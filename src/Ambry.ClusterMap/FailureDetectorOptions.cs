@@ -1,8 +1,8 @@
 namespace Ambry.ClusterMap;
 
 /// <summary>
-/// When a resource counts as down, and for how long. The counts are the original's. Its back-offs of 5 and 10 minutes
-/// are not: a node that was restarted or wiped must carry its share again within seconds.
+/// Failure thresholds and back-offs. The thresholds are those of LinkedIn's Ambry. Its back-offs of 5 and 10 minutes
+/// are not used, because a restarted or wiped node must take traffic again within seconds.
 /// </summary>
 public sealed class FailureDetectorOptions
 {
@@ -22,7 +22,7 @@ public sealed class FailureDetectorOptions
     public TimeSpan BackoffMax { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// How long the one probe may stay unanswered before another is let through: more than a peer client waits.
+    /// How long a probe may stay unanswered before another is allowed. Longer than a peer client's timeout.
     /// </summary>
     public TimeSpan ProbeTimeout { get; set; } = TimeSpan.FromSeconds(5);
 

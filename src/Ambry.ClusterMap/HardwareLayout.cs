@@ -1,6 +1,6 @@
 namespace Ambry.ClusterMap;
 
-/// <summary>The machines of a cluster, in the original's words. Immutable.</summary>
+/// <summary>The machines of a cluster, in the terms of LinkedIn's Ambry. Immutable.</summary>
 public sealed record HardwareLayout(string ClusterName, long Version, IReadOnlyList<DatacenterLayout> Datacenters);
 
 /// <param name="Id">Part of every blob id written there, so it never changes.</param>
@@ -10,13 +10,13 @@ public sealed record DatacenterLayout(string Name, byte Id, IReadOnlyList<DataNo
 public sealed record DataNodeLayout(
     string Hostname, int Port, string RackId, HardwareState HardwareState, IReadOnlyList<DiskLayout> Disks)
 {
-    /// <summary>Where the node's admin listener is, at the same host; 0 when it is not written down.</summary>
+    /// <summary>The port of the node's admin listener on the same host; 0 if unspecified.</summary>
     public int AdminPort { get; init; }
 }
 
 public sealed record DiskLayout(string MountPath, long CapacityInBytes, HardwareState HardwareState);
 
-/// <summary>What the operator says of a node or disk; overrides what its traffic says.</summary>
+/// <summary>The state that the operator set for a node or disk. It overrides failure detection.</summary>
 public enum HardwareState
 {
     Available,

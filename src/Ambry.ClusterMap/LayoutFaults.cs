@@ -3,9 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.ClusterMap;
 
-/// <summary>
-/// Collects what is wrong with a layout; keeps the first hundred and counts the rest. Not thread safe.
-/// </summary>
+/// <summary>Collects a layout's faults; keeps the first hundred and counts the rest. Not thread safe.</summary>
 /// <param name="file">Supplies line numbers; null for a layout that was built in memory.</param>
 internal sealed class LayoutFaults(JsonFile? file = null)
 {

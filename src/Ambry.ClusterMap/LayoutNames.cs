@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Ambry.ClusterMap;
 
-/// <summary>The upper-case words of the layout files for the members of an enum: ReadWrite is READ_WRITE.</summary>
+/// <summary>The upper-case names of enum members in layout files: ReadWrite is READ_WRITE.</summary>
 internal static class LayoutNames<T>
     where T : struct, Enum
 {

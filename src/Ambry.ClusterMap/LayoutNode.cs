@@ -5,15 +5,15 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap;
 
 /// <summary>
-/// One JSON object of a layout with its place. Each getter answers a harmless default and notes a fault when the member
-/// is missing or wrong, so that one pass finds everything.
+/// One JSON object of a layout and its path. For a missing or invalid member, each getter records a fault and returns a
+/// harmless default, so that one pass finds all faults.
 /// </summary>
 internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaults faults)
 {
     private const int MaxTextLength = 1024;
 
     /// <summary>
-    /// Notes every member that is not known and every one given twice: a misspelt word must not pass as a default.
+    /// Reports unknown and duplicate members, so that a misspelt key does not silently select a default.
     /// </summary>
     public LayoutNode Expect(params ReadOnlySpan<string> known)
     {

@@ -3,16 +3,15 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap;
 
 /// <summary>
-/// Which replica of a partition speaks for its data centre towards the others. Nobody elects it: whoever has the same
-/// map and the same opinion of who is up names the same one, and two who differ for a while only fetch twice. Pure.
+/// Chooses the replica that leads a partition's replication with other data centres. There is no election: nodes with
+/// the same map and liveness view choose the same replica, and a temporary disagreement only causes duplicate fetches.
+/// Pure.
 /// </summary>
 public static class LeaderRule
 {
-    /// <summary>
-    /// The first by host (ordinal) and port of those that serve everything and are up; null when there is none.
-    /// </summary>
-    /// <param name="replicas">Of one partition.</param>
-    /// <param name="isUp">Of a replica of that data centre: whether it answers, as far as the caller knows.</param>
+    /// <summary>Returns the first fully serving, live replica by host (ordinal) and port, or null.</summary>
+    /// <param name="replicas">The replicas of one partition.</param>
+    /// <param name="isUp">Whether the caller considers a replica of that data centre alive.</param>
     public static Replica? LeaderOf(
         IEnumerable<Replica> replicas, DataCenterId dataCenter, Func<Replica, bool> isUp)
     {

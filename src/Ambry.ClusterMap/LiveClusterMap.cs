@@ -1,8 +1,8 @@
 namespace Ambry.ClusterMap;
 
 /// <summary>
-/// The newest cluster view that this process knows. Readers take <see cref="Current"/> once an operation and keep it to
-/// its end. Thread safe: a version only ever rises.
+/// This process's newest cluster view. An operation reads <see cref="Current"/> once and uses that view throughout.
+/// Thread safe; the version only increases.
 /// </summary>
 public sealed class LiveClusterMap(ClusterView first)
 {
@@ -11,9 +11,7 @@ public sealed class LiveClusterMap(ClusterView first)
 
     public ClusterView Current => _current;
 
-    /// <summary>
-    /// Takes a view over; false when it is not newer than the one that is known.
-    /// </summary>
+    /// <summary>Installs a view. Returns false if it is not newer than the current one.</summary>
     public bool TryAdvance(ClusterView next)
     {
         lock (_gate)

@@ -12,8 +12,7 @@ public sealed record Partition(
     IReadOnlyList<Replica> LocalReplicas);
 
 /// <summary>One replica: a partition on a disk of a node. Immutable.</summary>
-/// <param name="State">Offline when the operator took its node or disk away, whatever the partition layout
-/// says.</param>
+/// <param name="State">Offline if the operator disabled its node or disk, regardless of the partition layout.</param>
 public sealed record Replica(
     PartitionId Partition,
     DataNodeId Node,

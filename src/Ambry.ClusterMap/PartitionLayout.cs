@@ -2,10 +2,10 @@ using Ambry.Protocol;
 
 namespace Ambry.ClusterMap;
 
-/// <summary>Which replica lies where, in the original's words. Immutable.</summary>
+/// <summary>The placement of replicas, in the terms of LinkedIn's Ambry. Immutable.</summary>
 public sealed record PartitionLayout(string ClusterName, long Version, IReadOnlyList<PartitionEntry> Partitions);
 
-/// <param name="PartitionClass">What tenants are placed by.</param>
+/// <param name="PartitionClass">The class by which tenants are placed.</param>
 public sealed record PartitionEntry(
     uint Id,
     string PartitionClass,
@@ -13,14 +13,12 @@ public sealed record PartitionEntry(
     long ReplicaCapacityInBytes,
     IReadOnlyList<ReplicaEntry> Replicas);
 
-/// <param name="ReplicaState">The operator's wish: STANDBY to serve, INACTIVE to leave, OFFLINE to be out of
+/// <param name="ReplicaState">The requested state: STANDBY to serve, INACTIVE to leave, OFFLINE to be out of
 /// service.</param>
 public sealed record ReplicaEntry(
     string Hostname, int Port, string MountPath, ReplicaState ReplicaState = ReplicaState.Standby)
 {
-    /// <summary>
-    /// The node whose replica this one takes over from while it is moved; null when it is not, as almost always.
-    /// </summary>
+    /// <summary>During a move, the node whose replica this one replaces; otherwise null.</summary>
     public DataNodeId? Replaces { get; init; }
 }
 

@@ -1,6 +1,6 @@
 namespace Ambry.ClusterMap;
 
-/// <summary>The table of what a replica may do in each state. Pure.</summary>
+/// <summary>The operations that a replica serves in each state. Pure.</summary>
 public static class ReplicaEligibility
 {
     /// <summary>Whether a replica in this state serves the operation.</summary>
@@ -13,13 +13,12 @@ public static class ReplicaEligibility
     };
 
     /// <summary>
-    /// Whether a reader may still try it when nothing better answered: the view that calls a replica offline may be
-    /// stale.
+    /// Whether a reader may try the replica as a last resort, since a view that shows it offline may be stale.
     /// </summary>
     public static bool AllowsLastResortGet(ReplicaState state) => state is ReplicaState.Offline;
 
     /// <summary>
-    /// Whether "I do not have it" is evidence. A replica that is not level may lack what others hold.
+    /// Whether the replica may vote "not found". One that is not in sync may lack blobs that others hold.
     /// </summary>
     public static bool MayVoteNotFound(ReplicaState state) => state is ReplicaState.Leader or ReplicaState.Standby;
 }

@@ -1,6 +1,6 @@
 namespace Ambry.ClusterMap;
 
-/// <summary>What a replica may be asked for.</summary>
+/// <summary>The kinds of requests to a replica.</summary>
 public enum ReplicaOperation
 {
     Put,

@@ -1,20 +1,22 @@
 namespace Ambry.ClusterMap;
 
-/// <summary>Where a replica stands in its life; <see cref="ReplicaEligibility"/> says what each state may do.</summary>
+/// <summary>
+/// A replica's lifecycle state. <see cref="ReplicaEligibility"/> defines the operations allowed in each.
+/// </summary>
 public enum ReplicaState
 {
-    /// <summary>The node is up or down, the replica does not take part.</summary>
+    /// <summary>Out of service, whether or not its node is up.</summary>
     Offline,
 
-    /// <summary>New here, still pulling what its peers have.</summary>
+    /// <summary>New, and still catching up with its peers.</summary>
     Bootstrap,
 
     Standby,
 
-    /// <summary>At most one a partition and data centre; not needed for correctness.</summary>
+    /// <summary>At most one per partition and data centre; not needed for correctness.</summary>
     Leader,
 
-    /// <summary>Leaving: reads only, until its peers have what it has.</summary>
+    /// <summary>Leaving: read-only until its peers have all its data.</summary>
     Inactive,
 
     Dropped,

@@ -3,7 +3,7 @@ using System.Text.Unicode;
 
 namespace Ambry.ClusterMap;
 
-/// <summary>Text as people's editors save it. Pure.</summary>
+/// <summary>Decodes text files in the encodings that editors produce. Pure.</summary>
 public static class TextFile
 {
     /// <summary>Removes the byte order mark, and converts UTF-16 and UTF-32 to UTF-8.</summary>
@@ -29,7 +29,7 @@ public static class TextFile
         .Replace("\uFEFF", "", StringComparison.Ordinal)
         .ReplaceLineEndings("\n");
 
-    /// <summary>What is wrong with a text that is to be UTF-8, as the end of a sentence; null when it is.</summary>
+    /// <summary>Describes why a text is not valid UTF-8, as the end of a sentence; null if it is valid.</summary>
     public static string? FindFault(ReadOnlySpan<byte> text)
     {
         if (Utf8.IsValid(text))

@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
-/// Changes of a layout. Pure: each answers a new layout, good by every rule, whose changed half has its version raised
-/// by one, or every fault and no layout. Nothing here moves a replica; that is <see cref="ReplicaMoves"/>.
+/// Pure layout changes. Each returns either a valid layout, with the changed half's version raised by one, or all
+/// faults and no layout. <see cref="ReplicaMoves"/> moves replicas; this class never does.
 /// </summary>
 public static class ClusterPlanner
 {
@@ -22,8 +22,8 @@ public static class ClusterPlanner
         return faults.Count > 0 ? new ClusterLayoutResult(null, faults) : AddPartitions(layout, partitions);
     }
 
-    /// <summary>Adds a node; a data centre that is not there yet is made. No replica moves to it.</summary>
-    /// <param name="newDatacenterId">Of a data centre that is made; null for the lowest free one.</param>
+    /// <summary>Adds a node, and its data centre if that is new. No replica moves to it.</summary>
+    /// <param name="newDatacenterId">The id of a new data centre; null for the lowest free one.</param>
     public static ClusterLayoutResult AddNode(
         ClusterLayout layout, string datacenter, DataNodeLayout node, byte? newDatacenterId)
     {
@@ -43,7 +43,7 @@ public static class ClusterPlanner
     public static ClusterLayoutResult AddDisk(ClusterLayout layout, DataNodeId node, DiskLayout disk) =>
         WithNode(layout, node, n => n with { Disks = [.. n.Disks, disk] });
 
-    /// <summary>Takes a disk away that holds no replica any more.</summary>
+    /// <summary>Removes a disk that has no replicas.</summary>
     public static ClusterLayoutResult RemoveDisk(ClusterLayout layout, DataNodeId node, string mountPath)
     {
         if (FindNode(layout, node) is not { } known)
@@ -63,9 +63,7 @@ public static class ClusterPlanner
             : WithNode(layout, node, n => n with { Disks = [.. n.Disks.Where(d => d.MountPath != mountPath)] });
     }
 
-    /// <summary>
-    /// Takes partitions away, with all their replicas. Whether they hold blobs the layout does not know.
-    /// </summary>
+    /// <summary>Removes partitions and their replicas. The layout does not show whether they hold blobs.</summary>
     public static ClusterLayoutResult RemovePartitions(
         ClusterLayout layout, IReadOnlyCollection<PartitionId> partitions)
     {
@@ -76,9 +74,7 @@ public static class ClusterPlanner
             : WithPartitions(layout, [.. layout.PartitionLayout.Partitions.Where(p => !ids.Contains(p.Id))]);
     }
 
-    /// <summary>
-    /// Takes a node away that holds no replica any more, and its data centre when that is left empty.
-    /// </summary>
+    /// <summary>Removes a node that has no replicas, and its data centre if that becomes empty.</summary>
     public static ClusterLayoutResult RemoveNode(ClusterLayout layout, DataNodeId node)
     {
         if (FindNode(layout, node) is null)
@@ -94,7 +90,7 @@ public static class ClusterPlanner
                 .Where(d => d.DataNodes.Count > 0)]);
     }
 
-    /// <summary>What the operator says of a node, or with <paramref name="mountPath"/> of one disk of it.</summary>
+    /// <summary>Sets the state of a node, or of its disk at <paramref name="mountPath"/>.</summary>
     public static ClusterLayoutResult SetHardwareState(
         ClusterLayout layout, DataNodeId node, string? mountPath, HardwareState state)
     {
@@ -117,8 +113,8 @@ public static class ClusterPlanner
         WithPartitions(layout, partitions, p => p with { PartitionState = state });
 
     /// <summary>
-    /// Takes replicas of partitions that serve out of service (<see cref="ReplicaState.Offline"/>), or those that are
-    /// out of it back (<see cref="ReplicaState.Standby"/>): those on one node, or all. What leaves goes on leaving.
+    /// Takes serving replicas of partitions out of service (<see cref="ReplicaState.Offline"/>) or returns offline ones
+    /// (<see cref="ReplicaState.Standby"/>), on one node or all. Leaving replicas are unchanged.
     /// </summary>
     public static ClusterLayoutResult SetInService(
         ClusterLayout layout, IReadOnlyCollection<PartitionId> partitions, DataNodeId? node, bool isInService)
@@ -144,8 +140,8 @@ public static class ClusterPlanner
     }
 
     /// <summary>
-    /// Makes partitions with ids above those there are, each with its replicas in every data centre. Those there are
-    /// stay where they are.
+    /// Adds partitions with ids above the existing ones and replicas in every data centre. Existing partitions do not
+    /// move.
     /// </summary>
     public static ClusterLayoutResult AddPartitions(ClusterLayout layout, PartitionRequest request)
     {
@@ -211,7 +207,7 @@ public static class ClusterPlanner
         return faults.Count > 0 ? new ClusterLayoutResult(null, faults) : WithPartitions(layout, all);
     }
 
-    /// <summary>What most partitions have in a data centre; null when there are none.</summary>
+    /// <summary>The most common replica count per data centre; null without partitions.</summary>
     public static int? ReplicasPerDatacenter(ClusterLayout layout)
     {
         var datacenters = layout.HardwareLayout.Datacenters
@@ -227,7 +223,7 @@ public static class ClusterPlanner
     }
 
     /// <summary>
-    /// The partitions that a data centre can write to by the first layout and not by the second, each with why.
+    /// The partitions that a data centre can write to in the first layout but not in the second, with reasons.
     /// </summary>
     public static IReadOnlyList<string> WritesLost(ClusterLayout from, ClusterLayout to)
     {
@@ -363,12 +359,10 @@ public static class ClusterPlanner
                 ids.Contains(p.Id) ? change(p) : p)]);
     }
 
-    /// <summary>By what reads it: nothing is written that would not be read back.</summary>
+    /// <summary>Validates by a round trip through the parser, so that no unreadable layout is written.</summary>
     private static ClusterLayoutResult Checked(ClusterLayout layout) => ClusterLayout.Parse(layout.ToJson());
 
-    /// <summary>
-    /// Before partitions are placed: a fault of the hardware must not come back as one of each partition.
-    /// </summary>
+    /// <summary>Runs before placement, so that a hardware fault is not reported again for each partition.</summary>
     private static List<string> HardwareFaults(ClusterLayout layout)
     {
         const string NoPartitions = "layout.partitionLayout.partitions:";

@@ -3,14 +3,14 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
-/// Which replicas should live elsewhere. Pure and by rule alone; changes nothing. A place is chosen as for new
-/// replicas, and must have room while the old replica is still there.
+/// Plans replica moves. Pure and deterministic. A target is chosen as for a new replica and must have space while the
+/// old replica still exists.
 /// </summary>
 public static class MovePlanner
 {
     /// <summary>
-    /// A place elsewhere in its data centre for each replica of a node that does not have one yet. Faults when one
-    /// cannot be found, or when the node is itself taking over from another.
+    /// Finds a target in the same data centre for each replica of a node that has none yet. Fails if there is no
+    /// target, or if the node is itself the target of a move.
     /// </summary>
     public static MovePlan Decommission(ClusterLayout layout, DataNodeId node)
     {
@@ -40,9 +40,9 @@ public static class MovePlanner
     }
 
     /// <summary>
-    /// Few moves after which replicas lie as the rules would have them: first those that put two replicas of a
-    /// partition in one rack without need, then from the fullest disks to the emptiest, each only when it makes the
-    /// fuller of the two less full than it was. Partitions with a move in progress stay.
+    /// Plans few moves that satisfy the placement rules. It first separates replicas that needlessly share a rack. It
+    /// then moves replicas from the fullest disks to the emptiest, if that lowers the pair's maximum utilization.
+    /// Partitions with a move in progress are skipped.
     /// </summary>
     public static MovePlan Rebalance(ClusterLayout layout, int maxMoves)
     {

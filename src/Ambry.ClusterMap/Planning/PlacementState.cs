@@ -3,14 +3,11 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
-/// Where the room is, and who shares partitions with whom, while replicas are placed. By rule alone, without chance:
-/// the same layout and wish give the same places. Not thread safe.
-/// <para>
-/// A place is the best of all disks that are available, have room, and lie on a node without a replica of the
-/// partition. Best is, in this order: the rack with fewest replicas of the partition; then the rack, and in it the
-/// node, that is the emptiest for its size; the node that shares the fewest partitions with the others chosen, so that
-/// what a lost node held is spread over many; the emptiest disk of it; the first in the layout.
-/// </para>
+/// Tracks free space and the partitions that nodes share during replica placement. Deterministic: the same layout and
+/// request give the same placement. Not thread safe. <para>The candidates are available disks with enough space, on
+/// nodes without a replica of the partition. They rank in this order: the rack with the fewest replicas of the
+/// partition; the least utilized rack, then node; the node that shares the fewest partitions with those already chosen,
+/// so that a lost node's data is spread over many; its emptiest disk; the layout order.</para>
 /// </summary>
 internal sealed class PlacementState
 {
@@ -39,9 +36,9 @@ internal sealed class PlacementState
 
     public NodeSlot? FindNode(DataNodeId node) => _nodes.GetValueOrDefault(node);
 
-    /// <summary>Null when no disk may take it.</summary>
-    /// <param name="kept">The nodes of the data centre that hold the partition and go on doing so.</param>
-    /// <param name="barred">More nodes that must not take it.</param>
+    /// <summary>Returns null if no disk is eligible.</summary>
+    /// <param name="kept">The data centre's nodes that keep their replica of the partition.</param>
+    /// <param name="barred">Further nodes to exclude.</param>
     public DiskSlot? FindBest(
         string datacenter, long bytes, IReadOnlyCollection<NodeSlot> kept, IReadOnlyCollection<NodeSlot> barred)
     {
@@ -65,7 +62,7 @@ internal sealed class PlacementState
         return best;
     }
 
-    /// <summary>Takes the room and notes the new neighbours.</summary>
+    /// <summary>Allocates the space and records the new neighbours.</summary>
     public void Take(DiskSlot disk, long bytes, IEnumerable<NodeSlot> neighbours)
     {
         Hold(disk, bytes);
@@ -90,7 +87,7 @@ internal sealed class PlacementState
         {
             var id = new DataNodeId(node.Hostname, node.Port);
 
-            // A node of no known rack stands alone: it is at least a fault domain of its own.
+            // A node without a rack is its own fault domain.
             string name = node.RackId.Length > 0 ? $"rack {node.RackId}" : $"node {id}";
             if (!racks.TryGetValue(name, out RackSlot? rack))
             {
@@ -159,7 +156,7 @@ internal sealed class PlacementState
     private static (int First, int Second) Pair(NodeSlot one, NodeSlot other) =>
         one.Order < other.Order ? (one.Order, other.Order) : (other.Order, one.Order);
 
-    /// <summary>The lowest is the best place; the order of the members is that of the class summary.</summary>
+    /// <summary>The lowest rank wins. The members are in the order of the class summary.</summary>
     private readonly record struct Rank(
         int SameRack, double RackUsed, double NodeUsed, int Shared, double DiskUsed, int Order)
     {
@@ -175,7 +172,7 @@ internal sealed class PlacementState
     }
 }
 
-/// <summary>What fails together; a node without a rack has one of its own.</summary>
+/// <summary>A fault domain. A node without a rack has its own.</summary>
 internal sealed class RackSlot
 {
     public long CapacityBytes { get; set; }
@@ -193,7 +190,7 @@ internal sealed class NodeSlot(DataNodeId id, RackSlot rack, int order, string d
 
     public string Datacenter => datacenter;
 
-    /// <summary>Of the disks that are available.</summary>
+    /// <summary>The capacity of the available disks.</summary>
     public long CapacityBytes { get; set; }
 
     public long UsedBytes { get; set; }

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
-/// The making of a rebalance. How full a disk will be counts what leaves it; what room it has does not, because an old
-/// replica goes only when the new one is there. Not thread safe.
+/// Builds a rebalance plan. Departing replicas lower a disk's projected utilization but add no free space, because an
+/// old replica is removed only after the new one exists. Not thread safe.
 /// </summary>
 internal sealed class RebalancePlan
 {
@@ -33,7 +33,9 @@ internal sealed class RebalancePlan
 
     public List<ReplicaMove> Moves { get; } = [];
 
-    /// <summary>Two replicas of a partition in a rack, while another rack has none of it and has room.</summary>
+    /// <summary>
+    /// Separates two replicas of a partition in one rack, if another rack has space and no replica of it.
+    /// </summary>
     public void SplitRacks()
     {
         foreach (Held held in _held.Where(held => held.MayMove).ToList())
@@ -53,7 +55,7 @@ internal sealed class RebalancePlan
         }
     }
 
-    /// <summary>Each move makes the sum of the squares of the loads smaller, so it ends.</summary>
+    /// <summary>Terminates because each move reduces the sum of the squared loads.</summary>
     public void Level()
     {
         while (Moves.Count < _maxMoves && FindBestMove() is { } best)
@@ -62,7 +64,7 @@ internal sealed class RebalancePlan
         }
     }
 
-    /// <summary>Between the two disks that differ most and have a replica to give and to take.</summary>
+    /// <summary>Finds a move between the two disks that differ most and can transfer a replica.</summary>
     private (Held Held, DiskSlot To)? FindBestMove()
     {
         (Held, DiskSlot)? best = null;
@@ -99,8 +101,8 @@ internal sealed class RebalancePlan
     }
 
     /// <summary>
-    /// With the replica it stays less full than its disk is with it. In whole numbers: with rounded ones, equal disks
-    /// would swap replicas for nothing.
+    /// Whether the target, with the replica, is less full than the source is now. Uses integers, because rounding would
+    /// make equal disks swap replicas needlessly.
     /// </summary>
     private bool IsLessFull(DiskSlot to, Held held) =>
         (Int128)(_load[to] + held.Bytes) * held.Disk.CapacityBytes < (Int128)_load[held.Disk] * to.CapacityBytes;
@@ -115,7 +117,7 @@ internal sealed class RebalancePlan
         _load[to] += held.Bytes;
         _byDisk[from].Remove(held);
 
-        // One move a partition and plan: two at once would leave one old replica to copy from.
+        // One move per partition and plan: two at once would leave one old replica to copy from.
         held.Partition.HasMove = true;
     }
 

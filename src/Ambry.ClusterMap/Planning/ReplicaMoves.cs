@@ -2,24 +2,24 @@ using Ambry.Protocol;
 
 namespace Ambry.ClusterMap.Planning;
 
-/// <summary>One replica that is to live elsewhere.</summary>
+/// <summary>The move of one replica.</summary>
 /// <param name="Reason">For the operator; empty for a move that is read back from a layout.</param>
 public sealed record ReplicaMove(
     PartitionId Partition, DataNodeId From, string FromDisk, DataNodeId To, string ToDisk, string Reason);
 
 /// <param name="Moves">In the order they should be begun.</param>
-/// <param name="Faults">Why there are none.</param>
+/// <param name="Faults">The reasons why planning failed.</param>
 public sealed record MovePlan(IReadOnlyList<ReplicaMove> Moves, IReadOnlyList<string> Faults);
 
 /// <summary>
-/// Moving replicas without a moment in which a partition has fewer of them. Pure. A move stands in the layout itself,
-/// as a replica that <see cref="ReplicaEntry.Replaces"/> another, so that whoever reads the layout can finish it: the
-/// new one is added (<see cref="Begin"/>), and once it is level the old one leaves (<see cref="MarkLeaving"/>), and
-/// once that is drained it goes (<see cref="Finish"/>). Until it has gone, <see cref="Cancel"/> takes all back.
+/// Moves replicas without ever reducing a partition's replica count. Pure. The layout records a move as a replica that
+/// <see cref="ReplicaEntry.Replaces"/> another, so any reader of the layout can finish it. The new replica is added
+/// (<see cref="Begin"/>). Once it is in sync, the old one is marked as leaving (<see cref="MarkLeaving"/>) and, when
+/// drained, removed (<see cref="Finish"/>). Until then <see cref="Cancel"/> reverts the move.
 /// </summary>
 public static class ReplicaMoves
 {
-    /// <summary>What has been begun and not finished.</summary>
+    /// <summary>The unfinished moves.</summary>
     public static IReadOnlyList<ReplicaMove> InProgress(ClusterLayout layout) =>
         [.. layout.PartitionLayout.Partitions.SelectMany(p => p.Replicas
             .Where(to => to.Replaces is not null)

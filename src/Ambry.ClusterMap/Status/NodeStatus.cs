@@ -3,27 +3,26 @@ using System.Text.Json;
 namespace Ambry.ClusterMap.Status;
 
 /// <summary>
-/// What a data node says of itself at <c>GET /cluster/status</c> of its admin listener. Immutable. The JSON form has
-/// camel-case names and the layout's upper-case words for states; members that are not known are passed over, so that
-/// an older tool reads a newer node.
+/// A data node's response to <c>GET /cluster/status</c> on its admin listener. Immutable. The JSON has camel-case names
+/// and the layout's upper-case state names. Unknown members are ignored, so that an older tool can read a newer node.
 /// </summary>
 /// <param name="Node">Host and port that its peers reach it at.</param>
-/// <param name="MapVersion">Of the cluster map that it works by.</param>
+/// <param name="MapVersion">The version of the node's cluster map.</param>
 public sealed record NodeStatus(
     string Node, long MapVersion, IReadOnlyList<DiskStatus> Disks, IReadOnlyList<ReplicaStatus> Replicas)
 {
-    /// <summary>What the node wants an operator to know; null when all is well.</summary>
+    /// <summary>A fault for the operator's attention; null if the node is healthy.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>What an operator should see to although the node serves, each in a line.</summary>
+    /// <summary>Problems that need attention although the node serves, one per line.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, StatusJson.Indented);
 
-    /// <summary>The same without line ends.</summary>
+    /// <summary>The JSON form on a single line.</summary>
     public byte[] ToJsonLine() => JsonSerializer.SerializeToUtf8Bytes(this, StatusJson.OneLine);
 
-    /// <summary>Null when the bytes are no status.</summary>
+    /// <summary>Returns null if the bytes are not a status.</summary>
     public static NodeStatus? TryParse(ReadOnlySpan<byte> utf8Json)
     {
         try
@@ -38,12 +37,12 @@ public sealed record NodeStatus(
     }
 }
 
-/// <param name="State">In the node's words: healthy, full, readOnly, failed.</param>
+/// <param name="State">As the node reports it: healthy, full, readOnly, failed.</param>
 public sealed record DiskStatus(string MountPath, string State, long CapacityBytes, long FreeBytes);
 
-/// <param name="State">What the node makes of the replica, not what the layout wishes.</param>
-/// <param name="Level">It has what its peers had when it began to catch up.</param>
-/// <param name="Drained">It is leaving, and its peers have what it has.</param>
+/// <param name="State">The actual state, not the one that the layout requests.</param>
+/// <param name="Level">Whether it is in sync: it has all records that its peers had when it began to catch up.</param>
+/// <param name="Drained">Whether it is leaving and its peers have all its data.</param>
 public sealed record ReplicaStatus(
     uint Partition,
     string MountPath,
@@ -58,7 +57,7 @@ public sealed record ReplicaStatus(
     /// <summary>How far it is behind each peer.</summary>
     public IReadOnlyList<PeerLagStatus> Peers { get; init; } = [];
 
-    /// <summary>Blobs that a peer has and that could not be taken over: while there are any it is not level.</summary>
+    /// <summary>Peers' blobs that could not be replicated. A replica with gaps is not in sync.</summary>
     public IReadOnlyList<GapStatus> Gaps { get; init; } = [];
 
     /// <summary>Why the store does not serve; null when it does.</summary>
@@ -68,12 +67,12 @@ public sealed record ReplicaStatus(
 /// <param name="LastContact">Null when the peer has not answered since the start.</param>
 public sealed record PeerLagStatus(string Peer, long LagBytes, double LagSeconds, DateTimeOffset? LastContact)
 {
-    /// <summary>Why nothing can be taken over from the peer now; null when something can.</summary>
+    /// <summary>Why replication from the peer is blocked; null if it is not.</summary>
     public string? Problem { get; init; }
 }
 
-/// <param name="Blob">Its id.</param>
+/// <param name="Blob">The blob's id.</param>
 /// <param name="SizeBytes">0 when it is not known.</param>
 /// <param name="Source">The node whose copy could not be used.</param>
-/// <param name="Reason">Why not.</param>
+/// <param name="Reason">Why the copy was unusable.</param>
 public sealed record GapStatus(string Blob, long SizeBytes, string Source, string Reason, DateTimeOffset Since);

@@ -10,7 +10,7 @@ namespace Ambry.ClusterMap.Status;
 /// <param name="Kind">put, delete, ttl or undelete.</param>
 /// <param name="Expires">From this record on; null for never, and for a delete.</param>
 /// <param name="Crc">CRC-32C of the content of a put; 0 for others.</param>
-/// <param name="Content">ok, corrupt or missing when content was read too, of a put that is live; else null.</param>
+/// <param name="Content">For a live put whose content was verified: ok, corrupt or missing. Otherwise null.</param>
 public sealed record RecordLine(
     long Lsn,
     string Id,
@@ -45,7 +45,7 @@ public sealed record RecordLine(
     /// <summary>Without a line end.</summary>
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, StatusJson.OneLine);
 
-    /// <summary>Null when the line is not one.</summary>
+    /// <summary>Returns null if the line is not of this type.</summary>
     public static RecordLine? TryParse(ReadOnlySpan<byte> utf8Line)
     {
         try
@@ -69,15 +69,15 @@ public sealed record RecordLine(
     };
 }
 
-/// <summary>The last line of an answer: without it the answer was cut short.</summary>
-/// <param name="Next">What to ask for as <c>after</c> next.</param>
+/// <summary>The last line of a response. A response without it is truncated.</summary>
+/// <param name="Next">The <c>after</c> value of the next request.</param>
 /// <param name="End">Whether there was nothing beyond <paramref name="Next"/>.</param>
 /// <param name="LastLsn">The newest record of the replica.</param>
 public sealed record RecordsEnd(long Next, bool End, long LastLsn)
 {
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, StatusJson.OneLine);
 
-    /// <summary>Null when the line is not one.</summary>
+    /// <summary>Returns null if the line is not of this type.</summary>
     public static RecordsEnd? TryParse(ReadOnlySpan<byte> utf8Line)
     {
         try

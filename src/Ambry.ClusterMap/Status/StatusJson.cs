@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Ambry.ClusterMap.Status;
 
-/// <summary>How the answers of the admin listener about the cluster are written.</summary>
+/// <summary>JSON settings for the admin listener's cluster responses.</summary>
 internal static class StatusJson
 {
     public static readonly JsonSerializerOptions Indented = Create(isIndented: true);
