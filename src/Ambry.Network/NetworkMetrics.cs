@@ -4,7 +4,7 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// What the transport counts, for both of its ends. Tags come from closed sets: side, operation, outcome. Thread safe.
+/// Transport metrics for client and server. Tags come from closed sets: side, operation, outcome. Thread safe.
 /// </summary>
 public sealed class NetworkMetrics
 {

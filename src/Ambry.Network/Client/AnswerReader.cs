@@ -3,16 +3,14 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>Makes responses out of frames and what follows them. One reader at a time.</summary>
+/// <summary>Decodes responses from frames and their trailing content. One reader at a time.</summary>
 internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
 {
-    /// <summary>After so much it looks whether anybody still waits for the content, and holds memory for it.</summary>
+    /// <summary>After each piece, the reader checks whether the call still waits and so needs its memory.</summary>
     private const int PieceBytes = 256 * 1024;
 
-    /// <summary>
-    /// Reads the answer whole, though nobody may want it.
-    /// </summary>
-    /// <exception cref="ProtocolException">It is no answer to the call.</exception>
+    /// <summary>Reads the whole response, even for an abandoned call.</summary>
+    /// <exception cref="ProtocolException">The frame is not a valid response to the call.</exception>
     public ValueTask<PeerAnswer> ReadAsync(Frame frame, PendingCall? call, CancellationToken token)
     {
         var type = (MessageType)frame.Header.Type;
@@ -79,7 +77,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
                 content.Slice(head.RangeOffset, head.RangeLength)));
     }
 
-    /// <summary>The memory is the caller's to keep, so it is not pooled.</summary>
+    /// <summary>The caller keeps the memory, so it is not pooled.</summary>
     private async ValueTask<PeerAnswer> ReadMetadataAsync(MetadataHead head, PendingCall? call, CancellationToken token)
     {
         if (call is null || call.HasAnswer)
@@ -137,7 +135,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
             : new FetchedBlob(head.Id, PeerError.Corrupt, null, default, default);
     }
 
-    /// <summary>No memory when nobody waits for the call: then the bytes are passed over.</summary>
+    /// <summary>Skips the bytes and returns no memory if the call was abandoned.</summary>
     private async ValueTask<(IMemoryOwner<byte>? Owner, Memory<byte>? Memory)> ReadContentAsync(
         int length, PendingCall? call, CancellationToken token)
     {
@@ -187,7 +185,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
 
     private static EndOfStreamException Ended() => new("The connection ended within an answer.");
 
-    /// <summary>Memory until somebody takes it over.</summary>
+    /// <summary>Owns memory until ownership is transferred.</summary>
     private sealed class Lease((IMemoryOwner<byte>? Owner, Memory<byte>? Memory) read) : IDisposable
     {
         private IMemoryOwner<byte>? _owner = read.Owner;

@@ -1,17 +1,17 @@
 namespace Ambry.Network;
 
 /// <summary>
-/// Since when a call stands still. It gets on while bytes move that travel before its own: those of its request, of
-/// requests that left earlier, and of answers that stand in front of its answer. Which answers these are nobody tells,
-/// so only so many count. One writer, the sweep of its connection; read by anybody.
+/// Tracks when a call last made progress. Progress is the transfer of its request, of earlier requests, or of responses
+/// queued before its own. The protocol does not identify those responses, so only a limited number count. Only the
+/// connection's sweep writes; any thread may read.
 /// </summary>
-/// <param name="now">When the connection took it.</param>
-/// <param name="receivedBytes">That had come on the connection by then.</param>
-/// <param name="answers">That had come by then.</param>
-/// <param name="answersInFront">That may come before its own, however slow the link is.</param>
+/// <param name="now">When the connection accepted the call.</param>
+/// <param name="receivedBytes">The bytes that the connection had received by then.</param>
+/// <param name="answers">The responses received by then.</param>
+/// <param name="answersInFront">How many responses may precede the call's own, however slow the link is.</param>
 internal sealed class CallProgress(long now, long receivedBytes, long answers, int answersInFront)
 {
-    /// <summary>More than the kernel keeps of what it was given and the peer has not taken.</summary>
+    /// <summary>An upper bound on the unacknowledged bytes in the kernel's send buffer.</summary>
     private const long SocketBufferBytes = 8 * 1024 * 1024;
 
     private long _movedAt;
@@ -22,7 +22,7 @@ internal sealed class CallProgress(long now, long receivedBytes, long answers, i
     /// <summary>Bytes that had been received when it was sent.</summary>
     public long ReceivedBefore => receivedBytes;
 
-    /// <summary>When something moved for it, at the latest; the start when nothing did.</summary>
+    /// <summary>An upper bound on the time of the last progress; the start time if there was none.</summary>
     public long MovedAt => Math.Max(now, Volatile.Read(ref _movedAt));
 
     /// <param name="writtenAt">When the call's last byte left this process; 0 before.</param>
@@ -45,8 +45,8 @@ internal sealed class CallProgress(long now, long receivedBytes, long answers, i
     }
 }
 
-/// <summary>What happened on a connection between two looks at it.</summary>
-/// <param name="DeliveredBytes">That the peer's system has acknowledged so far, where that is known.</param>
-/// <param name="Answers">That have come so far.</param>
+/// <summary>A connection's activity between two sweeps.</summary>
+/// <param name="DeliveredBytes">The total bytes that the peer's TCP stack has acknowledged, if known.</param>
+/// <param name="Answers">The total number of responses received.</param>
 internal readonly record struct LinkMovement(
     long At, bool HasSent, bool HasReceived, long DeliveredBytes, long Answers);

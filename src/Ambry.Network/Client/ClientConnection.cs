@@ -4,7 +4,7 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// One connection to a peer with the calls that wait on it. Whatever breaks it ends them all as Unreachable. Thread
+/// One connection to a peer and its pending calls. Any connection failure completes them all as Unreachable. Thread
 /// safe; state guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class ClientConnection : IDisposable
@@ -25,14 +25,14 @@ internal sealed class ClientConnection : IDisposable
     private long _usedAt;
     private long _answerCount;
 
-    // What the last sweep saw, and when it last saw bytes move.
+    // The counters at the last sweep, and when a sweep last saw traffic.
     private long _seenReceived;
     private long _seenDelivered;
     private long _movedAt;
     private long _countedSent;
     private long _countedReceived;
 
-    /// <param name="socket">Below the stream, whose it is.</param>
+    /// <param name="socket">The underlying socket, owned by the stream.</param>
     public ClientConnection(DataNodeId peer, Stream stream, Socket socket, NetworkServices services)
     {
         _socket = socket;
@@ -48,7 +48,7 @@ internal sealed class ClientConnection : IDisposable
         services.Metrics?.Opened(NetworkMetrics.Client);
     }
 
-    /// <summary>Takes new calls.</summary>
+    /// <summary>Whether the connection accepts new calls.</summary>
     public bool IsUsable
     {
         get
@@ -60,7 +60,9 @@ internal sealed class ClientConnection : IDisposable
         }
     }
 
-    /// <summary>When bytes moved in either direction, at the latest; when it was made before any did.</summary>
+    /// <summary>
+    /// An upper bound on the time of the last traffic in either direction; initially the creation time.
+    /// </summary>
     public long MovedAt => Volatile.Read(ref _movedAt);
 
     public bool IsClosed
@@ -74,7 +76,7 @@ internal sealed class ClientConnection : IDisposable
         }
     }
 
-    /// <summary>False when it takes none any more; then nothing of the call was sent.</summary>
+    /// <summary>Returns false, having sent nothing, if the connection no longer accepts calls.</summary>
     public bool TrySend(PendingCall call)
     {
         lock (_gate)
@@ -86,12 +88,12 @@ internal sealed class ClientConnection : IDisposable
 
             do
             {
-                // Numbers wrap around, and one may still be taken. 0 is nobody's.
+                // Ids wrap around, so one may still be in use. 0 is never assigned.
                 _lastCorrelationId = _lastCorrelationId == uint.MaxValue ? 1 : _lastCorrelationId + 1;
             }
             while (!_pending.TryAdd(_lastCorrelationId, call));
 
-            // Each in front may be overtaken itself.
+            // Each call ahead may itself be overtaken.
             int inFront = 2 * Math.Max(_pending.Count - 1, call.Overtakers);
             call.Register(
                 _lastCorrelationId,
@@ -103,7 +105,8 @@ internal sealed class ClientConnection : IDisposable
     }
 
     /// <summary>
-    /// Ends a call from this side. A late answer finds nobody; half a frame is sent to its end, for the sake of others.
+    /// Abandons a call; a late response is discarded. A partly sent frame is completed, to keep the framing intact for
+    /// other calls.
     /// </summary>
     public void GiveUp(PendingCall call, PeerAnswer answer)
     {
@@ -133,7 +136,9 @@ internal sealed class ClientConnection : IDisposable
         }
     }
 
-    /// <summary>Gives up what is overdue, and itself when the peer is silent or nobody needs it.</summary>
+    /// <summary>
+    /// Fails overdue calls, and closes the connection if the peer is silent or the connection is idle.
+    /// </summary>
     public void Sweep(long now, TcpPeerClientOptions options)
     {
         LinkMovement link = Look(now);
@@ -167,7 +172,7 @@ internal sealed class ClientConnection : IDisposable
         long received = _input.ReceivedBytes;
         SocketBacklog backlog = SocketBacklog.TryRead(_socket) ?? new SocketBacklog(_sink.SentBytes, IsEmpty: false);
 
-        // The last bytes of a request may have been acknowledged long before this look: they are no movement now.
+        // A request's last bytes may have been acknowledged long before this sweep, so they are not progress.
         bool hasSent = backlog.AckedBytes != _seenDelivered && !backlog.IsEmpty;
         bool hasReceived = received != _seenReceived;
         _seenDelivered = backlog.AckedBytes;
@@ -183,9 +188,7 @@ internal sealed class ClientConnection : IDisposable
     private bool IsOverdue(long since, TimeSpan limit, long now) =>
         since != 0 && _services.Time.GetElapsedTime(since, now) >= limit;
 
-    /// <summary>
-    /// A call has as long as something moves for it. A content has more time to stand still than a small request.
-    /// </summary>
+    /// <summary>A call times out when it stalls. A content transfer may stall longer than a small request.</summary>
     private List<PendingCall> Overdue(in LinkMovement link, bool isTransferring, TcpPeerClientOptions options)
     {
         List<PendingCall> overdue = [];
@@ -239,7 +242,7 @@ internal sealed class ClientConnection : IDisposable
             return;
         }
 
-        // Found and kept: it is overdue meanwhile when its content takes too long.
+        // The call stays pending, so that it can still time out while its content arrives.
         PendingCall? call = Find(frame.Header.CorrelationId);
         PeerAnswer answer = await _answers.ReadAsync(frame, call, CancellationToken.None).ConfigureAwait(false);
         Interlocked.Increment(ref _answerCount);
@@ -274,7 +277,7 @@ internal sealed class ClientConnection : IDisposable
         }
     }
 
-    /// <summary>The peer drains: what is under way is still answered, then this side closes.</summary>
+    /// <summary>The peer is draining. This side closes after the pending calls are answered.</summary>
     private void Leave()
     {
         bool isLast;

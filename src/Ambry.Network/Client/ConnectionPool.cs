@@ -3,9 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// The connections to one peer for requests of one size class, made when needed. A call takes a turn on the one with
-/// the fewest calls; when none has room it waits, and when too many wait the peer is Busy. Thread safe; state guarded
-/// by <c>_gate</c>.
+/// The connections to one peer for one size class of requests, opened on demand. A call takes a permit on the least
+/// loaded one and queues if all are full. A full queue yields Busy. Thread safe; state guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class ConnectionPool(
     Func<Task<ClientConnection?>> dial, int connections, int callsPerConnection, int maxWaiting)
@@ -17,8 +16,8 @@ internal sealed class ConnectionPool(
     private bool _isClosed;
 
     /// <summary>
-    /// A turn, to be handed back. Null when too many wait, or when this one waited too long: for a while in which
-    /// nothing moved on any connection, or for ever so long.
+    /// Takes a permit, which the caller must return. Returns null if the queue is full, all connections have stalled,
+    /// or the maximum wait has passed.
     /// </summary>
     /// <exception cref="RequestWithdrawnException">The token was cancelled meanwhile.</exception>
     public async ValueTask<PoolSlot?> EnterAsync(long now, CancellationToken token)
@@ -48,7 +47,7 @@ internal sealed class ConnectionPool(
         return slot is null && token.IsCancellationRequested ? throw new RequestWithdrawnException(token) : slot;
     }
 
-    /// <summary>Hands a turn back; the one that waits longest gets it.</summary>
+    /// <summary>Returns a permit, which goes to the oldest waiter.</summary>
     public void Leave(PoolSlot slot)
     {
         PoolWaiter? next = null;
@@ -90,8 +89,8 @@ internal sealed class ConnectionPool(
         return await connecting.WaitAsync(token).ConfigureAwait(false);
     }
 
-    /// <summary>Gives up what is overdue.</summary>
-    /// <param name="stillMax">How long calls wait while nothing moves.</param>
+    /// <summary>Fails overdue waiters and calls.</summary>
+    /// <param name="stillMax">How long calls wait without any traffic.</param>
     public void Sweep(long now, TimeSpan stillMax, TcpPeerClientOptions options, TimeProvider time)
     {
         List<PoolWaiter>? late = null;
@@ -155,7 +154,7 @@ internal sealed class ConnectionPool(
         permit.Give(null);
     }
 
-    /// <summary>Also those that a peer told to go and that still have answers to wait for.</summary>
+    /// <summary>All connections, including draining ones that still await responses.</summary>
     private ClientConnection[] Made()
     {
         lock (_gate)
@@ -166,7 +165,7 @@ internal sealed class ConnectionPool(
 
     private async Task<ClientConnection?> DialAsync(PoolSlot slot)
     {
-        // Lets the caller store this task before it can be over.
+        // Lets the caller store this task before it completes.
         await Task.Yield();
         ClientConnection? connection = await dial().ConfigureAwait(false);
         bool isKept;
@@ -201,7 +200,7 @@ internal sealed class ConnectionPool(
     }
 }
 
-/// <summary>A place for one connection. Guarded by its lane.</summary>
+/// <summary>The slot for one connection. Guarded by its pool's lock.</summary>
 internal sealed class PoolSlot
 {
     public int Calls { get; set; }
@@ -211,7 +210,7 @@ internal sealed class PoolSlot
     public Task<ClientConnection?>? Connecting { get; set; }
 }
 
-/// <summary>A call that waits for a turn.</summary>
+/// <summary>A call that waits for a permit.</summary>
 internal sealed class PoolWaiter
 {
     private readonly ConnectionPool _connectionPool;
@@ -228,7 +227,7 @@ internal sealed class PoolWaiter
 
     public LinkedListNode<PoolWaiter> Node { get; }
 
-    /// <summary>Null when it waited in vain.</summary>
+    /// <summary>Completes with null if the wait failed.</summary>
     public Task<PoolSlot?> Slot => _slot.Task;
 
     public void Give(PoolSlot? slot) => _slot.TrySetResult(slot);

@@ -2,10 +2,10 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>What became of a call.</summary>
-/// <param name="Value">The answer's response; null when there is an error, or nothing more to tell.</param>
+/// <summary>The result of a call.</summary>
+/// <param name="Value">The response; null after an error or if the response has no body.</param>
 internal readonly record struct PeerAnswer(PeerError Error, object? Value = null)
 {
-    /// <summary>Nobody is going to use it.</summary>
+    /// <summary>Disposes an unused response.</summary>
     public void Drop() => (Value as IDisposable)?.Dispose();
 }

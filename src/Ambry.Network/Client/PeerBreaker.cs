@@ -5,19 +5,19 @@ using Polly.CircuitBreaker;
 namespace Ambry.Network;
 
 /// <summary>
-/// Leaves a peer alone that does not answer: three in four calls of the last seconds, so that one hanging disk of two
-/// does not take the node with it. Then one call at a time tries whether it is back. Thread safe.
+/// The circuit breaker of one peer. It opens when three in four recent calls fail, so that one hung disk out of two
+/// does not trip it. Single trial calls then test for recovery. Thread safe.
 /// </summary>
 internal sealed class PeerBreaker
 {
     /// <summary>
-    /// How far back it looks. Longer than a peer may be silent, so that calls one by one count too.
+    /// The sampling window. It exceeds a silent peer's timeout, so that sequential calls can trip the breaker.
     /// </summary>
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(12);
 
     /// <summary>
-    /// A call that its caller gave up after this long speaks against the peer: hedged requests would otherwise hide
-    /// one that hangs. Many times what a small request takes.
+    /// A call cancelled after this long counts as a failure, or hedged requests would hide a hung peer. It is many
+    /// times the latency of a small request.
     /// </summary>
     private static readonly TimeSpan SuspectAfter = TimeSpan.FromSeconds(0.25);
 
@@ -43,7 +43,7 @@ internal sealed class PeerBreaker
             {
                 Volatile.Write(ref _openUntil, EndOf(arguments.BreakDuration));
 
-                // A peer that stays away is news once, not at every try.
+                // Reports an outage once, not at every trial call.
                 if (!Interlocked.Exchange(ref _isAway, true))
                 {
                     Log.BreakerOpened(services.Logger, peer, arguments.BreakDuration.TotalSeconds);
@@ -68,10 +68,10 @@ internal sealed class PeerBreaker
             .Build();
     }
 
-    /// <summary>The peer is left alone now: a call need not even wait for its turn.</summary>
+    /// <summary>Whether the breaker is open, so that a call can fail without waiting for a permit.</summary>
     public bool IsOpen => Volatile.Read(ref _openUntil) is not 0 and long until && _time.GetTimestamp() < until;
 
-    /// <summary>What the call answers, or Unreachable without a call.</summary>
+    /// <summary>Runs the call, or returns Unreachable if the breaker is open.</summary>
     public async ValueTask<PeerAnswer> RunAsync<TState>(
         Func<TState, CancellationToken, ValueTask<PeerAnswer>> call, TState state, CancellationToken token)
     {

@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Everything towards one peer: its breaker and its connections. A request waits for its turn first; only then the
-/// breaker counts what becomes of it, and its limit begins. Thread safe.
+/// The circuit breaker and connection pools of one peer. A request first waits for a permit; only then does its timeout
+/// start and the breaker count its result. Thread safe.
 /// </summary>
 internal sealed class PeerChannel
 {
@@ -17,8 +17,8 @@ internal sealed class PeerChannel
     private readonly Func<Task<Stream?>> _dialStream;
 
     /// <summary>
-    /// A cancelled call whose bytes moved so lately says nothing of the peer: as long as a router lets a slow replica
-    /// hold a content that the others have.
+    /// A cancelled call with progress this recent does not count against the peer. It equals the time that a router
+    /// lets a slow replica hold content that the others have stored.
     /// </summary>
     private static readonly TimeSpan MovingWithin = TimeSpan.FromSeconds(0.5);
 
@@ -41,12 +41,12 @@ internal sealed class PeerChannel
             options.MaxWaitingPerPeer);
     }
 
-    /// <param name="bytes">How much may travel with the request and its answer.</param>
+    /// <param name="bytes">The most bytes that the request and its response may transfer.</param>
     public async ValueTask<PeerAnswer> CallAsync(
         EncodedFrame head, ReadOnlyMemory<byte> content, int bytes, CancellationToken token) =>
         (await CallTrackedAsync(head, content, bytes, token).ConfigureAwait(false)).Answer;
 
-    /// <returns>With the answer, whether anything of the request may have been written.</returns>
+    /// <returns>The result, and whether any part of the request may have been sent.</returns>
     public async ValueTask<(PeerAnswer Answer, bool WasSent)> CallTrackedAsync(
         EncodedFrame head, ReadOnlyMemory<byte> content, int bytes, CancellationToken token)
     {
@@ -72,7 +72,7 @@ internal sealed class PeerChannel
         return (answer, call.WasBegun);
     }
 
-    /// <summary>A connection of its own that the peer took as a stream; null when it did not.</summary>
+    /// <summary>Opens a dedicated connection as a stream. The stream is null if the peer did not accept it.</summary>
     public async ValueTask<(PeerError Error, Stream? Stream)> OpenAsync(int channel, CancellationToken token)
     {
         long started = _services.Time.GetTimestamp();
@@ -166,7 +166,7 @@ internal sealed class PeerChannel
             : await AwaitAsync(connection, call, token).ConfigureAwait(false);
     }
 
-    /// <summary>A connection that was told to go in this moment is replaced by another, once.</summary>
+    /// <summary>Retries once on another connection if the first has just received GoAway.</summary>
     private static async ValueTask<ClientConnection?> SendAsync(
         ConnectionPool connectionPool, PoolSlot slot, PendingCall call, CancellationToken token)
     {

@@ -7,8 +7,7 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Makes connections to nodes, each by its route, on which both ends have proved themselves as far as the options ask
-/// for it. Thread safe.
+/// Connects to nodes by their routes, with the mutual authentication that the options require. Thread safe.
 /// </summary>
 internal sealed class PeerDialer
 {
@@ -20,7 +19,7 @@ internal sealed class PeerDialer
     private readonly TlsCredentials? _tls;
     private readonly PeerSecrets? _secrets;
 
-    /// <summary>What came of the last proof with each node, so that only a change is news.</summary>
+    /// <summary>The last authentication result per node, so that only changes are logged.</summary>
     private readonly ConcurrentDictionary<DataNodeId, ProofOutcome> _outcomes = new();
 
     public PeerDialer(TcpPeerClientOptions options, NetworkServices services)
@@ -32,16 +31,16 @@ internal sealed class PeerDialer
         _secrets = options.Secrets;
     }
 
-    /// <summary>Notes a renewed certificate, and one that ends, though nothing is dialled.</summary>
+    /// <summary>Checks for a renewed or expiring certificate, even without new connections.</summary>
     public void Sweep() => _tls?.Look();
 
-    /// <summary>Null when the node cannot be reached or does not prove itself.</summary>
+    /// <summary>Returns null if the node is unreachable or fails authentication.</summary>
     public async Task<ClientConnection?> DialAsync(DataNodeId node) =>
         await DialSocketAsync(node).ConfigureAwait(false) is { } made
             ? new ClientConnection(node, made.Stream, made.Socket, _services)
             : null;
 
-    /// <summary>As <see cref="DialAsync"/>, before anything is said.</summary>
+    /// <summary>Like <see cref="DialAsync"/>, but returns the stream before any request is sent.</summary>
     public async Task<Stream?> DialStreamAsync(DataNodeId node) =>
         (await DialSocketAsync(node).ConfigureAwait(false))?.Stream;
 
@@ -55,7 +54,7 @@ internal sealed class PeerDialer
                 return peer;
             }
 
-            // What was said is behind the connection, and only a fresh one can become a stream.
+            // This connection has carried frames, and only a fresh one can become a stream.
             await peer.Stream.DisposeAsync().ConfigureAwait(false);
             return _secrets.IsRequired ? null : await OpenAsync(node).ConfigureAwait(false);
         }
@@ -89,7 +88,9 @@ internal sealed class PeerDialer
         }
     }
 
-    /// <summary>Whether both ends have the secret. A connection that breaks meanwhile says nothing of that.</summary>
+    /// <summary>
+    /// Returns whether both ends have the secret. A broken connection is not an authentication result.
+    /// </summary>
     private async Task<bool> ProveAsync(Stream stream, DataNodeId node, PeerSecrets secrets)
     {
         using var limit = new CancellationTokenSource(HandshakeTimeout, _services.Time);
@@ -146,6 +147,6 @@ internal sealed class PeerDialer
     }
 }
 
-/// <summary>A connection on which nothing was asked yet.</summary>
-/// <param name="Socket">Below the stream, whose it is.</param>
+/// <summary>A connection that has carried no request yet.</summary>
+/// <param name="Socket">The underlying socket, owned by the stream.</param>
 internal sealed record DialledPeer(Stream Stream, Socket Socket);

@@ -3,15 +3,15 @@ using System.Buffers;
 namespace Ambry.Network;
 
 /// <summary>
-/// One request from its start to its answer. It completes once, and the caller's memory is its own again then: what is
-/// left of a content that is being written goes on from a copy, because the frames behind it need the whole. Thread
-/// safe; state guarded by itself.
+/// One request from its start to its response. It completes once and then no longer uses the caller's memory. Partly
+/// written content is finished from a copy, because later frames depend on the framing. Thread safe; state guarded by
+/// its own lock.
 /// </summary>
 internal sealed class PendingCall : OutgoingFrame
 {
     /// <summary>
-    /// Content is copied in pieces that fit the processor's cache before it is written: the kernel may take its time
-    /// with memory it was given, and nobody could take that back.
+    /// Content is copied in CPU-cache-sized pieces before writing, because a socket write may hold its buffer for long
+    /// and cannot be revoked.
     /// </summary>
     private const int PieceBytes = 64 * 1024;
 
@@ -23,7 +23,7 @@ internal sealed class PendingCall : OutgoingFrame
     private readonly Lock _gate = new();
     private readonly bool _hasContent;
 
-    // What is not written yet: the caller's, or in the copy.
+    // The unwritten content, in the caller's memory or in the copy.
     private ReadOnlyMemory<byte> _content;
     private IMemoryOwner<byte>? _copy;
     private bool _hasAnswer;
@@ -54,13 +54,13 @@ internal sealed class PendingCall : OutgoingFrame
     /// <summary>Set when the connection took it.</summary>
     public uint CorrelationId { get; private set; }
 
-    /// <summary>How it gets on, since a connection took it.</summary>
+    /// <summary>The call's progress, once a connection has accepted it.</summary>
     public CallProgress? Progress { get; private set; }
 
     /// <summary>When its last byte left; 0 before.</summary>
     public long WrittenAt => Volatile.Read(ref _writtenAt);
 
-    /// <summary>False when certainly no byte of it was written; final once it has completed.</summary>
+    /// <summary>False if no byte was written. Final once the call has completed.</summary>
     public bool WasBegun
     {
         get
@@ -92,7 +92,7 @@ internal sealed class PendingCall : OutgoingFrame
         Head.Seal(correlationId);
     }
 
-    /// <summary>When no connection took it.</summary>
+    /// <summary>Releases the frame if no connection accepted the call.</summary>
     public void ReleaseUnsent()
     {
         if (CorrelationId == 0)
@@ -101,9 +101,7 @@ internal sealed class PendingCall : OutgoingFrame
         }
     }
 
-    /// <summary>
-    /// The first answer counts; false for later ones, which are the caller's to drop.
-    /// </summary>
+    /// <summary>The first result wins. Returns false for later ones, which the caller must dispose.</summary>
     public bool TryComplete(PeerAnswer answer)
     {
         lock (_gate)

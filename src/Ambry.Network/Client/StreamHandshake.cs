@@ -2,12 +2,12 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>The one frame each way before a connection is a stream. Stateless.</summary>
+/// <summary>The handshake, one frame each way, that upgrades a connection to a stream. Stateless.</summary>
 internal static class StreamHandshake
 {
     private const uint CorrelationId = 1;
 
-    /// <summary>Asks the peer to take a fresh connection as a stream. Reads not a byte behind its answer.</summary>
+    /// <summary>Asks the peer to upgrade a fresh connection to a stream. Never reads past the response.</summary>
     /// <exception cref="IOException">The connection broke, or the peer does not speak the protocol.</exception>
     public static async ValueTask<PeerError> SayAsync(Stream stream, int channel, CancellationToken token)
     {

@@ -4,13 +4,13 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Peers over TCP: requests of all callers share a few connections to each node, answers are matched by number. A node
-/// that fails is left alone for a short and growing while, during which it is <see cref="PeerError.Unreachable"/> at
-/// once. Thread safe. Disposing answers what is under way with Unreachable.
+/// The TCP peer client. It multiplexes all requests over a few connections per node and matches responses by
+/// correlation id. Calls to a failed node return <see cref="PeerError.Unreachable"/> immediately during a short,
+/// growing back-off. Thread safe. Disposal completes pending calls with Unreachable.
 /// </summary>
 public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataClient, IAsyncDisposable
 {
-    /// <summary>How exactly limits are kept: forty looks within the shortest.</summary>
+    /// <summary>The timeout resolution: forty sweeps within the shortest timeout.</summary>
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(50);
 
     private readonly TcpPeerClientOptions _options;
@@ -19,8 +19,8 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
     private readonly ConcurrentDictionary<DataNodeId, PeerChannel> _channels = new();
 
     /// <summary>
-    /// The mapping has connections and breakers of its own: its answers wait for quorums, which must neither take turns
-    /// from blobs nor speak against a node's disks, nor the other way round.
+    /// The metadata store has its own connections and breakers. Its responses wait for quorums, so metadata and blob
+    /// requests must not use each other's permits or trip each other's breakers.
     /// </summary>
     private readonly ConcurrentDictionary<DataNodeId, PeerChannel> _metadataChannels = new();
     private readonly TcpPeerClientOptions _metadataArguments;
@@ -151,7 +151,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
         }
     }
 
-    /// <summary>About a full answer of records: through the connections for large ones.</summary>
+    /// <summary>About the size of a full response of records, which selects the bulk connections.</summary>
     private const int MetadataBytes = PeerLimits.MaxEntriesPerResponse * 72;
 
     private ValueTask<PeerAnswer> CallAsync(

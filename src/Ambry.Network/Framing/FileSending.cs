@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>A piece of a file to a socket without passing through this process: sendfile on Linux. Stateless.</summary>
+/// <summary>Sends a file range to a socket with zero copy: sendfile on Linux. Stateless.</summary>
 internal static class FileSending
 {
     public static async ValueTask SendAsync(Socket socket, PeerContent content)
@@ -12,7 +12,7 @@ internal static class FileSending
         var file = new FileStream(content.File, FileAccess.Read, bufferSize: 0, content.File.IsAsync);
 #pragma warning restore RS0030 // As above.
 
-        // Never disposed, nor finalized: the handle is the lease's to close.
+        // The stream is never disposed or finalized, because the lease owns the handle.
         GC.SuppressFinalize(file);
         using var arguments = new SocketAsyncEventArgs
         {

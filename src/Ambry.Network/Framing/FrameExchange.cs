@@ -3,11 +3,11 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Single frames on a connection that nobody else reads or writes yet. Never reads a byte behind a frame. Stateless.
+/// Exchanges single frames on a connection that has no other user yet. Never reads past a frame. Stateless.
 /// </summary>
 internal static class FrameExchange
 {
-    /// <summary>Takes the frame over.</summary>
+    /// <summary>Takes ownership of the frame.</summary>
     public static async ValueTask WriteAsync(
         Stream stream, EncodedFrame frame, uint correlationId, CancellationToken token)
     {
@@ -22,7 +22,7 @@ internal static class FrameExchange
         }
     }
 
-    /// <exception cref="IOException">The connection ended, or what comes is no frame of such a length.</exception>
+    /// <exception cref="IOException">The connection ended, or the frame is invalid or too long.</exception>
     public static async ValueTask<ReceivedFrame> ReadAsync(Stream stream, int maxBody, CancellationToken token)
     {
         byte[] head = new byte[FrameHeader.EncodedLength];

@@ -4,10 +4,10 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// What stands before every message between nodes. Immutable; layout: docs/formats.md, "Network frame". Its own
-/// checksum tells a damaged length from a long message before anything is allocated.
+/// The header of every message between nodes. Immutable; layout: docs/formats.md, "Network frame". Its own checksum
+/// detects a corrupt length before any allocation.
 /// </summary>
-/// <param name="Type">What the body is; meaningful to the dispatcher alone.</param>
+/// <param name="Type">The body's type, which only the dispatcher interprets.</param>
 /// <param name="CorrelationId">The request's number on its connection; its answer carries the same.</param>
 /// <param name="BodyLength">0 to <see cref="MaxBodyLength"/>.</param>
 internal readonly record struct FrameHeader(
@@ -22,8 +22,8 @@ internal readonly record struct FrameHeader(
     private const uint Magic = 0x59524241; // "ABRY"
 
     /// <summary>
-    /// Reads the first <see cref="EncodedLength"/> bytes. A header whose own checksum holds is handed out in any case,
-    /// so that what it asks can be refused by its number.
+    /// Reads the first <see cref="EncodedLength"/> bytes. A header with a valid checksum is returned even on error, so
+    /// that the request can be refused by its correlation id.
     /// </summary>
     public static FrameError TryRead(ReadOnlySpan<byte> source, out FrameHeader header)
     {
@@ -70,7 +70,7 @@ internal readonly record struct FrameHeader(
     }
 }
 
-/// <summary>Why bytes are not a frame. After any of them the connection is of no use: its framing is lost.</summary>
+/// <summary>Why bytes are not a frame. Each error loses the framing and makes the connection unusable.</summary>
 internal enum FrameError
 {
     None,

@@ -4,17 +4,17 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// The receiving end of a connection: frames out of one pooled buffer, contents straight into the caller's memory. The
-/// buffer grows with what has arrived, never with what was announced. One reader at a time; the watching members may
-/// be read by others.
+/// The receiving end of a connection. Reads frames into one pooled buffer and content directly into the caller's
+/// memory. The buffer grows with the received bytes, never with an announced length. One reader at a time; other
+/// threads may read the progress properties.
 /// </summary>
 internal sealed class FrameInput(Stream stream, int maxBodyLength, TimeProvider time) : IDisposable
 {
     private const int InitialBufferBytes = 32 * 1024;
 
     /// <summary>
-    /// What has to come for <see cref="PartSince"/> to begin anew: a slow link brings it in a second, and whoever sends
-    /// a byte now and then does not hold a connection for ever.
+    /// The bytes that must arrive to reset <see cref="PartSince"/>. A slow link delivers them in a second, but a peer
+    /// that trickles bytes cannot hold a connection forever.
     /// </summary>
     private const int ProgressBytes = 64 * 1024;
 
@@ -25,21 +25,19 @@ internal sealed class FrameInput(Stream stream, int maxBodyLength, TimeProvider 
     private long _partSince;
     private long _partFrom;
 
-    /// <summary>Of the last look at a frame.</summary>
+    /// <summary>The error of the last attempt to read a frame.</summary>
     public FrameError Error { get; private set; }
 
     /// <summary>Since the connection was made.</summary>
     public long ReceivedBytes => Volatile.Read(ref _receivedBytes);
 
-    /// <summary>
-    /// Since when next to nothing came of the frame or content that has arrived in part only; 0 between frames.
-    /// </summary>
+    /// <summary>When a partly received frame or content last made progress; 0 between frames.</summary>
     public long PartSince => Volatile.Read(ref _partSince);
 
-    /// <summary>Nothing was received that was not taken.</summary>
+    /// <summary>Whether all received bytes have been consumed.</summary>
     public bool IsEmpty => _start == _end;
 
-    /// <summary>Takes what was read of the stream before; only at first.</summary>
+    /// <summary>Seeds the buffer with bytes already read from the stream. Valid only before the first read.</summary>
     public void Begin(ReadOnlySpan<byte> received)
     {
         received.CopyTo(_buffer.AsSpan(_end));
@@ -47,7 +45,9 @@ internal sealed class FrameInput(Stream stream, int maxBodyLength, TimeProvider 
         Count(received.Length);
     }
 
-    /// <summary>The next frame when it is here whole. Its body is valid until the next call of any method.</summary>
+    /// <summary>
+    /// Returns the next frame if it is complete. Its body is valid until the next call of any method.
+    /// </summary>
     public FrameRead TryRead(out Frame frame)
     {
         var received = new ReadOnlySequence<byte>(_buffer, _start, _end - _start);
@@ -104,7 +104,7 @@ internal sealed class FrameInput(Stream stream, int maxBodyLength, TimeProvider 
         return true;
     }
 
-    /// <summary>Passes over bytes that follow the last frame and that nobody wants.</summary>
+    /// <summary>Skips unwanted content after the last frame.</summary>
     public async ValueTask<bool> SkipAsync(int length, CancellationToken token)
     {
         BeginPart();
@@ -124,7 +124,7 @@ internal sealed class FrameInput(Stream stream, int maxBodyLength, TimeProvider 
         return true;
     }
 
-    /// <summary>Only when nobody reads any more.</summary>
+    /// <summary>Call only after reading has ended.</summary>
     public void Dispose()
     {
         byte[] buffer = _buffer;

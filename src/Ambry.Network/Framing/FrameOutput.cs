@@ -1,10 +1,9 @@
 namespace Ambry.Network;
 
 /// <summary>
-/// The sending end of a connection. Whoever has a frame queues it; the first one there writes for all that come
-/// meanwhile, so that many small frames share a system call. The queue is bounded by those who queue: each holds one of
-/// a bounded number of turns. Of frames with much content one is written at a time, after the small ones that are
-/// there, so that on a slow link a small request or answer waits for one content and not for all. Thread safe; state
+/// The sending end of a connection. Senders queue frames, and the first one writes for all that arrive meanwhile, so
+/// that small frames share a system call. The senders' permits bound the queue. Bulk frames are written one at a time,
+/// after the queued small ones, so that on a slow link a small message waits for only one of them. Thread safe; state
 /// guarded by <c>_gate</c>.
 /// </summary>
 /// <param name="broken">Called once, when writing failed.</param>
@@ -19,7 +18,7 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
     private long _writingSince;
     private long _writingFrom;
 
-    /// <summary>Since when the peer has taken nothing though there is something for it; 0 when nothing is.</summary>
+    /// <summary>When the peer stopped accepting pending data; 0 if none is pending.</summary>
     public long StalledSince()
     {
         lock (_gate)
@@ -40,9 +39,7 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
         }
     }
 
-    /// <summary>
-    /// Sends a frame, some time; on a closed connection it only ends it. Does not wait for the peer.
-    /// </summary>
+    /// <summary>Queues a frame without waiting for the peer. A closed connection ends the frame unsent.</summary>
     public void Send(OutgoingFrame frame)
     {
         if (!TryQueue(frame, out bool isWriter))
@@ -55,7 +52,7 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
         }
     }
 
-    /// <summary>Until <see cref="Resume"/> frames only gather: more are about to come.</summary>
+    /// <summary>Buffers frames until <see cref="Resume"/>, because more are about to follow.</summary>
     public void Hold()
     {
         lock (_gate)
@@ -79,7 +76,7 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
         }
     }
 
-    /// <summary>Ends what is queued; a write under way ends when its connection is closed.</summary>
+    /// <summary>Ends the queued frames. A running write ends when its connection is closed.</summary>
     public void Close()
     {
         List<OutgoingFrame> left;
@@ -144,7 +141,7 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
         }
     }
 
-    /// <summary>False when all is written; then somebody else may become the writer.</summary>
+    /// <summary>Returns false if the queue is empty; another sender may then become the writer.</summary>
     private bool TryTakeBatch()
     {
         lock (_gate)

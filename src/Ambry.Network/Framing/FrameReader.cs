@@ -4,14 +4,14 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Finds the next whole frame in what has been received. Pure; consumes nothing unless the frame is whole.
+/// Parses the next frame from the received bytes. Pure; consumes nothing unless the frame is complete.
 /// </summary>
 internal static class FrameReader
 {
     /// <summary>
-    /// <see cref="FrameRead.Incomplete"/> asks for more bytes; <see cref="FrameRead.Whole"/> moves
-    /// <paramref name="received"/> past the frame, whose body is a view of it. A frame that failed has its header
-    /// when that was sound.
+    /// <see cref="FrameRead.Incomplete"/> needs more bytes. <see cref="FrameRead.Whole"/> advances
+    /// <paramref name="received"/> past the frame, whose body is a view of it. A failed frame includes its header if
+    /// that was valid.
     /// </summary>
     public static FrameRead TryRead(
         ref ReadOnlySequence<byte> received,

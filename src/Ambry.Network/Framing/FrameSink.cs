@@ -5,10 +5,10 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Bytes out to one connection: small pieces are gathered into one system call, large ones go from where they lie. One
-/// writer at a time.
+/// Writes bytes to one connection. Small pieces are gathered into one system call; large ones are sent without copying.
+/// One writer at a time.
 /// </summary>
-/// <param name="socket">Below the stream.</param>
+/// <param name="socket">The stream's underlying socket.</param>
 internal sealed class FrameSink(Stream stream, Socket socket) : IDisposable
 {
     private const int BufferBytes = 32 * 1024;
@@ -23,12 +23,10 @@ internal sealed class FrameSink(Stream stream, Socket socket) : IDisposable
     /// <summary>Since the connection was made.</summary>
     public long SentBytes => Volatile.Read(ref _sentBytes);
 
-    /// <summary>On a plain connection; what is encrypted has to pass through this process.</summary>
+    /// <summary>True on a plain connection. Encrypted data must pass through this process.</summary>
     public bool CanSendFiles => stream is NetworkStream;
 
-    /// <summary>
-    /// Grows whenever bytes left this process or arrived at the peer: one write may be under way for a long time.
-    /// </summary>
+    /// <summary>Grows when bytes are sent or acknowledged, which shows progress during one long write.</summary>
     public long MovedBytes => SentBytes + (SocketBacklog.TryRead(socket)?.AckedBytes ?? 0);
 
     /// <summary>The memory is free again when this completes.</summary>
@@ -75,7 +73,7 @@ internal sealed class FrameSink(Stream stream, Socket socket) : IDisposable
         }
     }
 
-    /// <summary>Gives the buffer back until the next write; what it holds is lost.</summary>
+    /// <summary>Returns the buffer to the pool until the next write, discarding its content.</summary>
     public void Dispose()
     {
         _length = 0;

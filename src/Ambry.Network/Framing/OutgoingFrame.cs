@@ -6,15 +6,13 @@ internal abstract class OutgoingFrame
     /// <summary>Sealed. Released by the output.</summary>
     public EncodedFrame Head { get; protected set; }
 
-    /// <summary>So much content follows that small frames should not wait for it.</summary>
+    /// <summary>Whether the content is so large that small frames should overtake it.</summary>
     public virtual bool IsBulk => false;
 
-    /// <summary>
-    /// Asked right before the frame is written, which it is, with all that follows, when this says true.
-    /// </summary>
+    /// <summary>Called just before writing. If it returns true, the frame and all its content are written.</summary>
     public virtual bool TryBeginWrite() => true;
 
-    /// <summary>Writes what follows the frame.</summary>
+    /// <summary>Writes the content that follows the frame.</summary>
     public virtual ValueTask WriteContentAsync(FrameSink sink) => ValueTask.CompletedTask;
 
     /// <summary>Called once for each frame that was handed to an output, written or not.</summary>

@@ -1,4 +1,4 @@
 namespace Ambry.Network;
 
-/// <summary>The other end does not speak the protocol, or bytes were damaged: the connection is of no use.</summary>
+/// <summary>The peer violated the protocol or bytes were corrupted. The connection is unusable.</summary>
 internal sealed class ProtocolException(string message) : IOException(message);

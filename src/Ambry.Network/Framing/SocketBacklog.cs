@@ -4,14 +4,14 @@ using System.Runtime.InteropServices;
 namespace Ambry.Network;
 
 /// <summary>
-/// How far the peer's system has taken what was written to a socket. A write ends when the kernel has the bytes, which
-/// may be megabytes and many seconds before the peer has them. Stateless.
+/// How much of a socket's output the peer's TCP stack has acknowledged. A write completes when the kernel has the
+/// bytes, which may be megabytes and many seconds ahead of the peer. Stateless.
 /// </summary>
 /// <param name="AckedBytes">Acknowledged since the connection was made, encryption included.</param>
-/// <param name="IsEmpty">Nothing is on its way.</param>
+/// <param name="IsEmpty">Whether no bytes are in flight.</param>
 internal readonly record struct SocketBacklog(long AckedBytes, bool IsEmpty)
 {
-    // struct tcp_info of linux/tcp.h, whose fields keep their places.
+    // struct tcp_info of linux/tcp.h, whose field offsets are stable.
     private const int TcpLevel = 6;
     private const int TcpInfoOption = 11;
     private const int UnackedOffset = 24;
@@ -19,7 +19,7 @@ internal readonly record struct SocketBacklog(long AckedBytes, bool IsEmpty)
     private const int UnsentBytesOffset = 144;
     private const int InfoLength = UnsentBytesOffset + sizeof(uint);
 
-    /// <summary>Null when the system does not tell, or the socket is closed.</summary>
+    /// <summary>Returns null if the system does not report it or the socket is closed.</summary>
     public static SocketBacklog? TryRead(Socket socket)
     {
         if (!OperatingSystem.IsLinux())

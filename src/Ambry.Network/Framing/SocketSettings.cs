@@ -2,12 +2,12 @@ using System.Net.Sockets;
 
 namespace Ambry.Network;
 
-/// <summary>What both ends ask of their sockets. Stateless.</summary>
+/// <summary>The socket options of both ends. Stateless.</summary>
 internal static class SocketSettings
 {
     /// <summary>
-    /// Frames are gathered before they are written, so nothing is gained by waiting. Keep-alive finds a peer that
-    /// vanished without a word within half a minute; requests have their own limits, this is for idle connections.
+    /// Frames are already batched, so Nagle's algorithm gains nothing. Keep-alive detects a vanished peer on an idle
+    /// connection within half a minute; requests have their own timeouts.
     /// </summary>
     public static void Apply(Socket socket)
     {

@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Bodies of the requests about one blob and of their answers; layouts: docs/formats.md, "Network frame". Pure. Reading
-/// answers false, or null, for everything that is not exactly such a body.
+/// Encodes single-blob requests and responses; layouts: docs/formats.md, "Network frame". Pure. Decoding returns false
+/// or null unless the input is exactly one valid body.
 /// </summary>
 internal static class BlobCodec
 {
@@ -108,7 +108,7 @@ internal static class BlobCodec
         return reader.IsComplete ? error : null;
     }
 
-    /// <summary>Of a blob in memory: its checksums are made here.</summary>
+    /// <summary>Encodes the response for a blob in memory, and computes its checksums.</summary>
     public static EncodedFrame EncodeGetAnswer(GetBlobResponse response)
     {
         ReadOnlySpan<byte> content = response.Content.Span;
@@ -124,7 +124,7 @@ internal static class BlobCodec
         return writer.End(MessageType.GetAnswer);
     }
 
-    /// <summary>Of a blob in a file: its stored checksums travel with it.</summary>
+    /// <summary>Encodes the response for a blob in a file, with its stored checksums.</summary>
     public static EncodedFrame EncodeGetAnswer(PeerContent content)
     {
         Invariant.Check(content.BlockChecksums.Length == BlockChecksums.LengthFor(content.Length));

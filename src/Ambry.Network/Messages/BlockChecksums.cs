@@ -3,15 +3,13 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>
-/// Checksums of a content by block, as they travel: 4 bytes each, the last block possibly short. Pure.
-/// </summary>
+/// <summary>The wire form of block checksums: 4 bytes per block, of which the last may be short. Pure.</summary>
 internal static class BlockChecksums
 {
     public static int LengthFor(int contentLength) =>
         (contentLength + PeerContent.BlockSizeBytes - 1) / PeerContent.BlockSizeBytes * sizeof(uint);
 
-    /// <summary>Whether every block is what its checksum was made of.</summary>
+    /// <summary>Whether every block matches its checksum.</summary>
     public static bool Verify(ReadOnlySpan<byte> content, ReadOnlySpan<byte> checksums)
     {
         Invariant.Check(checksums.Length == LengthFor(content.Length));

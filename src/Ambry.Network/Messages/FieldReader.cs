@@ -5,8 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Reads the fields of a body in order. A field that is not there or breaks its bounds makes it
-/// <see cref="IsFailed"/> for good, and every field after it a default: look once, at the end.
+/// Reads a body's fields in order. A missing or out-of-range field sets <see cref="IsFailed"/> permanently, and later
+/// fields read as defaults, so one check at the end suffices.
 /// </summary>
 internal ref struct FieldReader(ReadOnlySpan<byte> body)
 {
@@ -19,7 +19,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> body)
 
     public bool IsFailed { get; private set; }
 
-    /// <summary>Everything was there, and nothing more.</summary>
+    /// <summary>Whether all fields were valid and no bytes remain.</summary>
     public readonly bool IsComplete => !IsFailed && _rest.IsEmpty;
 
     public readonly int Remaining => _rest.Length;
@@ -102,7 +102,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> body)
         return IsFailed ? default : new DataNodeId(Encoding.ASCII.GetString(host), port);
     }
 
-    /// <summary>None, or an error; one of a newer peer that is not known here is a defect to us.</summary>
+    /// <summary>Reads None or an error. An unknown code from a newer peer is treated as a defect.</summary>
     public PeerError ReadError()
     {
         byte value = ReadByte();

@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>Writes the fields of a body in order, into pooled memory that grows, behind room for the header.</summary>
+/// <summary>Writes a body's fields in order into a growing pooled buffer, leaving space for the header.</summary>
 internal ref struct FrameWriter
 {
     private byte[] _buffer;
@@ -71,7 +71,7 @@ internal ref struct FrameWriter
     }
 }
 
-/// <summary>A frame ready to be sent but for its number. Owns pooled memory; one owner at a time.</summary>
+/// <summary>An encoded frame that lacks only its correlation id. Owns pooled memory; one owner at a time.</summary>
 internal struct EncodedFrame(MessageType type, byte[] buffer, int length)
 {
     private byte[]? _buffer = buffer;

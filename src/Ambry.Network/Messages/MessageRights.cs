@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Which roles may send which request: the one place that says it. A type without a row may be sent by nobody.
-/// Immutable; drawn in docs/operations/peer-authentication.md, "Permissions by role".
+/// The only definition of which roles may send which request. A type without a row is denied to all. Immutable;
+/// documented in docs/operations/peer-authentication.md, "Permissions by role".
 /// </summary>
 internal static class MessageRights
 {
@@ -17,22 +17,22 @@ internal static class MessageRights
     {
         [MessageType.Put] = Gateway,
 
-        // Whoever leads a shard of the mapping deletes the blobs of deleted objects, and reads which ones they list.
+        // A metadata shard's leader deletes the blobs of deleted objects, and reads their part lists.
         [MessageType.Get] = Gateway | Metadata,
         [MessageType.Delete] = Gateway | Metadata,
         [MessageType.UpdateTtl] = Gateway,
         [MessageType.Undelete] = Gateway,
 
-        // Gateways compare names with blobs.
+        // Gateways compare keys with blobs.
         [MessageType.ReplicaMetadata] = Gateway | Data,
         [MessageType.FetchBlobs] = Data,
         [MessageType.ClusterMap] = PeerRoles.All,
 
-        // What it asks for is the mapping's affair, which has a table of its own.
+        // The metadata store authorizes these requests with its own table.
         [MessageType.MetadataStore] = PeerRoles.All,
         [MessageType.OpenStream] = Metadata,
 
-        // These come before anybody has a role.
+        // These are sent before the peer has a role.
         [MessageType.Hello] = PeerRoles.All,
         [MessageType.Proof] = PeerRoles.All,
     }.ToFrozenDictionary();

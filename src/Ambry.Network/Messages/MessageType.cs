@@ -1,6 +1,6 @@
 namespace Ambry.Network;
 
-/// <summary>What the body of a frame is; the values travel on the wire and never change.</summary>
+/// <summary>The type of a frame's body. The values are part of the wire format and never change.</summary>
 internal enum MessageType : byte
 {
     None = 0,
@@ -13,21 +13,19 @@ internal enum MessageType : byte
     FetchBlobs = 7,
     ClusterMap = 8,
 
-    /// <summary>A request to the mapping: what it asks is content, and the mapping's affair.</summary>
+    /// <summary>A metadata store request, carried as opaque content.</summary>
     MetadataStore = 9,
 
-    /// <summary>
-    /// The first frame of a connection that stops speaking in frames once it is answered with success.
-    /// </summary>
+    /// <summary>The first frame of a connection that becomes an unframed stream after a success response.</summary>
     OpenStream = 10,
 
-    /// <summary>The first frame of a connection whose dialler proves that it belongs, and wants as much.</summary>
+    /// <summary>The first frame of a connection whose dialler starts mutual authentication.</summary>
     Hello = 11,
 
     /// <summary>The dialler's proof, over the answer to its hello.</summary>
     Proof = 12,
 
-    /// <summary>An error, or the success of a request that has nothing more to tell. Answers any request.</summary>
+    /// <summary>An error, or a success without further data. A valid response to any request.</summary>
     Outcome = 0x80,
     GetAnswer = 0x82,
     ReplicaMetadataAnswer = 0x86,
@@ -37,7 +35,7 @@ internal enum MessageType : byte
     HelloAnswer = 0x8B,
     ProofAnswer = 0x8C,
 
-    /// <summary>From a listener that is about to close: no new requests on this connection, please.</summary>
+    /// <summary>Sent by a closing listener: the peer must send no new requests on this connection.</summary>
     GoAway = 0xC0,
 }
 
@@ -64,7 +62,7 @@ internal static class MessageTypes
         _ => "Unknown",
     };
 
-    /// <summary>Content follows the frame: without a sound body nobody knows how much.</summary>
+    /// <summary>Whether content follows the frame. Its length is unknown without a valid body.</summary>
     public static bool HasContent(this MessageType request) => request is MessageType.Put or MessageType.MetadataStore;
 
     /// <summary>Whether an answer of a type may follow a request of a type.</summary>

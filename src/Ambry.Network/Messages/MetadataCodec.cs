@@ -3,9 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Bodies of requests to the mapping and their answers, whose substance follows as content, and of the hello of a
-/// stream; layouts: docs/formats.md, "Network frame". Pure. Reading answers null for everything that is not exactly
-/// such a body.
+/// Encodes the heads of metadata store requests and responses, whose payload follows as content, and the stream
+/// handshake; layouts: docs/formats.md, "Network frame". Pure. Decoding returns null unless the input is exactly one
+/// valid body.
 /// </summary>
 internal static class MetadataCodec
 {
@@ -44,11 +44,11 @@ internal static class MetadataCodec
     }
 }
 
-/// <summary>A request to the mapping, or its answer, before its content, which follows the frame.</summary>
+/// <summary>The head of a metadata store request or response. The content follows the frame.</summary>
 internal sealed record MetadataHead(int ContentLength, uint Checksum);
 
-/// <summary>What a connection asks to become.</summary>
+/// <summary>The stream channel that a connection requests.</summary>
 internal sealed record StreamHead(int Channel);
 
-/// <summary>A request to the mapping, or its answer, as it arrived.</summary>
+/// <summary>A received metadata store request or response.</summary>
 internal sealed record MetadataBody(ReadOnlyMemory<byte> Bytes);

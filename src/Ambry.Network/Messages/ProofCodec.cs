@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Bodies of the frames that two ends prove a secret to each other with; layouts: docs/formats.md, "Proof of
-/// belonging". Pure. Reading answers null for everything that is not exactly such a body.
+/// Encodes the frames of the shared-secret handshake; layouts: docs/formats.md, "Proof of belonging". Pure. Decoding
+/// returns null unless the input is exactly one valid body.
 /// </summary>
 internal static class ProofCodec
 {
@@ -41,8 +41,8 @@ internal static class ProofCodec
     }
 
     /// <summary>
-    /// What a proof of one side is over: its side, so that none can be sent back; both nonces, so that none can be sent
-    /// again; whom the dialler meant, so that none can be passed on to another node.
+    /// The message that a proof covers: the prover's side, against reflection; both nonces, against replay; and the
+    /// dialler's target, against relaying to another node.
     /// </summary>
     public static byte[] Said(bool isDialler, Hello hello, ReadOnlySpan<byte> listenerNonce) =>
     [
@@ -53,6 +53,6 @@ internal static class ProofCodec
     ];
 }
 
-/// <summary>The first word of whoever dials.</summary>
-/// <param name="Target">The node that it means, by its name in the cluster map.</param>
+/// <summary>The dialler's first message.</summary>
+/// <param name="Target">The intended node, as named in the cluster map.</param>
 internal sealed record Hello(byte[] Nonce, DataNodeId Target);

@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Bodies of what nodes ask each other for beside blobs; layouts: docs/formats.md, "Network frame". Pure. Reading
-/// answers null for everything that is not exactly such a body.
+/// Encodes replication and cluster map messages; layouts: docs/formats.md, "Network frame". Pure. Decoding returns null
+/// unless the input is exactly one valid body.
 /// </summary>
 internal static class ReplicationCodec
 {
@@ -13,8 +13,8 @@ internal static class ReplicationCodec
     private const int MinChangesLength = 57;
 
     /// <summary>
-    /// In the newest LSN of a replica that is catching up. A peer that does not know the bit sees an end that it cannot
-    /// reach, and so does not count itself in sync with that replica before it has caught up.
+    /// Set in the last LSN of a replica that is catching up. A peer that does not know the bit sees an unreachable end,
+    /// and so does not count itself in sync until that replica has caught up.
     /// </summary>
     private const long CatchingUpBit = 1L << 62;
 
@@ -136,7 +136,7 @@ internal static class ReplicationCodec
         return reader.IsComplete ? new FetchBlobsRequest(requester, partition, ids) : null;
     }
 
-    /// <summary>What follows the frame is, for each blob that has content, its user metadata and its content.</summary>
+    /// <summary>The frame is followed by the user metadata and content of each blob that has content.</summary>
     public static EncodedFrame Encode(FetchBlobsResponse response)
     {
         var writer = new FrameWriter(64 + (response.Blobs.Count * 72));

@@ -2,10 +2,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Ambry.Network;
 
-/// <summary>Warns of the end of a certificate, once a day when it is near. One caller at a time.</summary>
+/// <summary>Warns once a day when a certificate is close to expiry. One caller at a time.</summary>
 internal sealed class CertificateEnds(string path, NetworkServices services)
 {
-    /// <summary>Who renews by hand needs time for all machines.</summary>
+    /// <summary>Leaves time for a manual renewal on all machines.</summary>
     private static readonly TimeSpan Near = TimeSpan.FromDays(30);
 
     private static readonly TimeSpan Period = TimeSpan.FromDays(1);

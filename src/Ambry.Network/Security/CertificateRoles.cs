@@ -4,7 +4,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>Reads out of a certificate what its owner is in the cluster. Pure.</summary>
+/// <summary>Reads the owner's cluster roles from a certificate. Pure.</summary>
 internal static class CertificateRoles
 {
     private const string AlternativeNames = "2.5.29.17";
@@ -12,7 +12,7 @@ internal static class CertificateRoles
     /// <summary>uniformResourceIdentifier of a GeneralName, RFC 5280, 4.2.1.6.</summary>
     private static readonly Asn1Tag Uri = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>Null for one that says nothing of roles; None for one that cannot be read.</summary>
+    /// <summary>Returns null if the certificate names no roles, and None if it cannot be parsed.</summary>
     public static PeerRoles? Of(X509Certificate2 certificate)
     {
         try

@@ -3,31 +3,30 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// The secrets that this process proves itself to others with, and takes as their proof. They may be replaced while
-/// connections are made. Thread safe.
+/// The secrets with which this process authenticates itself and its peers. They can be replaced at run time. Thread
+/// safe.
 /// </summary>
-/// <param name="secrets">One or more; the first one proves, each is taken.</param>
-/// <param name="isRequired">
-/// Whether nobody is spoken to without a proof. While a cluster gets its secret, node by node, nobody insists on it.
-/// </param>
+/// <param name="secrets">One or more. The first creates proofs, and all are accepted.</param>
+/// <param name="isRequired">Whether unauthenticated peers are refused. False while a secret is rolled out node by
+/// node.</param>
 public sealed class PeerSecrets(IReadOnlyList<ClusterSecret> secrets, bool isRequired)
 {
     private volatile Known _known = new(secrets);
 
     public bool IsRequired => isRequired;
 
-    /// <summary>What this process proves itself with.</summary>
+    /// <summary>The secret with which this process authenticates.</summary>
     internal ClusterSecret Own => _known.Own;
 
     public void Replace(IReadOnlyList<ClusterSecret> secrets) => _known = new Known(secrets);
 
-    /// <summary>The one that somebody has proved to have; null when it is none of these.</summary>
+    /// <summary>Returns the secret that matches a proof, or null.</summary>
     internal ClusterSecret? Find(ReadOnlySpan<byte> said, ReadOnlySpan<byte> proof)
     {
         ClusterSecret? found = null;
         foreach (ClusterSecret secret in _known.Taken)
         {
-            // All are tried, so that the time does not tell which it was.
+            // Tries all secrets, so that timing does not reveal which one matched.
             found = secret.IsProof(said, proof) ? secret : found;
         }
 
@@ -38,7 +37,7 @@ public sealed class PeerSecrets(IReadOnlyList<ClusterSecret> secrets, bool isReq
     {
         public ClusterSecret Own { get; } = secrets[0];
 
-        /// <summary>With each what gateways have of it.</summary>
+        /// <summary>The accepted secrets, including the gateway secret derived from each.</summary>
         public ClusterSecret[] Taken { get; } = [.. secrets, .. secrets.Select(secret => secret.ForGateways())];
     }
 }

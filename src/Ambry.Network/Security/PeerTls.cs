@@ -1,8 +1,6 @@
 namespace Ambry.Network;
 
-/// <summary>
-/// How nodes prove themselves to each other: PEM files, read again while connections are made. Immutable.
-/// </summary>
+/// <summary>The TLS settings between nodes: PEM files that are reloaded at run time. Immutable.</summary>
 public sealed record PeerTls
 {
     /// <summary>This node's certificate, PEM.</summary>
@@ -12,20 +10,20 @@ public sealed record PeerTls
     public required string KeyPath { get; init; }
 
     /// <summary>
-    /// The authority that peers' certificates must come from, PEM; several while one is exchanged. The system's are not
-    /// asked.
+    /// The CA that must issue peers' certificates, PEM; several during a rotation. The system's trust store is not
+    /// used.
     /// </summary>
     public required string AuthorityPath { get; init; }
 
-    /// <summary>Null: none is.</summary>
+    /// <summary>The certificate deny list; null for none.</summary>
     public RefusedCertificates? Refused { get; init; }
 
     /// <summary>A listener refuses peers without a certificate of the authority.</summary>
     public bool RequireClientCertificate { get; init; } = true;
 
     /// <summary>
-    /// A client refuses a node whose certificate does not name the host it was dialled at. Off, every certificate of
-    /// the authority passes for every node, which a route through another host may need.
+    /// Whether a client requires the certificate to name the dialled host. If false, any certificate from the CA is
+    /// valid for any node, which a route through another host may need.
     /// </summary>
     public bool CheckHostName { get; init; } = true;
 }

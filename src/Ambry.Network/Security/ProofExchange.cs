@@ -3,9 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// How two ends of a fresh connection prove to each other that they have the same secret, which never travels: both
-/// say a number of their own, the dialler proves first, and the listener with the same secret. Whoever only dials in
-/// learns nothing that a secret could be guessed by. Stateless; wire: docs/formats.md, "Proof of belonging".
+/// Mutual challenge-response authentication with a shared secret, which is never sent. Both ends send a nonce. The
+/// dialler proves first, then the listener with the same secret, so an unauthenticated dialler gets no material for
+/// guessing it. Stateless; wire format: docs/formats.md, "Proof of belonging".
 /// </summary>
 internal static class ProofExchange
 {
@@ -33,8 +33,8 @@ internal static class ProofExchange
     }
 
     /// <summary>The listener's side, from the hello on.</summary>
-    /// <param name="self">This node's name; null when it has none that anybody could mean.</param>
-    /// <returns>What the peer has proved to have, or why it is refused; it has been told.</returns>
+    /// <param name="self">This node's name; null if it has none that a dialler could target.</param>
+    /// <returns>The peer's secret, or the reason for the refusal. The peer has received the outcome.</returns>
     /// <exception cref="IOException">As with <see cref="OfferAsync"/>.</exception>
     public static async ValueTask<(ClusterSecret? Secret, string Refusal)> AnswerAsync(
         Stream stream, PeerSecrets secrets, DataNodeId? self, ReceivedFrame first, CancellationToken token)
@@ -99,18 +99,18 @@ internal static class ProofExchange
         one.Port == other.Port && string.Equals(one.Host, other.Host, StringComparison.OrdinalIgnoreCase);
 }
 
-/// <summary>What became of a dialler's offer to prove itself.</summary>
+/// <summary>The result of a dialler's authentication attempt.</summary>
 internal enum ProofOutcome
 {
     /// <summary>Both have the secret.</summary>
     Proven,
 
-    /// <summary>The node knows of no proof, has no secret, or is not the one that was meant.</summary>
+    /// <summary>The node does not support proofs, has no secret, or is not the intended target.</summary>
     NotAsked,
 
     /// <summary>The node has other secrets.</summary>
     Refused,
 
-    /// <summary>The node takes any proof, and has none itself.</summary>
+    /// <summary>The node accepted the proof but gave no valid one itself.</summary>
     Impostor,
 }

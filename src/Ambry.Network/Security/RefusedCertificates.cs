@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Ambry.Network;
 
 /// <summary>
-/// Certificates that are good by their dates and their authority, and taken from nobody any more, by their serial
-/// numbers. May be replaced while connections are made; those that are open are closed. Thread safe.
+/// A deny list of otherwise valid certificates, by serial number. It can be replaced at run time; open connections with
+/// a listed certificate are then closed. Thread safe.
 /// </summary>
 public sealed class RefusedCertificates
 {
@@ -15,10 +15,10 @@ public sealed class RefusedCertificates
     internal object Edition => _serials;
 
     /// <summary>
-    /// Takes a list, one number a line in hexadecimal digits, as `openssl x509 -serial` shows it; colons, the word in
-    /// front, empty lines and those that begin with # do not count.
+    /// Replaces the list. The text has one hexadecimal serial number per line, as `openssl x509 -serial` prints it.
+    /// Colons, the prefix, empty lines and lines that begin with # are ignored.
     /// </summary>
-    /// <returns>The first line that is no number; null when all are, and only then the list is taken.</returns>
+    /// <returns>The first invalid line, in which case the list is unchanged; otherwise null.</returns>
     public string? Replace(string text)
     {
         var serials = new HashSet<string>(StringComparer.Ordinal);

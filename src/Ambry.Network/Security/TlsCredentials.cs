@@ -7,13 +7,13 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Certificates read from their files, and what both ends ask of each other. The files may be replaced: connections
-/// that are made later use the new ones, and files that cannot be used leave the old ones in place. Thread safe: the
-/// current ones are swapped whole, and <c>_nextLook</c> lets one connection at a time look for others.
+/// The certificates loaded from files, and the TLS options of both ends. Replaced files apply to new connections;
+/// unusable files leave the old certificates in force. Thread safe: certificates are swapped atomically, and
+/// <c>_nextLook</c> lets one connection at a time check the files.
 /// </summary>
 internal sealed class TlsCredentials
 {
-    /// <summary>Renewals come weeks before the end; reading three small files this often costs nothing.</summary>
+    /// <summary>Renewals come weeks before expiry, and reading three small files this often is cheap.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(10);
 
     private readonly PeerTls _options;
@@ -33,10 +33,9 @@ internal sealed class TlsCredentials
         Tell();
     }
 
-    /// <param name="tells">
-    /// Whether it logs what becomes of the certificate: one of those that a process has of the same files.
-    /// </param>
-    /// <exception cref="CryptographicException">A file is not what it should be.</exception>
+    /// <param name="tells">Whether this instance logs certificate events. Only one per process does for the same
+    /// files.</param>
+    /// <exception cref="CryptographicException">A file is invalid.</exception>
     public static TlsCredentials Load(PeerTls options, NetworkServices services, bool tells) =>
         new(options, services, Loaded.Read(options), tells);
 
@@ -72,13 +71,13 @@ internal sealed class TlsCredentials
         };
     }
 
-    /// <summary>What the owner of a certificate may ask for: all where it names no role, or none is wanted.</summary>
+    /// <summary>The roles of a certificate's owner: all roles if it names none or no certificate is required.</summary>
     public static PeerRoles RolesOf(X509Certificate? certificate) =>
         certificate is X509Certificate2 known ? CertificateRoles.Of(known) ?? PeerRoles.All : PeerRoles.All;
 
     private bool IsRefused(X509Certificate? certificate) => _options.Refused?.Has(certificate) ?? false;
 
-    /// <summary>Looks for renewed files when it is time to, and at how near the end is.</summary>
+    /// <summary>Checks for renewed files and approaching expiry, if a check is due.</summary>
     public void Look() => Find();
 
     private Loaded Find()
@@ -94,7 +93,7 @@ internal sealed class TlsCredentials
             Loaded read = Loaded.Read(_options);
             if (!read.IsSameAs(_current))
             {
-                // The old one is left to the collector: handshakes may still be using it.
+                // The old certificate is left to the GC, because handshakes may still use it.
                 _current = read;
                 Tell();
             }
@@ -104,7 +103,7 @@ internal sealed class TlsCredentials
         }
         catch (Exception fault) when (fault is CryptographicException or IOException or UnauthorizedAccessException)
         {
-            // Perhaps one of the files is replaced and another about to be.
+            // The files may be partly replaced.
             if (fault.Message != _fault && _ends is not null)
             {
                 _fault = fault.Message;
@@ -135,7 +134,7 @@ internal sealed class TlsCredentials
     private long Later() =>
         _services.Time.GetTimestamp() + (long)(LookInterval.TotalSeconds * _services.Time.TimestampFrequency);
 
-    /// <summary>What the files held together.</summary>
+    /// <summary>One consistent set of loaded files.</summary>
     private sealed class Loaded(X509Certificate2 certificate, X509Certificate2Collection authorities)
     {
         public X509Certificate2 Certificate => certificate;
@@ -147,7 +146,7 @@ internal sealed class TlsCredentials
         {
             X509Certificate2 certificate = X509Certificate2.CreateFromPemFile(options.CertificatePath, options.KeyPath);
 
-            // While an authority is exchanged both are trusted.
+            // During a CA rotation both are trusted.
             var authorities = new X509Certificate2Collection();
             authorities.ImportFromPemFile(options.AuthorityPath);
             if (authorities.Count == 0)
@@ -163,8 +162,9 @@ internal sealed class TlsCredentials
 
         private X509Certificate2Collection Authorities => authorities;
 
-        /// <summary>The authorities alone are trusted. They have no revocation lists: see
-        /// <see cref="RefusedCertificates"/>.</summary>
+        /// <summary>
+        /// Trusts only the configured CAs. They have no revocation lists: see <see cref="RefusedCertificates"/>.
+        /// </summary>
         public X509ChainPolicy Policy()
         {
             var policy = new X509ChainPolicy

@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// A bound on bytes held at once. Who finds no room waits in line, first come first served, so that large ones are not
-/// overtaken for ever. Thread safe; state guarded by <c>_gate</c>.
+/// Limits the bytes held at once. Callers queue in FIFO order when the limit is reached, so that large requests do not
+/// starve. Thread safe; state guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class ByteGate(long capacity)
 {
@@ -23,7 +23,7 @@ internal sealed class ByteGate(long capacity)
         }
     }
 
-    /// <summary>Takes room, more than all of it counting as all of it. Completes at once when there is room.</summary>
+    /// <summary>Reserves bytes, capped at the capacity. Completes at once if they are available.</summary>
     public async ValueTask TakeAsync(long bytes, CancellationToken token)
     {
         LinkedListNode<(TaskCompletionSource Permit, long Bytes)> node;
@@ -77,7 +77,7 @@ internal sealed class ByteGate(long capacity)
 
         node.Value.Permit.SetCanceled(token);
 
-        // It may have stood in the way of smaller ones.
+        // This waiter may have blocked smaller ones.
         Return(0);
     }
 }

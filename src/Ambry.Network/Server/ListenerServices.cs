@@ -2,8 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>What a listener answers out of; what is null it does not serve. Holds the places for streams. Thread
-/// safe.</summary>
+/// <summary>A listener's services, of which null ones are not served, and its stream slots. Thread safe.</summary>
 internal sealed class ListenerServices(
     IPeerService? blobs, IMetadataService? metadataStore, int maxStreams, RefusalLog refusals)
 {
@@ -20,7 +19,7 @@ internal sealed class ListenerServices(
     /// <summary>Connections that are streams.</summary>
     public int Streams => Volatile.Read(ref _streams);
 
-    /// <summary>Takes a place for a stream; to be handed back when None.</summary>
+    /// <summary>Takes a stream slot, which the caller must release if the result is None.</summary>
     public PeerError TryEnterStream()
     {
         if (metadataStore is null)

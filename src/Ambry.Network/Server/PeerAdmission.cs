@@ -7,8 +7,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// The way from an accepted socket to a connection that may ask: TLS and the proof of a secret, as far as the node has
-/// them, and else a first frame. Until then it has one of few places, and seconds. Thread safe.
+/// Admits an accepted socket after TLS and the shared-secret handshake, as configured, or otherwise after a first
+/// frame. Until then it holds one of a few slots, for seconds at most. Thread safe.
 /// </summary>
 internal sealed class PeerAdmission
 {
@@ -29,10 +29,10 @@ internal sealed class PeerAdmission
 
     public RefusalLog Refusals { get; }
 
-    /// <summary>Connections that have not begun yet.</summary>
+    /// <summary>The number of connections not yet admitted.</summary>
     public int Waiting => _places.Count;
 
-    /// <summary>Null when the peer did not prove itself, or said nothing in time; then the socket is closed.</summary>
+    /// <summary>Closes the socket and returns null if the peer fails authentication or times out.</summary>
     public async ValueTask<AdmittedPeer?> AdmitAsync(Socket socket)
     {
         var address = AddressOf(socket);
@@ -58,7 +58,7 @@ internal sealed class PeerAdmission
         }
         catch (Exception exception)
         {
-            // One line, joined with others of the address: whoever knocks must not fill the log.
+            // Refusals are aggregated per address, so that connection attempts cannot flood the log.
             refusal = exception.Message;
         }
         finally
@@ -78,7 +78,7 @@ internal sealed class PeerAdmission
 
     public void Close() => _places.Close();
 
-    /// <summary>Of one machine, whichever way it comes.</summary>
+    /// <summary>The peer's address, with IPv4-mapped addresses normalized to IPv4.</summary>
     public static IPAddress AddressOf(Socket socket)
     {
         try
@@ -88,7 +88,7 @@ internal sealed class PeerAdmission
         }
         catch (SocketException)
         {
-            // It has gone already.
+            // The peer has already disconnected.
             return IPAddress.None;
         }
     }
@@ -114,7 +114,9 @@ internal sealed class PeerAdmission
         }
     }
 
-    /// <summary>The peer, or why it is refused; neither when it went away before it said anything.</summary>
+    /// <summary>
+    /// Returns the peer or the reason for refusal; neither if it disconnected before sending a header.
+    /// </summary>
     private async ValueTask<(AdmittedPeer? Peer, string Refusal)> BeginAsync(Stream stream, CancellationToken token)
     {
         X509Certificate? certificate = (stream as SslStream)?.RemoteCertificate;
@@ -150,16 +152,18 @@ internal sealed class PeerAdmission
     }
 }
 
-/// <summary>A peer that may ask.</summary>
-/// <param name="IsProven">False for one that came in because nobody has to prove anything here.</param>
-/// <param name="Roles">What it may ask for.</param>
-/// <param name="Certificate">Null for one that has shown none.</param>
+/// <summary>A peer that may send requests.</summary>
+/// <param name="IsProven">False if it was admitted because authentication is not required.</param>
+/// <param name="Roles">The roles that authorize its requests.</param>
+/// <param name="Certificate">Null if it presented none.</param>
 internal sealed record AdmittedPeer(Stream Stream, bool IsProven, PeerRoles Roles, X509Certificate? Certificate)
 {
-    /// <summary>What it has said already.</summary>
+    /// <summary>The bytes already read from the peer.</summary>
     public ReadOnlyMemory<byte> Begun { get; init; }
 
-    /// <summary>The same when it has proved a secret: it may ask for what both permit.</summary>
+    /// <summary>
+    /// Marks the peer as authenticated, with the roles that both its certificate and the secret allow.
+    /// </summary>
     public AdmittedPeer With(ClusterSecret secret) => this with
     {
         IsProven = true,

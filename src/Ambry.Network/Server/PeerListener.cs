@@ -6,17 +6,17 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// Answers peers over TCP, about blobs and about the mapping, as far as it is given who serves them: what nobody serves
-/// is a bad request. Everything it holds is bounded by its options: what comes on top is not read. Thread safe.
+/// Serves blob and metadata store requests over TCP. A request for a service that it lacks is a bad request. The
+/// options bound all its resources; at a limit it stops reading. Thread safe.
 /// </summary>
 public sealed class PeerListener : IAsyncDisposable
 {
     private const int Backlog = 512;
 
-    /// <summary>How exactly limits are kept, and how often a drain looks whether it is over.</summary>
+    /// <summary>The timeout resolution, and how often a drain checks for completion.</summary>
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>After the system refused a connection for want of something; so the loop does not spin.</summary>
+    /// <summary>The delay after accept fails for lack of resources, so that the loop does not spin.</summary>
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
 
     private readonly PeerListenerOptions _options;
@@ -35,7 +35,9 @@ public sealed class PeerListener : IAsyncDisposable
     private int _isDisposed;
     private volatile bool _isDraining;
 
-    /// <summary>Of the refused certificates that no open connection has. Of the sweep alone.</summary>
+    /// <summary>
+    /// The deny list version that open connections were last checked against. Only the sweep uses it.
+    /// </summary>
     private object? _refusedEdition;
 
     /// <exception cref="System.Security.Cryptography.CryptographicException">A certificate cannot be used.</exception>
@@ -45,7 +47,7 @@ public sealed class PeerListener : IAsyncDisposable
     }
 
     /// <param name="blobs">Null for a node without disks.</param>
-    /// <param name="metadataStore">Null for a node that is no member of the mapping.</param>
+    /// <param name="metadataStore">Null for a node that is not a metadata replica.</param>
     /// <exception cref="System.Security.Cryptography.CryptographicException">A certificate cannot be used.</exception>
     public PeerListener(
         PeerListenerOptions options, IPeerService? blobs, IMetadataService? metadataStore, NetworkServices services)
@@ -67,23 +69,21 @@ public sealed class PeerListener : IAsyncDisposable
     /// <summary>Content held in memory for all connections; never above the option's bound.</summary>
     internal long BytesInFlight => _gate.Held;
 
-    /// <summary>Of the connections, those that are streams.</summary>
+    /// <summary>The number of connections that are streams.</summary>
     internal int StreamCount => _listener.Streams;
 
-    /// <summary>Connections that are open and have begun.</summary>
+    /// <summary>The number of open, admitted connections.</summary>
     internal int ConnectionCount => _connections.Count;
 
-    /// <summary>Connections that have not begun.</summary>
+    /// <summary>The number of connections not yet admitted.</summary>
     internal int WaitingCount => _admission.Waiting;
 
-    /// <summary>
-    /// Whose connections are open without a proof; none where everybody has to prove itself.
-    /// </summary>
+    /// <summary>The addresses of unauthenticated connections; empty if authentication is required.</summary>
     public IReadOnlyCollection<IPAddress> UnprovenPeers => _connections.Keys
         .Where(connection => !connection.IsProven).Select(connection => connection.Address).ToHashSet();
 
-    /// <summary>Binds and begins to answer.</summary>
-    /// <exception cref="SocketException">The address is not free.</exception>
+    /// <summary>Binds and starts serving.</summary>
+    /// <exception cref="SocketException">The address is in use.</exception>
     public void Start()
     {
         _socket.Bind(_options.Listen);
@@ -93,8 +93,8 @@ public sealed class PeerListener : IAsyncDisposable
     }
 
     /// <summary>
-    /// Accepts no more connections, tells peers to take their requests elsewhere and answers what is under way, for at
-    /// most <see cref="PeerListenerOptions.DrainTimeout"/>; then closes what is left.
+    /// Stops accepting connections, sends GoAway, and finishes running requests for at most
+    /// <see cref="PeerListenerOptions.DrainTimeout"/>. Then closes the remaining connections.
     /// </summary>
     public async Task DrainAsync(CancellationToken token)
     {
@@ -107,7 +107,7 @@ public sealed class PeerListener : IAsyncDisposable
             connection.SendAway();
         }
 
-        // Peers close when the last of their answers has come: only they know that no request is on its way.
+        // Peers close after their last response, because only they know that no request is in flight.
         Task drained = Task.WhenAll(_connections.Values);
         try
         {
@@ -121,7 +121,7 @@ public sealed class PeerListener : IAsyncDisposable
         await DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Closes everything at once; <see cref="DrainAsync"/> first is kinder.</summary>
+    /// <summary>Closes everything at once. Call <see cref="DrainAsync"/> first for a graceful stop.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -183,12 +183,12 @@ public sealed class PeerListener : IAsyncDisposable
         }
     }
 
-    /// <summary>Serves a peer that has begun, as long as there is a place for it.</summary>
+    /// <summary>Serves an admitted peer, unless the connection limit is reached.</summary>
     private async Task TakeAsync(Socket socket, AdmittedPeer peer)
     {
         if (Interlocked.Increment(ref _open) > _options.MaxConnections)
         {
-            // A flood is news once, not at every connection.
+            // Logs the overload once, not for every connection.
             if (!Interlocked.Exchange(ref _isFull, true))
             {
                 Log.TooManyConnections(_services.Logger, socket.RemoteEndPoint, _options.MaxConnections);
@@ -226,7 +226,7 @@ public sealed class PeerListener : IAsyncDisposable
         _connections[connection] = ended.Task;
         try
         {
-            // It may have come in while the others were told to go, or were closed.
+            // The connection may have arrived while the others were being drained or closed.
             if (_isDraining)
             {
                 connection.SendAway();

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>Where a node answers its peers, and how much it takes on at once.</summary>
+/// <summary>The address and limits of a node's peer listener.</summary>
 public sealed record PeerListenerOptions
 {
     /// <summary>Port 0 takes a free one: see <see cref="PeerListener.LocalEndPoint"/>.</summary>
@@ -12,43 +12,41 @@ public sealed record PeerListenerOptions
     /// <summary>Null: plain connections, and contents sent from their files.</summary>
     public PeerTls? Tls { get; init; }
 
-    /// <summary>Null: nobody has to prove that it belongs, but by <see cref="Tls"/>.</summary>
+    /// <summary>If null, peers authenticate only by <see cref="Tls"/>, or not at all.</summary>
     public PeerSecrets? Secrets { get; init; }
 
-    /// <summary>This node's name, which whoever proves itself has to mean; null: any will do.</summary>
+    /// <summary>This node's name, which a peer's proof must target; null accepts any.</summary>
     public DataNodeId? Node { get; init; }
 
     /// <summary>
-    /// Connections beyond are closed at once; a peer takes four. For those that have begun: see
+    /// The limit on admitted connections; further ones are closed at once. A peer uses four. See also
     /// <see cref="MaxUnproven"/>.
     /// </summary>
     public int MaxConnections { get; init; } = 512;
 
     /// <summary>
-    /// Connections that have not proved themselves yet, nor said anything; the oldest goes for one that comes on top.
-    /// A peer needs its place for two round trips. They hold no content, and some kilobytes of memory.
+    /// The limit on connections not yet admitted. A further one evicts the oldest of the address with the most. A peer
+    /// needs its slot for two round trips. Each holds no content and a few kilobytes of memory.
     /// </summary>
     public int MaxUnproven { get; init; } = 512;
 
-    /// <summary>
-    /// Of those, as many may be of one address: a member that starts opens all its streams at once.
-    /// </summary>
+    /// <summary>The same limit per address. A starting Raft member opens all its streams at once.</summary>
     public int MaxUnprovenOfAddress { get; init; } = 256;
 
-    /// <summary>For a handshake, a proof and the head of a first frame together.</summary>
+    /// <summary>The total timeout for the TLS handshake, the proof and the first frame's header.</summary>
     public TimeSpan BeginTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Of the connections, those that may be streams of the mapping: for each shard one from and to each other member.
+    /// The limit on connections that are Raft streams. Each shard has one to and one from every other member.
     /// </summary>
     public int MaxStreams { get; init; } = 256;
 
-    /// <summary>Requests of one connection under way; then nothing more is read from it.</summary>
+    /// <summary>Requests in flight per connection. At the limit the listener stops reading from it.</summary>
     public int MaxRequestsPerConnection { get; init; } = 64;
 
     /// <summary>
-    /// Content held for all connections, received and not stored yet, or read and not sent yet; then nothing more is
-    /// taken on. 64 MiB: sixteen of the largest blobs.
+    /// The limit on buffered content over all connections: received but not stored, or read but not sent. Further
+    /// requests wait. 64 MiB holds sixteen of the largest blobs.
     /// </summary>
     public long MaxBytesInFlight { get; init; } = 64L * 1024 * 1024;
 
@@ -58,9 +56,9 @@ public sealed record PeerListenerOptions
     /// <summary>A frame that has begun must have arrived after this long.</summary>
     public TimeSpan ReceiveTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>A peer that takes nothing for this long is cut off.</summary>
+    /// <summary>A peer that accepts no data for this long is disconnected.</summary>
     public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>What is under way when the listener drains has this long to finish.</summary>
+    /// <summary>How long running requests may take to finish during a drain.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
 }

@@ -4,12 +4,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Network;
 
 /// <summary>
-/// Tells of connections that were refused: the first one of an address at once, and then once a minute how many more
-/// there were, so that nobody fills the log by knocking. Thread safe; state guarded by <c>_gate</c>.
+/// Logs refused connections: the first from an address at once, then a count every minute, so that connection attempts
+/// cannot flood the log. Thread safe; state guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class RefusalLog(ILogger logger, TimeProvider time)
 {
-    /// <summary>Addresses that are told apart; those beyond are told of together, as one.</summary>
+    /// <summary>The most addresses tracked individually. Further ones are reported together.</summary>
     private const int MaxAddresses = 256;
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
@@ -39,7 +39,7 @@ internal sealed class RefusalLog(ILogger logger, TimeProvider time)
         Log.PeerRefused(logger, address, reason);
     }
 
-    /// <summary>Tells what has come together since, once its minute is over.</summary>
+    /// <summary>Logs the counts whose minute has ended.</summary>
     public void Sweep(long now)
     {
         List<(IPAddress Address, int More, string Reason)>? told = null;

@@ -3,20 +3,18 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>Hands requests to the services and their answers to the connection. Thread safe.</summary>
-/// <param name="gate">Bounds what answers hold in memory.</param>
-/// <param name="stopping">Of the listener: changes go on when their peer went away.</param>
+/// <param name="gate">Limits the memory of responses.</param>
+/// <param name="stopping">The listener's token. Writes continue after their peer disconnects.</param>
 internal sealed class RequestDispatcher(
     ListenerServices listener, ByteGate gate, NetworkServices services, CancellationToken stopping)
 {
     /// <summary>Below this a system call for the file costs more than a copy of the bytes.</summary>
     private const int SendFileFrom = 32 * 1024;
 
-    /// <summary>
-    /// Answers the request, whatever becomes of it. Runs on the caller's thread until the service waits.
-    /// </summary>
-    /// <param name="request">What the body says; of the type's request class.</param>
+    /// <summary>Responds to the request in every case. Runs on the caller's thread until the service waits.</summary>
+    /// <param name="request">The decoded body, of the message type's request class.</param>
     /// <param name="canSendFiles">Whether the connection is plain.</param>
-    /// <param name="gone">When the peer went away: nobody reads the answer.</param>
+    /// <param name="gone">Cancelled when the peer disconnects.</param>
     public async Task RunAsync(RequestPermit permit, object request, bool canSendFiles, CancellationToken gone)
     {
         try
@@ -64,8 +62,8 @@ internal sealed class RequestDispatcher(
             return;
         }
 
-        // What came in is not needed any more. Holding on to its room while waiting for more would let requests that
-        // fill all of it wait for each other.
+        // Releases the request's bytes first. Holding them while waiting for more could deadlock requests that together
+        // fill the gate.
         permit.ReleaseRequest();
         await HoldAsync(permit, answer.Body.Length, gone).ConfigureAwait(false);
         permit.Answer(answer.Body);

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// One request of a peer from its frame to the end of its answer, with all that is held for it. It ends once: when the
-/// answer is written, or cannot be.
+/// One peer request and its resources, from its frame to the end of its response. It ends once: when the response is
+/// written or cannot be.
 /// </summary>
 internal sealed class RequestPermit(ServerConnection connection, MessageType type, uint correlationId, long started)
     : OutgoingFrame
@@ -19,19 +19,19 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
 
     public MessageType Type => type;
 
-    /// <summary>What the peer may ask for.</summary>
+    /// <summary>The peer's roles.</summary>
     public PeerRoles Roles => connection.Roles;
 
     public override bool IsBulk =>
         _file is not null || _blobs is not null || _content.Length > PeerContent.BlockSizeBytes;
 
-    /// <summary>Room taken of the listener's gate, given back when this ends.</summary>
+    /// <summary>Records bytes reserved from the listener's gate, which are released when the request ends.</summary>
     public void Hold(long bytes) => _heldBytes += bytes;
 
     /// <summary>Memory of the request's content.</summary>
     public void Hold(IMemoryOwner<byte> received) => _received = received;
 
-    /// <summary>The request's content is not needed any more, nor its room.</summary>
+    /// <summary>Releases the request's content and its reservation.</summary>
     public void ReleaseRequest()
     {
         ReleaseReceived();
@@ -39,7 +39,7 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
         _heldBytes = 0;
     }
 
-    /// <summary>The peer has another role.</summary>
+    /// <summary>Refuses a request that the peer's roles do not permit.</summary>
     public void Refuse()
     {
         connection.TellRole(type);
@@ -96,7 +96,7 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
             ? ReplicationCodec.Encode(response)
             : BlobCodec.EncodeOutcome(response.Error));
 
-    /// <summary>Of the mapping.</summary>
+    /// <summary>Sends a metadata store response.</summary>
     public void Answer(ReadOnlyMemory<byte> body)
     {
         EncodedFrame head = MetadataCodec.EncodeAnswer(body.Span);
@@ -132,7 +132,7 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
 
     private void Send(PeerError outcome, EncodedFrame head)
     {
-        // The service is done with what came in; only what goes out is held while a slow peer takes it.
+        // The service has finished with the request, so only the response is held for a slow peer.
         ReleaseReceived();
         connection.Finished(type, outcome, started);
         head.Seal(correlationId);

@@ -2,12 +2,12 @@ using Ambry.Protocol;
 
 namespace Ambry.Network;
 
-/// <summary>A connection that stops speaking in frames.</summary>
+/// <summary>Upgrades a connection to an unframed stream.</summary>
 internal sealed partial class ServerConnection
 {
     /// <summary>
-    /// Serves the stream to its end; false then. True when it stays a connection of frames. Only a connection on which
-    /// nothing else was said can become one: nobody writes to it but this.
+    /// Serves the stream to its end and returns false, or returns true if the connection stays framed. Only a
+    /// connection without earlier messages can be upgraded, so there is no other writer.
     /// </summary>
     private async ValueTask<bool> BecomeStreamAsync(
         RequestPermit permit, StreamHead request, uint correlationId, bool isFirst)
@@ -34,7 +34,7 @@ internal sealed partial class ServerConnection
 
             await ServeStreamAsync(request, correlationId).ConfigureAwait(false);
 
-            // The turn was never answered through it.
+            // The response did not go through the permit, so it is ended here.
             permit.EndWrite();
             return false;
         }
@@ -44,7 +44,7 @@ internal sealed partial class ServerConnection
         }
     }
 
-    /// <summary>False when the peer was told to go already.</summary>
+    /// <summary>Returns false if GoAway was already sent.</summary>
     private bool TryLeaveFrames()
     {
         lock (_modeGate)

@@ -8,8 +8,8 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// One peer's connection at the node. Reads as long as there is room for what it reads; then the peer waits. Thread
-/// safe but for <see cref="RunAsync"/>, which runs once.
+/// The server side of one peer connection. It stops reading at its limits, which applies backpressure. Thread safe
+/// except for <see cref="RunAsync"/>, which runs once.
 /// </summary>
 internal sealed partial class ServerConnection : IDisposable
 {
@@ -66,13 +66,13 @@ internal sealed partial class ServerConnection : IDisposable
 
     public IPAddress Address { get; }
 
-    /// <summary>Whether the peer has proved that it belongs.</summary>
+    /// <summary>Whether the peer is authenticated.</summary>
     public bool IsProven { get; }
 
-    /// <summary>What the peer may ask for.</summary>
+    /// <summary>The peer's roles.</summary>
     public PeerRoles Roles { get; }
 
-    /// <summary>What the peer proved itself with; null without one.</summary>
+    /// <summary>The peer's certificate, or null.</summary>
     public X509Certificate? Certificate { get; }
 
     /// <summary>Requests that are not answered yet.</summary>
@@ -102,7 +102,7 @@ internal sealed partial class ServerConnection : IDisposable
         CountBytes();
     }
 
-    /// <summary>Asks the peer to send no new requests here; a stream cannot be asked, and is closed.</summary>
+    /// <summary>Sends GoAway, or closes a stream, which cannot carry that frame.</summary>
     public void SendAway()
     {
         bool isStream;
@@ -122,7 +122,7 @@ internal sealed partial class ServerConnection : IDisposable
         }
     }
 
-    /// <summary>Cuts off a peer that takes too long, or that nobody uses.</summary>
+    /// <summary>Closes the connection if it has stalled or is idle.</summary>
     public void Sweep(long now)
     {
         string? reason = IsOverdue(_input.PartSince, _options.ReceiveTimeout, now)
@@ -146,7 +146,7 @@ internal sealed partial class ServerConnection : IDisposable
     public void Finished(MessageType type, PeerError outcome, long started) => _services.Metrics?.Finished(
         NetworkMetrics.Server, type.NameOf(), outcome, _services.Time.GetElapsedTime(started));
 
-    /// <summary>Notes that the peer asked for what its role does not permit.</summary>
+    /// <summary>Logs a request that the peer's roles do not permit.</summary>
     public void TellRole(MessageType type) => _listener.Refusals.Note(
         Address, $"it asked for {type.NameOf()} as {(Roles == PeerRoles.None ? "nothing that is known" : Roles)}");
 
@@ -164,7 +164,7 @@ internal sealed partial class ServerConnection : IDisposable
         _permits.Release();
     }
 
-    /// <summary>Closes at once. What the service is doing for it goes on, or sees that the peer is gone.</summary>
+    /// <summary>Closes at once. Running requests either continue or observe the disconnect.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isClosed, 1) == 0)
@@ -200,13 +200,13 @@ internal sealed partial class ServerConnection : IDisposable
                 await RefuseAsync(frame.Header).ConfigureAwait(false);
                 return await FinishAsync().ConfigureAwait(false);
             default:
-                // Answers to what has come together leave together.
+                // Batches the responses to requests that arrived together.
                 _output.Hold();
                 return await TakeAsync(frame).ConfigureAwait(false);
         }
     }
 
-    /// <summary>A sound header of another version, or beyond the limits: the peer learns it before the end.</summary>
+    /// <summary>Sends an error before closing, for an intact header of another version or beyond the limits.</summary>
     private async ValueTask RefuseAsync(FrameHeader header)
     {
         if (_input.Error is FrameError.VersionUnknown or FrameError.OutOfBounds)
@@ -220,8 +220,8 @@ internal sealed partial class ServerConnection : IDisposable
     }
 
     /// <summary>
-    /// Nothing more is understood: lets the answers go out, then takes what still comes, or the system would
-    /// reset the connection and the answers with it. The sweep ends it. Always false.
+    /// After framing is lost, flushes the responses and discards further input until the sweep closes the connection.
+    /// Unread input would cause a TCP reset that loses the responses. Always returns false.
     /// </summary>
     private async ValueTask<bool> FinishAsync()
     {
@@ -283,7 +283,7 @@ internal sealed partial class ServerConnection : IDisposable
 
             permit.Answer(PeerError.BadRequest);
 
-            // Without its head nobody knows how much content follows.
+            // Without a valid head, the content length is unknown.
             return !type.HasContent() || await FinishAsync().ConfigureAwait(false);
         }
 
@@ -367,7 +367,7 @@ internal sealed partial class ServerConnection : IDisposable
 
         public override void EndWrite()
         {
-            // Nothing is held for it.
+            // No memory is reserved for this request.
         }
     }
 }

@@ -3,15 +3,15 @@ using System.Net;
 namespace Ambry.Network;
 
 /// <summary>
-/// Places for connections that have not begun yet, few and fewer for each address. A newcomer always finds one, and the
-/// one that has been silent longest goes for it: whoever belongs needs a moment, and silence holds nobody up. Thread
-/// safe; state guarded by <c>_gate</c>.
+/// Slots for connections not yet admitted, limited in total and per address. A new connection always gets one, if
+/// necessary by evicting the oldest of the address with the most. Legitimate peers need only a moment, so silent
+/// connections block none. Thread safe; state guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class UnprovenPlaces(int max, int maxOfAddress)
 {
     private readonly Lock _gate = new();
 
-    // In the order of their coming.
+    // In arrival order.
     private readonly LinkedList<Visitor> _visitors = new();
     private readonly Dictionary<IPAddress, int> _counts = [];
     private bool _isClosed;
@@ -27,8 +27,8 @@ internal sealed class UnprovenPlaces(int max, int maxOfAddress)
         }
     }
 
-    /// <summary>Takes a place, to be left.</summary>
-    /// <param name="connection">Disposed when it has to go for another one.</param>
+    /// <summary>Takes a slot, which the caller must release.</summary>
+    /// <param name="connection">Disposed if it is evicted.</param>
     public Visitor Enter(IPAddress address, IDisposable connection)
     {
         var visitor = new Visitor(address, connection);
@@ -55,7 +55,7 @@ internal sealed class UnprovenPlaces(int max, int maxOfAddress)
         }
     }
 
-    /// <summary>Sends all away, and whoever comes later.</summary>
+    /// <summary>Evicts all current and future connections.</summary>
     public void Close()
     {
         Visitor[] all;
@@ -98,17 +98,17 @@ internal sealed class UnprovenPlaces(int max, int maxOfAddress)
         }
     }
 
-    /// <summary>A connection that has a place.</summary>
+    /// <summary>A connection that holds a slot.</summary>
     internal sealed class Visitor(IPAddress address, IDisposable connection)
     {
         private volatile bool _isDismissed;
 
         public IPAddress Address => address;
 
-        /// <summary>It had to go; what fails on the connection fails for that.</summary>
+        /// <summary>Whether the connection was evicted, which explains any later failure on it.</summary>
         public bool IsDismissed => _isDismissed;
 
-        /// <summary>Guarded by the places; null when it has none any more.</summary>
+        /// <summary>Guarded by the owner's lock; null once the slot is released.</summary>
         public LinkedListNode<Visitor>? Node { get; set; }
 
         public void Dismiss()
