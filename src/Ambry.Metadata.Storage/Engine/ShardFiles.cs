@@ -4,7 +4,7 @@ using Ambry.Log;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The files of one shard: <c>shard.db</c> (LiteDB's pages), <c>shard.journal</c> and two markers. <c>shard.bad</c>
+/// The files of one shard: <c>shard.db</c> (LiteDB's pages), <c>shard.redo</c> and two markers. <c>shard.bad</c>
 /// records that the data file was found damaged, so that the next opening does not trust it. <c>shard.half</c> marks an
 /// unfinished import.
 /// </summary>
