@@ -1,9 +1,9 @@
 namespace Ambry.Metadata.Raft;
 
 /// <summary>
-/// How often a member tries to give up leadership that is more than its share. Each try leaves a shard without a leader
-/// for a moment, and who is elected then is the group's affair: under load it may well be the same member. So a try
-/// that changed nothing doubles the rounds until the next one. Single caller: the loop of care.
+/// Paces a Raft member's attempts to shed excess leadership. Each attempt leaves a shard briefly leaderless, and under
+/// load the group may re-elect the same member. An attempt that changed nothing therefore doubles the rounds until the
+/// next. Only the supervision loop calls it.
 /// </summary>
 internal sealed class BalanceTiming
 {
@@ -14,7 +14,7 @@ internal sealed class BalanceTiming
     private int _pause = 1;
     private int _rounds = 1;
 
-    /// <summary>Counts a round, and says whether to try in it.</summary>
+    /// <summary>Counts a round, and returns whether to try in it.</summary>
     /// <param name="led">The shards that this member leads now.</param>
     public bool IsDue(int led)
     {
@@ -28,7 +28,7 @@ internal sealed class BalanceTiming
         return --_rounds <= 0;
     }
 
-    /// <summary>A shard was given up while this member led so many.</summary>
+    /// <summary>Records an attempt, with the number of shards led at the time.</summary>
     public void Tried(int led)
     {
         _rounds = _pause;

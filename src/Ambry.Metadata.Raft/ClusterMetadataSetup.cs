@@ -3,10 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft;
 
-/// <summary>What a process needs to use a replicated mapping. Immutable.</summary>
+/// <summary>The settings for a client of the replicated metadata store. Immutable.</summary>
 public sealed record ClusterMetadataSetup
 {
-    /// <summary>Some members; one that answers is enough to learn of all others.</summary>
+    /// <summary>Seed members. One reachable seed is enough to discover the rest.</summary>
     public required IReadOnlyList<DataNodeId> Seeds { get; init; }
 
     public required IMetadataClient Client { get; init; }
@@ -17,41 +17,41 @@ public sealed record ClusterMetadataSetup
 
     public required ILoggerFactory Logs { get; init; }
 
-    /// <summary>Of these, the bucket width and the maintenance period count; shards are learnt from the
-    /// members.</summary>
+    /// <summary>
+    /// Supplies the default bucket shard count, the quotas, the maintenance period and the metrics. The members report
+    /// the store's shard count.
+    /// </summary>
     public MetadataOptions Options { get; init; } = new();
 
-    /// <summary>When this process is a member itself: who it is.</summary>
+    /// <summary>This process's node id, if it is a metadata replica.</summary>
     public DataNodeId? Self { get; init; }
 
-    /// <summary>When this process is a member itself: it is asked without a socket.</summary>
+    /// <summary>The replica in this process, if any, which is called without a socket.</summary>
     public IMetadataService? Local { get; init; }
 
     /// <summary>
-    /// How long opening waits for members that answer and for a leader of the system shard. A cluster that starts as a
-    /// whole needs some seconds.
+    /// How long opening waits for reachable members and a system shard leader. A cluster's cold start takes a few
+    /// seconds.
     /// </summary>
     public TimeSpan OpenTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>A change or a read that finds no leader is given up after this: a fail-over takes less than 3
-    /// s.</summary>
+    /// <summary>How long a change or read looks for a leader. A failover takes less than 3 s.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>One attempt of a call; the wire's own limit for a silent node comes first.</summary>
+    /// <summary>The timeout of one attempt. The transport's timeout for an unresponsive node fires first.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How often each member is asked for its shards and leaders.</summary>
     public TimeSpan StatusPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a question for news of the system shard stays open; below the wire's limit for an answer.
-    /// </summary>
+    /// <summary>The duration of a long poll on the system shard; below the transport's response timeout.</summary>
     public TimeSpan WatchPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>After so long without a leader's word the members elect another one; theirs to say.</summary>
+    /// <summary>The election timeout that the members are configured with.</summary>
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// After so long without news nobody is served by the buckets and settings that are known. A fail-over takes less.
+    /// Cached buckets and settings are not served after this long without a refresh. A failover takes less.
     /// </summary>
     public TimeSpan StaleAfter => WatchPeriod * 5 > ElectionTimeout * 4 ? WatchPeriod * 5 : ElectionTimeout * 4;
 

@@ -1,15 +1,15 @@
 namespace Ambry.Metadata.Raft;
 
-/// <summary>Buckets over the copy of the system shard, and the end of deletions that nobody is ending.</summary>
+/// <summary>Bucket look-ups through the cache of the system shard, and resumption of abandoned deletions.</summary>
 public sealed partial class ClusterMetadataStore
 {
     private readonly HashSet<BucketId> _seenDeleting = [];
 
     /// <summary>
-    /// A bucket that is not in the copy is asked for, and any bucket once the copy is old. Every request comes by here,
-    /// so this also bounds how long an access key that was taken back is good for.
+    /// Queries the system shard on a cache miss, or always once the cache is stale. Every request passes here, so this
+    /// also bounds how long a revoked access key works.
     /// </summary>
-    /// <exception cref="IOException">The copy does not do, and the system shard does not answer.</exception>
+    /// <exception cref="IOException">The cache is insufficient and the system shard is unavailable.</exception>
     public override async ValueTask<BucketRecord?> FindBucketAsync(string name, CancellationToken token)
     {
         if (!_parts.View.IsStale && _parts.View.Buckets.Find(name) is { } known)
@@ -23,7 +23,7 @@ public sealed partial class ClusterMetadataStore
             : throw new IOException($"The system shard of the metadata store cannot answer: {error}.");
     }
 
-    /// <summary>Every bucket whose creation was answered before the call, by whichever process.</summary>
+    /// <summary>Includes every bucket whose creation any process acknowledged before the call.</summary>
     public override async ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token)
     {
         var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
@@ -35,10 +35,10 @@ public sealed partial class ClusterMetadataStore
     private protected override async ValueTask BucketsChangedAsync() =>
         await _parts.View.CatchUpAsync(CancellationToken.None).ConfigureAwait(false);
 
-    /// <summary>One round of what the loop does.</summary>
+    /// <summary>Runs one iteration of the maintenance loop.</summary>
     internal async ValueTask RunMaintenanceOnceAsync()
     {
-        // Whoever began a deletion is about to end it, most of the time: only what stays is taken up.
+        // The process that began a deletion usually finishes it, so resume only those that linger.
         var deleting = _parts.View.Buckets.Deleting.Select(bucket => bucket.Id).ToHashSet();
         bool hasLeftovers = deleting.Overlaps(_seenDeleting);
         _seenDeleting.Clear();

@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft;
 
 /// <summary>
-/// The mapping of a cluster, from any of its processes: shards are asked at the members that lead them, buckets and
-/// settings are kept as a copy that follows the system shard within a second, and serves nobody when it could not for
-/// some. A bucket that the copy does not know is asked for before its absence is told. Thread safe.
+/// The client of a cluster's metadata store, for any process. Requests go to each shard's leader. Buckets and settings
+/// come from a cache that follows the system shard within a second and stops serving after several seconds without a
+/// refresh. A cache miss is confirmed with the system shard. Thread safe.
 /// </summary>
 public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetadataAdmin, IMetadataBackup
 {
@@ -57,13 +57,11 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
     /// <summary>Shards that keep the process from being ready.</summary>
     public IReadOnlyList<int> LeaderlessShards => _parts.Caller.Directory.Leaderless(_setup.LeaderlessLimit);
 
-    /// <summary>How old the copy of buckets and settings may be.</summary>
+    /// <summary>An upper bound on the age of the cached buckets and settings.</summary>
     public TimeSpan SystemAge => _parts.View.Age;
 
-    /// <summary>
-    /// Learns from members how many shards there are and who leads them, and reads buckets and settings.
-    /// </summary>
-    /// <exception cref="IOException">No members answered, or none led the system shard, within
+    /// <summary>Discovers the shards and their leaders, and loads buckets and settings.</summary>
+    /// <exception cref="IOException">No members responded, or none led the system shard, within
     /// <see cref="ClusterMetadataSetup.OpenTimeout"/>.</exception>
     public static async ValueTask<ClusterMetadataStore> OpenAsync(
         ClusterMetadataSetup setup, CancellationToken token)
@@ -117,7 +115,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         Log.ClusterClosed(_logger);
     }
 
-    /// <summary>Of the leader, which is asked first where it is believed to be.</summary>
+    /// <summary>Opens a snapshot on the leader, trying the last known leader first.</summary>
     private ValueTask<IShardSnapshot> OpenSnapshotAsync(int shard, CancellationToken token)
     {
         var directory = _parts.Caller.Directory;

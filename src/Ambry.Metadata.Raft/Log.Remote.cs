@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft;
 
-/// <summary>Messages of the mapping between nodes, ids 5200 to 5299.</summary>
+/// <summary>Log messages of metadata requests between nodes, ids 5200 to 5299.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

@@ -8,10 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft;
 
-/// <summary>
-/// One member of a replicated mapping: a node log, and of every shard a state and a place in its Raft group. Thread
-/// safe.
-/// </summary>
+/// <summary>A metadata replica: one node log, and a state and a Raft member for every shard. Thread safe.</summary>
 public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 {
     private const int ProposalCommandsMax = 1000;
@@ -43,22 +40,22 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         _timer = new PeriodicTimer(setup.Timing.SupervisionPeriod, setup.Time);
     }
 
-    /// <summary>Every shard has a leader that this member knows, and this member's own copies are well.</summary>
+    /// <summary>Whether every shard has a known leader and a healthy local copy.</summary>
     public bool IsReady => _isStarted && _shards.TrueForAll(shard => shard.IsOpen && shard.Leader is not null);
 
     public DataNodeId Self => _setup.Self;
 
     internal IReadOnlyList<RaftShard> Shards => _shards;
 
-    /// <summary>Of the system shard as applied here.</summary>
+    /// <summary>The buckets of the system shard as applied here.</summary>
     internal BucketCache BucketCache => _parts.BucketCache;
 
     /// <summary>
-    /// Opens the member's folder, or creates it; takes over what a single member left there. Returns before the shards
-    /// have leaders, and before they take part when they have to wait: see <see cref="IsReady"/>.
+    /// Opens or creates the member's folder, migrating a single-process store if it finds one. Returns before the
+    /// shards have leaders, and possibly before they join their groups; see <see cref="IsReady"/>.
     /// </summary>
     /// <exception cref="IOException">The disk failed, or another process has the folder.</exception>
-    /// <exception cref="CorruptRecordException">What is stored is damaged.</exception>
+    /// <exception cref="CorruptRecordException">The stored data is damaged.</exception>
     public static async ValueTask<MetadataNode> OpenAsync(MetadataNodeSetup setup, CancellationToken token)
     {
         setup.Options.Validate();
@@ -82,7 +79,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         }
     }
 
-    /// <summary>All that are members of some shard, as known here.</summary>
+    /// <summary>The members of all shards, as known here.</summary>
     public IReadOnlyList<MetadataMember> Members()
     {
         var leaders = _shards.Select(shard => shard.Leader).ToArray();
@@ -101,7 +98,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// <summary>Whether this member leads a shard now.</summary>
     public bool Leads(int shard) => shard < _shards.Count && _shards[shard].IsLeader;
 
-    /// <summary>Gives all leadership away, so that stopping interrupts nobody; it leads nothing afterwards.</summary>
+    /// <summary>Steps down permanently in all shards, so that a shutdown interrupts no requests.</summary>
     public async ValueTask DrainAsync(CancellationToken token)
     {
         _isDraining = true;
@@ -154,7 +151,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         Metadata.Log.Closed(_logger, _setup.Folder);
     }
 
-    /// <summary>One round of what the loop does: log given back, groups cared for, leadership spread.</summary>
+    /// <summary>Runs one supervision round: truncates the log, restarts stopped groups and balances leaders.</summary>
     internal async ValueTask SuperviseOnceAsync(CancellationToken token)
     {
         foreach (var shard in _shards.Where(shard => shard.IsOpen || (_isStarted && shard.State.HasFailed)))
@@ -177,15 +174,15 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     }
 
     /// <summary>
-    /// What a shard's log may begin behind. It holds on to what a member that fetches its state will need next, but not
-    /// at the price of the disk.
+    /// The index up to which a shard's log may be compacted. Retains the entries that a member fetching a snapshot will
+    /// need, within a limit on disk use.
     /// </summary>
     private long NeededFrom(RaftShard shard)
     {
         long needed = shard.State.FlushedIndex;
         if (shard.Group.LacksState && shard.Leader is { } leader && leader != Self)
         {
-            // The leader's copy is whole and has all that is committed: it is fetched from there, not from the log.
+            // The leader's copy is intact and has all committed entries, so the repair needs none from the log.
             needed = Math.Max(needed, shard.Group.State.LastCommittedEntryIndex);
         }
 
@@ -196,8 +193,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     }
 
     /// <summary>
-    /// Gives up one shard when this member leads more than its share among those that answer; whoever is elected in its
-    /// place may be over its share too, so it takes a few rounds.
+    /// Steps down in one shard if this member leads more than its share among reachable members. The new leader may
+    /// exceed its share too, so balancing takes a few rounds.
     /// </summary>
     internal async ValueTask<bool> BalanceOnceAsync(CancellationToken token)
     {
@@ -220,8 +217,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     }
 
     /// <summary>
-    /// Somebody is added or removed, shard by shard. A newcomer cannot take its share before the end, and a shard whose
-    /// leader goes meanwhile has to begin with it anew.
+    /// Whether a member is being added or removed, shard by shard. A newcomer cannot take its share until the end, and
+    /// a leader change would restart that shard's step.
     /// </summary>
     private bool IsChangingMembers() => _shards.Exists(shard => shard.Group.IsChangingMembers
         || !_shards[0].Members.ToHashSet().SetEquals(shard.Members));
@@ -273,9 +270,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     }
 
     /// <summary>
-    /// A member that heard a leader just before it stopped has forgotten that it must not vote for another one while
-    /// the
-    /// leader's lease lasts; so it waits that long.
+    /// Waits out one lease before starting. A restarted member has forgotten its last heartbeat, which may still forbid
+    /// it to vote for another leader.
     /// </summary>
     private async ValueTask StartShardsAsync()
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft;
 
-/// <summary>What a member of the mapping is opened with. Immutable.</summary>
+/// <summary>The settings of a metadata replica. Immutable.</summary>
 public sealed record MetadataNodeSetup
 {
     public required IDisk Disk { get; init; }
@@ -19,8 +19,8 @@ public sealed record MetadataNodeSetup
     public required DataNodeId Self { get; init; }
 
     /// <summary>
-    /// Counts in a new folder alone: all members that start together, each with the same list. Empty: wait to be added.
-    /// Only oneself: a single member, that can grow.
+    /// The members that bootstrap together, each with the same list; used only for a new folder. If empty, the node
+    /// waits to be added. A list of only this node starts a group of one that can grow.
     /// </summary>
     public required IReadOnlyList<DataNodeId> FirstMembers { get; init; }
 
@@ -33,23 +33,23 @@ public sealed record MetadataNodeSetup
     public required ILoggerFactory Logs { get; init; }
 
     /// <summary>
-    /// The shortest time without a leader's word after which another one is elected; the same in all members. Fail-over
-    /// takes up to three times as long.
+    /// The minimum time without a heartbeat before an election starts; the same on all members. A failover takes up to
+    /// three times as long.
     /// </summary>
     public TimeSpan ElectionTimeout
     {
         init => Timing = RaftTiming.For(value);
     }
 
-    /// <summary>Bounds of time of the Raft groups.</summary>
+    /// <summary>The timeouts of the Raft groups.</summary>
     internal RaftTiming Timing { get; init; } = RaftTiming.For(TimeSpan.FromSeconds(1));
 
     internal RaftLogOptions LogOptions { get; init; } = new();
 
-    /// <summary>Answers requests of others; made before any shard starts.</summary>
+    /// <summary>Creates the request handler, before any shard starts.</summary>
     internal Func<MetadataNode, IMetadataCalls>? Calls { get; init; }
 
-    /// <summary>Brings states from other members; made before any shard starts.</summary>
+    /// <summary>Creates the snapshot fetcher, before any shard starts.</summary>
     internal Func<MetadataNode, IGroupSnapshots>? Snapshots { get; init; }
 
     /// <summary>Opens the state of a shard; null for the engine.</summary>

@@ -4,8 +4,8 @@ using Ambry.Log;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// A batch of commands as an entry of a group: who proposed it in front, so that its outcomes find whoever waits;
-/// docs/formats.md, "Mapping: Raft".
+/// A command batch as a Raft log entry, prefixed with the proposer's id so that outcomes reach the waiting callers;
+/// docs/formats.md, "Metadata: Raft".
 /// </summary>
 internal static class BatchEnvelope
 {
@@ -24,7 +24,7 @@ internal static class BatchEnvelope
         return bytes;
     }
 
-    /// <exception cref="CorruptRecordException">The bytes are no batch of a group.</exception>
+    /// <exception cref="CorruptRecordException">The bytes are not a batch envelope.</exception>
     public static BatchId Decode(ReadOnlyMemory<byte> payload, out ReadOnlyMemory<byte> batch)
     {
         if (payload.Length < HeaderBytes || payload.Span[0] != Version)

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// Timestamps that go on while the machine is suspended: <c>CLOCK_BOOTTIME</c>. The timestamps of .NET are
-/// <c>CLOCK_MONOTONIC</c>, which stands still meanwhile (clock_gettime(2)).
+/// Timestamps that advance while the machine is suspended: <c>CLOCK_BOOTTIME</c>. The timestamps of .NET are
+/// <c>CLOCK_MONOTONIC</c>, which stops meanwhile (clock_gettime(2)).
 /// </summary>
 internal sealed class BootTime : TimeProvider
 {

@@ -8,8 +8,8 @@ namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
 /// On the leader of the system shard, keeps older releases and newer commands apart. Raising the command level and
-/// adding a member run one at a time, and each checks the result of the other. Either answers PreconditionFailed when
-/// a node is too old or does not report its level. Thread safe.
+/// adding a member run one at a time, and each checks the result of the other. Either returns PreconditionFailed when a
+/// node is too old or does not report its level. Thread safe.
 /// </summary>
 internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
 {

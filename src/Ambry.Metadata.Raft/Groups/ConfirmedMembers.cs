@@ -3,9 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>
-/// When each member was last asked what it then confirmed: that it follows this leader. Thread safe.
-/// </summary>
+/// <summary>Records, per member, the send time of the last request that confirmed this leader. Thread safe.</summary>
 internal sealed class ConfirmedMembers
 {
     private readonly ConcurrentDictionary<DataNodeId, Heartbeat> _newest = new();
@@ -21,9 +19,11 @@ internal sealed class ConfirmedMembers
         }
     }
 
-    /// <summary>The newest instant since which a majority, this member among it, was asked and confirmed the leader of
-    /// a term; null when there is none.</summary>
-    /// <param name="now">What counts for this member itself.</param>
+    /// <summary>
+    /// The latest instant such that a majority, including this member, confirmed the term's leader in requests sent at
+    /// or after it; null if there is none.
+    /// </summary>
+    /// <param name="now">The instant used for this member.</param>
     public LeaseInstant? MajorityAsked(long term, IReadOnlyList<DataNodeId> members, DataNodeId self, LeaseInstant now)
     {
         var asked = new List<LeaseInstant>(members.Count);

@@ -5,17 +5,17 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// The start of a member that has nothing. Either all its first members are as new as it is, and they begin; or its
-/// disk was emptied, and it may have acknowledged what it does not have: then it stays on probation until it has caught
-/// up. An entry is in a log only after a majority has begun, so members that ask while others begin may stay on
-/// probation too. Used once.
+/// Bootstraps a member with an empty folder. If all initial members are new too, they form the group. Otherwise its
+/// disk may have been wiped of entries that it acknowledged, so it stays a learner until it has caught up. Logs get
+/// entries once a majority has started, so a member that checks while others are starting may also stay a learner. Used
+/// once.
 /// </summary>
 internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILogger logger)
 {
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AskPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Completes when it is known which of both; waits for members that do not answer.</summary>
+    /// <summary>Completes when the case is determined; waits for unresponsive members.</summary>
     public async ValueTask RunAsync(CancellationToken token)
     {
         DataNodeId[] others =
@@ -63,7 +63,7 @@ internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILo
     private bool HasEntries() =>
         Enumerable.Range(0, parts.Members.Count).Any(shard => parts.Logs.For(shard).LastIndex > 0);
 
-    /// <summary>Null when it does not answer.</summary>
+    /// <summary>Returns null if the node does not respond.</summary>
     private async Task<bool?> IsNewAsync(DataNodeId node, CancellationToken token)
     {
         using var limit = new CancellationTokenSource(AskLimit, setup.Time);

@@ -2,12 +2,12 @@ using Ambry.Metadata.Storage.Engine;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>Makes sure, before a group starts, that its log and its state fit together.</summary>
+/// <summary>Reconciles a group's log and state before the group starts.</summary>
 internal static class GroupOpening
 {
     /// <summary>
-    /// A stop between swapping a state for an installed one and resetting the log is made good: the log begins behind
-    /// the state.
+    /// Recovers from a crash between installing a snapshot and resetting the log, by restarting the log after the
+    /// state.
     /// </summary>
     /// <exception cref="MetadataLostException">Entries between the state and the log are missing.</exception>
     public static async ValueTask ReconcileAsync(
@@ -15,7 +15,7 @@ internal static class GroupOpening
     {
         if (state.HasFailed)
         {
-            // What comes in its place says where the log goes on.
+            // The replacement state determines where the log continues.
             return;
         }
 

@@ -3,7 +3,7 @@ using Ambry.Log;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// A record with entries in the node log: where it is, and its payloads while they are in the cache. Thread safe.
+/// A node log record that holds Raft entries: its position and, while cached, its payloads. Thread safe.
 /// </summary>
 internal sealed class GroupRecord(long lsn, LogPosition position, int payloadBytes)
 {
@@ -15,7 +15,7 @@ internal sealed class GroupRecord(long lsn, LogPosition position, int payloadByt
 
     public int PayloadBytes { get; } = payloadBytes;
 
-    /// <summary>All payloads, one behind the other; null when they have to be read.</summary>
+    /// <summary>The concatenated payloads; null if they are not cached.</summary>
     public byte[]? Payload
     {
         get => _payload;
@@ -23,5 +23,5 @@ internal sealed class GroupRecord(long lsn, LogPosition position, int payloadByt
     }
 }
 
-/// <summary>One entry of a group as memory keeps it: its term and where its payload is.</summary>
+/// <summary>The in-memory form of a Raft entry: its term and the location of its payload.</summary>
 internal readonly record struct RaftLogSlot(GroupRecord Record, long Term, int Offset, int Length, byte Kind);

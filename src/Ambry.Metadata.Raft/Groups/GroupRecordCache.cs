@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>Keeps the payloads of the records that came last, as many as fit, over all groups. Thread safe.</summary>
+/// <summary>Caches the payloads of the most recent records of all groups, bounded in bytes. Thread safe.</summary>
 internal sealed class GroupRecordCache(long bytesMax)
 {
     private const int MaxRecords = 64 * 1024;
@@ -37,7 +37,7 @@ internal sealed class GroupRecordCache(long bytesMax)
             record.Payload = payload;
             _held.Enqueue(record);
             _bytes += payload.Length;
-            // The count too: records may have no payload at all.
+            // Bound the count too: records may have no payload at all.
             while (_bytes > bytesMax || _held.Count > MaxRecords)
             {
                 var oldest = _held.Dequeue();

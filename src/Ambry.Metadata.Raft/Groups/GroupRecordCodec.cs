@@ -5,8 +5,8 @@ using Ambry.Metadata.Storage;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// The records of groups in the node log. Everything but payloads is in part 0; payloads are part 3, as what is short
-/// and without content may use room that content may not. Layout: docs/formats.md, "Mapping: node log entry".
+/// Encodes Raft records in the node log. Payloads are part 3 and everything else is part 0, because only short records
+/// without content may use the log's headroom. Layout: docs/formats.md, "Metadata: node log entry".
 /// </summary>
 internal static class GroupRecordCodec
 {
@@ -67,7 +67,7 @@ internal static class GroupRecordCodec
     }
 
     /// <summary>The shard of a record of one group.</summary>
-    /// <exception cref="CorruptRecordException">It is of no shard, or of another version.</exception>
+    /// <exception cref="CorruptRecordException">The record's shard or version is unknown.</exception>
     public static int ReadShard(LogRecord record, int shardCount)
     {
         var bytes = record.Part0.Span;
@@ -153,7 +153,7 @@ internal static class GroupRecordCodec
         return (BinaryPrimitives.ReadInt64LittleEndian(bytes[4..]), indexes);
     }
 
-    /// <exception cref="CorruptRecordException">It does not hold.</exception>
+    /// <exception cref="CorruptRecordException">The condition is false.</exception>
     public static void Require(bool holds, LogRecord record, string what)
     {
         if (!holds)

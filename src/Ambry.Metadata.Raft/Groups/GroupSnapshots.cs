@@ -5,13 +5,13 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// Brings shards of this member level with another one's: pulls in the background, a few shards at a time, and swaps
-/// when the group asks again. What is staged when the process stops is removed at the next opening and pulled again.
-/// Thread safe.
+/// Brings this member's shards in sync from another member's snapshots. Pulls a few shards at a time in the background,
+/// and swaps when the group retries. A snapshot still staged at shutdown is removed at the next opening and pulled
+/// again. Thread safe.
 /// </summary>
 internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
 {
-    /// <summary>Shards pulled at once: the disk takes two well, and a leader has other followers.</summary>
+    /// <summary>Shards pulled at once: the disk handles two well, and a leader has other followers.</summary>
     private const int PullsMax = 2;
 
     private readonly Func<int, SwappableShardState?> _find;
@@ -30,7 +30,7 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
         (_find, _pull, _self, _logger) = (find, pull, self, logger);
     }
 
-    /// <summary>Pulls under way or staged, with how far they have come.</summary>
+    /// <summary>The progress of running and staged pulls.</summary>
     public IReadOnlyList<(int Shard, long Bytes, bool IsStaged)> Progress
     {
         get
@@ -47,16 +47,18 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
             ? TryInstallAsync(reference, state, state.AppliedIndex + 1, token)
             : ValueTask.FromResult<InstalledSnapshot?>(null);
 
-    /// <summary>As <see cref="TryInstallAsync(SnapshotReference, CancellationToken)"/>, for a shard whose own state is
-    /// lost: any will do that the log leads on from.</summary>
-    /// <param name="oldest">The base of the shard's log.</param>
+    /// <summary>
+    /// Like <see cref="TryInstallAsync(SnapshotReference, CancellationToken)"/>, for a shard whose local state is lost.
+    /// Accepts any snapshot that the log continues from.
+    /// </summary>
+    /// <param name="oldest">The last compacted index of the shard's log.</param>
     public ValueTask<InstalledSnapshot?> TryReplaceAsync(
         SnapshotReference reference, long oldest, CancellationToken token) =>
         _find(reference.Shard) is { } state
             ? TryInstallAsync(reference, state, oldest, token)
             : ValueTask.FromResult<InstalledSnapshot?>(null);
 
-    /// <summary>A state of the shard is being fetched, or waits to be put in place.</summary>
+    /// <summary>Whether a snapshot of the shard is being fetched or awaits installation.</summary>
     public bool IsStaging(int shard)
     {
         lock (_gate)
@@ -65,8 +67,10 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
         }
     }
 
-    /// <summary>The state of a shard that is being fetched or waits to be put in place: the log is needed from there
-    /// on. <see cref="long.MaxValue"/> for none.</summary>
+    /// <summary>
+    /// The index of the snapshot that is being fetched or awaits installation; the log is needed from there on.
+    /// <see cref="long.MaxValue"/> for none.
+    /// </summary>
     public long NeededFrom(int shard)
     {
         lock (_gate)
@@ -110,7 +114,7 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
 
             if (staged.Index > reference.Index)
             {
-                // The leader has applied more by the next time it asks.
+                // The leader's next request will carry a higher applied index.
                 isOver = false;
                 return null;
             }
@@ -129,8 +133,10 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
         }
     }
 
-    /// <summary>A staging that is done and that nobody else is installing, taken; null otherwise, and then one is under
-    /// way.</summary>
+    /// <summary>
+    /// Claims a finished staging that no other caller is installing. Otherwise ensures that one is in progress and
+    /// returns null.
+    /// </summary>
     private Staging? Ready(SnapshotReference reference, SwappableShardState state)
     {
         lock (_gate)

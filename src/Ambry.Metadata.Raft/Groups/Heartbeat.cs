@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// One replication request of a leader, with or without entries. The consensus library does not say which member a
-/// request is for; the connection that it goes out by does, as it is written in the flow that made it.
+/// A leader's replication request, with or without entries. The consensus library does not expose its target. The
+/// connection records the target instead, because the request is written in the asynchronous flow that created it.
 /// </summary>
 internal sealed class Heartbeat
 {
@@ -12,19 +12,19 @@ internal sealed class Heartbeat
 
     private Heartbeat(long? term, LeaseInstant asked) => (Term, Asked) = (term, asked);
 
-    /// <summary>In which the sender was elected; null when it was not.</summary>
+    /// <summary>The term in which the sender was elected; null if it was not.</summary>
     public long? Term { get; }
 
-    /// <summary>Before it was sent.</summary>
+    /// <summary>An instant before the request was sent.</summary>
     public LeaseInstant Asked { get; }
 
-    /// <summary>Whom it went to; null when it did not go out.</summary>
+    /// <summary>The recipient; null if the request was not sent.</summary>
     public DataNodeId? Member { get; private set; }
 
-    /// <summary>What the calling asynchronous method sends from here on belongs to it.</summary>
+    /// <summary>Starts a heartbeat that covers all later sends of the calling asynchronous method.</summary>
     public static Heartbeat Begin(long? term, LeaseInstant asked) => Current.Value = new Heartbeat(term, asked);
 
-    /// <summary>The current flow sends something to a member.</summary>
+    /// <summary>Records the member that the current flow sends to.</summary>
     public static void NoteSending(DataNodeId member)
     {
         if (Current.Value is { } heartbeat)

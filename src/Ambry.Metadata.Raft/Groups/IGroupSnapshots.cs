@@ -4,30 +4,29 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// Brings a shard's state from another member when the log that leads to it is gone. What the leader sends is a small
-/// reference; the state itself is staged in the background. Thread safe.
+/// Fetches a shard's state from another member when the required log entries were compacted. The leader sends only a
+/// small reference; the state is staged in the background. Thread safe.
 /// </summary>
 internal interface IGroupSnapshots
 {
     /// <summary>
-    /// Swaps the shard's state for one that is staged and not newer than the reference, durably; without one, sees to
-    /// it
-    /// that staging goes on and answers at once. Nothing is applied to the shard meanwhile. Swapping takes a fraction
-    /// of
-    /// a second: the leader waits.
+    /// Durably installs a staged state that is not newer than the reference. If there is none, ensures that staging is
+    /// in progress and returns at once. Nothing is applied to the shard meanwhile. The leader waits for the swap, which
+    /// takes a fraction of a second.
     /// </summary>
-    /// <returns>What the state now is; null when nothing is staged yet. It is newer than the shard's own was.</returns>
+    /// <returns>The installed snapshot, which is newer than the previous state; null if nothing is staged
+    /// yet.</returns>
     ValueTask<InstalledSnapshot?> TryInstallAsync(SnapshotReference reference, CancellationToken token);
 
     /// <summary>
-    /// What a shard's present folder was made from; null when it was not made from a snapshot. Asked when a group opens
-    /// whose state is ahead of its log: a stop came between swapping the state and resetting the log.
+    /// The snapshot that a shard's current folder was built from, or null. Used when a group opens with its state ahead
+    /// of its log, after a crash between the swap and the log reset.
     /// </summary>
     ValueTask<InstalledSnapshot?> FindInstalledAsync(int shard, CancellationToken token);
 }
 
-/// <summary>What a leader sends in place of log entries that it no longer has.</summary>
-/// <param name="Index">An entry that the leader had applied: what it sends next follows it.</param>
+/// <summary>The message that a leader sends in place of compacted log entries.</summary>
+/// <param name="Index">An index that the leader has applied. Replication continues after it.</param>
 /// <param name="Source">The leader.</param>
 internal sealed record SnapshotReference(
     int Shard, long Index, long Term, DataNodeId Source, IReadOnlyList<DataNodeId> Members);

@@ -2,8 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>What a member answers to whole requests, and on streams that are not of a Raft group. Thread
-/// safe.</summary>
+/// <summary>A member's handler for requests and for non-Raft streams. Thread safe.</summary>
 internal interface IMetadataCalls
 {
     /// <inheritdoc cref="IMetadataService.CallMetadataAsync"/>

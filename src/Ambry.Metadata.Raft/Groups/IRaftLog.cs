@@ -1,32 +1,32 @@
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// What one Raft group keeps on this node: term, vote, and a suffix of its log behind a base. Indexes rise by one. All
-/// groups of a node share one append log and its syncs. A change is durable when its call completes. One changer at a
-/// time; reads are thread safe.
+/// One Raft group's persistent state on this node: term, vote, and the entries after the base (the last compacted
+/// index). Indexes are consecutive. All groups of a node share one append log and its syncs. A change is durable when
+/// its call completes. One writer at a time; reads are thread safe.
 /// </summary>
 internal interface IRaftLog
 {
     /// <summary>The newest term seen; 0 in a new log.</summary>
     long Term { get; }
 
-    /// <summary>Who got the vote in <see cref="Term"/>; empty for nobody.</summary>
+    /// <summary>The candidate voted for in <see cref="Term"/>; empty for none.</summary>
     ReadOnlyMemory<byte> Vote { get; }
 
-    /// <summary>Entries up to here are gone: the state machine has them. 0 in a new log.</summary>
+    /// <summary>The last compacted index: the state machine covers the entries up to it. 0 in a new log.</summary>
     long BaseIndex { get; }
 
     long BaseTerm { get; }
 
-    /// <summary>Of the newest entry; <see cref="BaseIndex"/> when there is none.</summary>
+    /// <summary>The index of the newest entry; <see cref="BaseIndex"/> when there is none.</summary>
     long LastIndex { get; }
 
-    /// <summary>Records a term and who got the vote in it.</summary>
+    /// <summary>Records a term and its vote.</summary>
     ValueTask SetTermAsync(long term, ReadOnlyMemory<byte> vote, CancellationToken token);
 
     /// <summary>
-    /// Puts entries at <paramref name="startIndex"/>, which is behind the base and not beyond the end + 1; what was
-    /// there and behind it is gone for good, after a crash too. One record, one share of a sync.
+    /// Truncates the log from <paramref name="startIndex"/> and appends the entries there. The index must be above the
+    /// base and at most the last index + 1. Durable; costs one group-committed record.
     /// </summary>
     /// <exception cref="Ambry.Log.LogFullException">There is no room; nothing changed.</exception>
     /// <exception cref="IOException">The outcome is unknown: the group must stop.</exception>
@@ -35,23 +35,21 @@ internal interface IRaftLog
     /// <summary>The term of an entry or of the base; null when it is neither.</summary>
     long? TermAt(long index);
 
-    /// <summary>
-    /// Entries from an index on, in order: at least one when there is one, no more than fit the bytes.
-    /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">The index is at or below the base, which may have moved since it
-    /// was asked for, or beyond the end + 1.</exception>
+    /// <summary>Reads entries from an index on, up to the byte limit, but at least one if any exists.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The index is at or below the base, which may advance concurrently,
+    /// or above the last index + 1.</exception>
     ValueTask<IReadOnlyList<RaftLogEntry>> ReadAsync(
         long fromIndex, long toIndex, int bytesMax, CancellationToken token);
 
-    /// <summary>The state machine was replaced: the log is empty behind a new base.</summary>
+    /// <summary>Empties the log and sets a new base, after the state machine was replaced.</summary>
     ValueTask ResetAsync(long baseIndex, long baseTerm, CancellationToken token);
 
     /// <summary>
-    /// Entries up to an index are not needed any more; some of them may stay. The node's log gives segments back when
-    /// no group needs them: then the base moves, at any time and up to this index.
+    /// Allows compaction up to an index; some entries may stay. The node log frees segments that no group needs, so the
+    /// base may advance to this index at any time.
     /// </summary>
     ValueTask TruncateToAsync(long index, CancellationToken token);
 }
 
-/// <param name="Kind">0 for a batch of commands, 1 for a configuration, 2 for nothing.</param>
+/// <param name="Kind">0 for a batch of commands, 1 for a configuration, 2 for a no-op.</param>
 internal readonly record struct RaftLogEntry(long Index, long Term, byte Kind, ReadOnlyMemory<byte> Payload);

@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>A number that only rises, and whoever waits for it. Thread safe.</summary>
+/// <summary>An increasing index that callers can wait for. Thread safe.</summary>
 internal sealed class IndexSignal(long value)
 {
     private readonly Lock _gate = new();
@@ -28,7 +28,7 @@ internal sealed class IndexSignal(long value)
         passed.TrySetResult();
     }
 
-    /// <summary>It will not rise any more: waits fail with the cause, those for less than there is excepted.</summary>
+    /// <summary>Stops the index. Waits for a value that it has not reached fail with the cause.</summary>
     public void Fail(Exception cause)
     {
         TaskCompletionSource passed;
@@ -42,7 +42,7 @@ internal sealed class IndexSignal(long value)
     }
 
     /// <summary>Completes when the value is at least the index.</summary>
-    /// <exception cref="InvalidOperationException">It will not be.</exception>
+    /// <exception cref="InvalidOperationException">The value will never reach the index.</exception>
     public async ValueTask WaitAsync(long index, CancellationToken token)
     {
         while (Value < index)

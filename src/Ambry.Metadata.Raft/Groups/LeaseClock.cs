@@ -4,17 +4,16 @@ namespace Ambry.Metadata.Raft.Groups;
 internal readonly record struct LeaseInstant(long Timestamp, DateTimeOffset Wall);
 
 /// <summary>
-/// Measures how old a lease is, also over a time in which the machine did not run. A suspended machine counts it by
-/// itself; a virtual machine that was paused may not notice, until its wall clock is set right. So of the two clocks
-/// the one that moved more is believed: a wall clock that is set forward ends a lease early, which costs one round.
-/// Immutable.
+/// Measures a lease's age, including time in which the machine did not run. The steady clock counts a suspend, but a
+/// paused virtual machine may not notice until its wall clock is corrected. The clock that advanced more is therefore
+/// used. A forward step of the wall clock ends a lease early, which costs one round. Immutable.
 /// </summary>
-/// <param name="steady">Goes on while the machine is suspended.</param>
+/// <param name="steady">Advances while the machine is suspended.</param>
 internal sealed class LeaseClock(TimeProvider steady, TimeProvider wall)
 {
     public LeaseInstant Now => new(steady.GetTimestamp(), wall.GetUtcNow());
 
-    /// <summary>The machine's own clocks for the system's time, else what the test has.</summary>
+    /// <summary>Uses the machine's clocks for the system time provider, and otherwise the test's provider.</summary>
     public static LeaseClock For(TimeProvider time) =>
         new(time == TimeProvider.System && OperatingSystem.IsLinux() ? new BootTime() : time, time);
 

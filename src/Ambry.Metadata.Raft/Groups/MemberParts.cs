@@ -9,10 +9,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// What a member keeps on its disk, opened in order and closed in reverse; half opened, it closes what there is. A
-/// folder that was a single member's is taken over: its shards are brought up to date by what wrote them, and the
-/// groups
-/// begin there.
+/// A Raft member's on-disk components, opened in order and closed in reverse, also after a partial opening. A
+/// single-process folder is migrated to Raft: the local store brings its shards up to date, and the groups start from
+/// there.
 /// </summary>
 internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAsyncDisposable
 {
@@ -31,7 +30,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
 
     public RaftLogs Logs => _logs ?? throw new InvalidOperationException("Not opened.");
 
-    /// <summary>It has been in a group before, and may have promised something to somebody.</summary>
+    /// <summary>Whether this member has been in a group before and may be bound by earlier promises.</summary>
     public bool HasPast { get; private set; }
 
     public async ValueTask OpenAsync(CancellationToken token)
@@ -63,7 +62,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
 
     public async ValueTask DisposeAsync()
     {
-        // Those that were handed to a shard are closed by it; closing again changes nothing.
+        // Shards close the states that they were given; closing twice is harmless.
         foreach (var state in States)
         {
             await state.DisposeAsync().ConfigureAwait(false);
@@ -104,7 +103,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
         _lock = null;
     }
 
-    /// <summary>Its entries would not outlive a start together with members that have none.</summary>
+    /// <summary>Migrated entries would not survive bootstrapping together with empty members.</summary>
     private void RequireAlone()
     {
         if (setup.FirstMembers.Count != 1 || setup.FirstMembers[0] != setup.Self)
@@ -116,8 +115,9 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
         }
     }
 
-    /// <summary>Brings the shards of a single member to where its log ends; its own upkeep may still write to
-    /// it.</summary>
+    /// <summary>
+    /// Flushes a single-process store's shards to the end of its log, which its maintenance may still extend.
+    /// </summary>
     private async ValueTask FlushSingleMemberAsync(CancellationToken token)
     {
         var store = await LocalMetadataStore.OpenAsync(
@@ -127,7 +127,9 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
         ValueTask<IShardState> OpenSingleAsync(string folder, ReplayLog log) => OpenStateAsync(folder, log, token);
     }
 
-    /// <summary>Every group begins behind what its shard holds by itself, which must be all that there is.</summary>
+    /// <summary>
+    /// Starts each group after its shard's flushed index, which must cover all of the shard's entries.
+    /// </summary>
     private async ValueTask MigrateAsync(CancellationToken token)
     {
         long[] ends = [.. States.Select(state => state.FlushedIndex)];
@@ -156,7 +158,7 @@ internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAs
 
     private bool HasOthers(int shard) => Members[shard].Members.Nodes.Any(node => node != setup.Self);
 
-    /// <summary>A system shard that is lost or damaged brings its buckets when it has been fetched.</summary>
+    /// <summary>If the system shard is lost or damaged, its buckets are loaded after it has been fetched.</summary>
     private async ValueTask LoadBucketCacheAsync(CancellationToken token)
     {
         try

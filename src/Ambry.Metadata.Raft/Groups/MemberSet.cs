@@ -9,8 +9,8 @@ using DotNext.Net.Cluster.Consensus.Raft.Membership;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// The members of a group, as the consensus library handles them and as bytes; docs/formats.md, "Mapping: Raft".
-/// Immutable. A member's end point is always made from host and port alone, so that equal names are equal ends.
+/// A group's membership, for the consensus library and in encoded form; docs/formats.md, "Metadata: Raft". Immutable.
+/// Endpoints are built from host and port only, so equal names give equal endpoints.
 /// </summary>
 internal sealed class MemberSet : IClusterConfiguration<EndPoint>
 {
@@ -83,8 +83,8 @@ internal sealed class MemberSet : IClusterConfiguration<EndPoint>
             : throw new CorruptRecordException("A configuration of a Raft group is not a list of members.");
     }
 
-    /// <summary>One set, or one and a second behind it.</summary>
-    /// <exception cref="CorruptRecordException">The bytes are not that.</exception>
+    /// <summary>Decodes one set and an optional second one.</summary>
+    /// <exception cref="CorruptRecordException">The bytes are malformed.</exception>
     public static (MemberSet First, MemberSet? Second) DecodePair(ReadOnlySpan<byte> source, bool hasSecond)
     {
         var reader = new RecordReader(source);

@@ -9,12 +9,12 @@ using DotNext.Net.Cluster.Consensus.Raft.Membership;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// Keeps the committed membership of a group: one small file, replaced as a whole and synced before a change counts.
-/// An older version than there is changes nothing. A member on probation takes what it is sent, but shows the library
-/// no
-/// membership, so that it neither votes nor stands: it may have forgotten what it acknowledged. A newer membership in
-/// the log counts before it is committed, too. A member that is about to be added is shown those it may vote for, and
-/// not itself: it does not stand. Thread safe; layout: docs/formats.md, "Mapping: Raft".
+/// Persists a group's committed membership in one small file, which is replaced atomically and synced before a change
+/// takes effect. Older versions are ignored. A newer membership in the log takes effect even before it is committed.
+///
+/// A learner accepts entries but shows the library no membership, so it neither votes nor campaigns: it may have lost
+/// entries that it acknowledged. A joining member shows the library the voters without itself, so it votes but does not
+/// campaign. Thread safe; layout: docs/formats.md, "Metadata: Raft".
 /// </summary>
 internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
 {
@@ -45,16 +45,18 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
 
     public MemberSet Members => _kept.Members;
 
-    /// <summary>The log index of the entry it comes from; 0 for what the group began with.</summary>
+    /// <summary>The log index of the membership entry; 0 for the initial membership.</summary>
     public long Version => _kept.Version;
 
-    /// <summary>Its log may be behind what this member acknowledged before its disk was emptied.</summary>
+    /// <summary>Whether the log may lack entries that this member acknowledged before its disk was wiped.</summary>
     public bool IsLearner => _kept.IsLearner;
 
-    /// <summary>It votes, or leads: it has to mind what it promised before it was started.</summary>
+    /// <summary>
+    /// Whether this member votes or leads among others, and so must honour promises made before a restart.
+    /// </summary>
     public bool IsOneOfSeveral => _kept.Members.Nodes.Count > 1 || _kept.Voters is not null;
 
-    /// <summary>What the library is shown.</summary>
+    /// <summary>The membership that the library sees.</summary>
     public MemberSet Effective
     {
         get
@@ -64,8 +66,8 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         }
     }
 
-    /// <summary>Reads the file, or begins with the first members when there is none.</summary>
-    /// <param name="isLearner">How it begins when there is none.</param>
+    /// <summary>Reads the file, or starts with the initial members if it is absent.</summary>
+    /// <param name="isLearner">Whether to start as a learner if the file is absent.</param>
     /// <exception cref="CorruptRecordException">The file is damaged.</exception>
     public static async ValueTask<MemberStorage> OpenAsync(
         IDisk disk, string folder, int shard, MemberSet first, bool isLearner, CancellationToken token)
@@ -102,7 +104,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
     ValueTask<IClusterConfiguration<EndPoint>> IClusterConfigurationStorage<EndPoint>.LoadConfigurationAsync(
         CancellationToken token) => ValueTask.FromResult<IClusterConfiguration<EndPoint>>(Effective);
 
-    /// <summary>Keeps a newer membership and tells of it; false when it is not newer.</summary>
+    /// <summary>Persists and publishes a newer membership. Returns false if it is not newer.</summary>
     public async ValueTask<bool> SaveAsync(MemberSet members, long version)
     {
         await _gate.WaitAsync().ConfigureAwait(false);
@@ -130,8 +132,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         }
     }
 
-    /// <summary>A membership that is in the log and not committed yet counts already; null when it is gone
-    /// again.</summary>
+    /// <summary>Puts an uncommitted membership from the log into effect; null when it was truncated.</summary>
     public async ValueTask SeeAsync(MemberSet? members, long version)
     {
         await _gate.WaitAsync().ConfigureAwait(false);
@@ -154,7 +155,9 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         }
     }
 
-    /// <summary>It has all that its leader had committed, or certainly acknowledged nothing before.</summary>
+    /// <summary>
+    /// Ends learner status: the member has all that its leader had committed, or never acknowledged anything.
+    /// </summary>
     public async ValueTask<bool> BecomeVoterAsync()
     {
         await _gate.WaitAsync().ConfigureAwait(false);
@@ -177,8 +180,10 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         }
     }
 
-    /// <summary>Before it is added, and certain to have caught up: it votes for the members there are. False when a
-    /// newer membership is known here.</summary>
+    /// <summary>
+    /// Lets a joining member that has caught up vote for the existing members. Returns false if a newer membership is
+    /// known here.
+    /// </summary>
     /// <param name="asOf">No membership up to this index is newer than the given one.</param>
     public async ValueTask<bool> PromoteAsync(MemberSet voters, long asOf)
     {
@@ -204,7 +209,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
 
     void IDisposable.Dispose()
     {
-        // Belongs to the group, which may start the library's part again.
+        // The group owns this object and may restart the library over it.
     }
 
     private static Kept Decode(ReadOnlySpan<byte> bytes, string path)
@@ -253,7 +258,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         await _disk.SyncDirectoryAsync(_folder, token).ConfigureAwait(false);
     }
 
-    /// <param name="Voters">Of a member that is about to be added: those it votes for meanwhile.</param>
+    /// <param name="Voters">The members that a joining member may vote for until it is added.</param>
     private sealed record Kept(long Version, MemberSet Members, bool IsLearner, MemberSet? Voters);
 
     private sealed record Seen(long Version, MemberSet Members);

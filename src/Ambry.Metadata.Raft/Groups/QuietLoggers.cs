@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// The consensus library's log, as detail: it reports each request that a peer did not answer as an error, and what
-/// matters of that is reported by the group.
+/// Lowers the consensus library's log level. It logs every unanswered request as an error, and the group reports the
+/// failures that matter.
 /// </summary>
 internal sealed class QuietLoggers(ILoggerFactory inner) : ILoggerFactory
 {
@@ -14,7 +14,7 @@ internal sealed class QuietLoggers(ILoggerFactory inner) : ILoggerFactory
 
     public void Dispose()
     {
-        // The loggers are somebody else's.
+        // This object does not own the loggers.
     }
 
     private sealed class Quiet(ILogger inner) : ILogger

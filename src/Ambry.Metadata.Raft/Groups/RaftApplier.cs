@@ -5,8 +5,8 @@ using Ambry.Metadata.State;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// Applies committed entries to a shard's state, in order, in one loop, and hands outcomes to whoever proposed them
-/// here. Thread safe; the machine belongs to whoever holds <see cref="PauseAsync"/>.
+/// Applies committed entries to a shard's state in order, in one loop, and delivers outcomes to local proposers. Thread
+/// safe; <see cref="PauseAsync"/> grants exclusive use of the state machine.
 /// </summary>
 internal sealed class RaftApplier(
     RaftLogState log, IShardState state, BucketCache buckets, Action<Exception> onFailed) : IAsyncDisposable
@@ -19,14 +19,14 @@ internal sealed class RaftApplier(
     private CancellationTokenSource _stop = new();
     private Task _loop = Task.CompletedTask;
 
-    /// <summary>Once, and again after <see cref="StopAsync"/>.</summary>
+    /// <summary>Call once, and again after each <see cref="StopAsync"/>.</summary>
     public void Start()
     {
         var token = _stop.Token;
         _loop = Task.Run(() => RunAsync(token), CancellationToken.None);
     }
 
-    /// <summary>Ends the loop, if it has not failed: what is applied next is told to it by the next start.</summary>
+    /// <summary>Stops the loop unless it has already failed. The next start determines where it resumes.</summary>
     public async ValueTask StopAsync()
     {
         using var stopped = _stop;
@@ -35,7 +35,7 @@ internal sealed class RaftApplier(
         await _loop.ConfigureAwait(false);
     }
 
-    /// <summary>The outcomes of a batch, once it is applied here; null when this member applies no more.</summary>
+    /// <summary>The outcomes of a batch, once it is applied here; null when this member has stopped applying.</summary>
     public Task<CommandOutcome[]?> ExpectAsync(BatchId id) =>
         _expected.GetOrAdd(id, _ => new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
@@ -79,7 +79,7 @@ internal sealed class RaftApplier(
         }
         catch (Exception failure)
         {
-            // A failed log, a failed state or a broken invariant: this member's copy stops for good.
+            // A failed log, a failed state or a broken invariant: this member's copy stops.
             log.Applied.Fail(failure);
             ForgetAll();
             onFailed(failure);
@@ -110,7 +110,7 @@ internal sealed class RaftApplier(
             return;
         }
 
-        // Without room too: the entry is committed, and waiting for a disk to have room again would stop the reads.
+        // Apply even without room: the entry is committed, and waiting for disk space would block reads.
         await state.WaitForRoomAsync(token).ConfigureAwait(false);
         var id = BatchEnvelope.Decode(entry.Payload, out var batch);
         var outcomes = await _machine.ApplyAsync(entry.Index, batch, token).ConfigureAwait(false);

@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// A stream as the consensus library takes connections. Closing it closes the stream first, so that nothing waits for
-/// a peer that hangs. One user; <see cref="Abort()"/> may come from any thread.
+/// Adapts a stream to the consensus library's connection type. Closing it closes the stream first, so that nothing
+/// waits for a peer that hangs. One user; <see cref="Abort()"/> may come from any thread.
 /// </summary>
 internal sealed class RaftConnection : ConnectionContext, IDuplexPipe
 {
@@ -19,7 +19,7 @@ internal sealed class RaftConnection : ConnectionContext, IDuplexPipe
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _isClosed;
 
-    /// <param name="member">Whom it was opened to; null when a member opened it to this one.</param>
+    /// <param name="member">The target of an outgoing connection; null for an incoming one.</param>
     public RaftConnection(Stream stream, EndPoint remote, DataNodeId? member = null)
     {
         _stream = stream;
@@ -64,13 +64,13 @@ internal sealed class RaftConnection : ConnectionContext, IDuplexPipe
             return;
         }
 
-        // The token source lives on without a timer: a late user of the token must not find it disposed.
+        // Not disposed: the source has no timer, and a late caller may still use its token.
         _closing.Cancel();
         _stream.Dispose();
         _closed.TrySetResult();
     }
 
-    /// <summary>Tells whose heartbeat it was that went out here.</summary>
+    /// <summary>Records the recipient of the heartbeat being written.</summary>
     private sealed class Sender(PipeWriter output, DataNodeId member) : PipeWriter
     {
         public override void Advance(int bytes) => output.Advance(bytes);

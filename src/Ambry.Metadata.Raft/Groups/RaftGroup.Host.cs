@@ -4,7 +4,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <content>What the log's state asks of its group.</content>
+/// <content>The callbacks from the log state to its group.</content>
 internal sealed partial class RaftGroup
 {
     private static readonly TimeSpan KickPause = TimeSpan.FromMilliseconds(20);
@@ -63,12 +63,12 @@ internal sealed partial class RaftGroup
 
         var wanted = SnapshotReferenceCodec.Decode(reference.Span);
 
-        // Committed, whatever becomes of the state; the entries that say so are not sent any more.
+        // The membership is committed even if the install fails, and its log entries will not be sent.
         await _parts.Members.SaveAsync(new MemberSet(wanted.Members), wanted.Index).ConfigureAwait(false);
         using var pause = await Applier.PauseAsync(token).ConfigureAwait(false);
         if (LacksState)
         {
-            // One is being fetched, and the log goes on behind it.
+            // A repair is fetching a state, and the log will continue after it.
             return null;
         }
 
@@ -104,7 +104,7 @@ internal sealed partial class RaftGroup
         _ = LeaveAsync();
     }
 
-    /// <summary>Another round soon, but not one for every answer of the fastest member.</summary>
+    /// <summary>Schedules another replication round soon, but not one per response of the fastest member.</summary>
     private async Task KickAsync()
     {
         try
@@ -118,7 +118,7 @@ internal sealed partial class RaftGroup
         }
         catch (Exception failure)
         {
-            // It leads no more, or is closing: then somebody else sees to the follower.
+            // This member lost leadership or is closing. The next leader will update the follower.
             Log.RoundFailed(_logger, failure, _parts.Shard);
         }
     }

@@ -4,23 +4,22 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <content>
-/// How a member joins. A membership counts where it is in the log, and the group it names may be needed at once: one
-/// member that has become two finds no leader after a fault until the second votes, though the second never heard that
-/// it is one. The library gives a vote only to a candidate that is a member as far as the voter knows. So before the
-/// leader appends the membership, it tells the newcomer, once that has caught up, whom there is to vote for, and waits
-/// until the newcomer has that on its disk; if it cannot have that, nothing is appended and nothing is changed.
-/// </content>
+/// <content>Adding a member. A membership takes effect when it is appended, so the new majority may be needed at once:
+/// a group that grew from one to two cannot elect a leader after a fault without the second member's vote, even if that
+/// member never received the entry. The library votes only for candidates in the voter's own membership. So before the
+/// leader appends the membership, it sends the voters to the caught-up newcomer and waits until the newcomer has
+/// persisted them. If this promotion fails, nothing is appended or changed.</content>
 /// <remarks>
-/// Why a vote of a member that is not one yet is safe: an election is decided by the candidate's own membership, a vote
-/// from outside it is never asked for, and who votes is bound by its log and by its earlier votes, not by what it
-/// believes the members to be. The newcomer must not have forgotten those, though, as one whose disk was emptied has.
-/// It is therefore told only when it has all that was committed when the adding began, from a leader whose majority
-/// confirmed it afterwards (the library commits an empty entry of its term before the membership): what it may have
-/// acknowledged in an earlier life is below that. One whose disk was emptied and that still is a member is never told,
-/// because it is never added: it stays on probation until a leader brings it up to date, and the group has to find that
-/// leader without it. In a group of two that may be for good, and rightly: it cannot know whether the other one's log
-/// is the newest, as that may have been removed long ago by a group that went on without it.
+/// A vote from a member that is still joining is safe. The candidate's membership decides an election, no vote is
+/// requested outside it, and a voter is bound by its log and earlier votes, not by its view of the membership. A
+/// newcomer with a wiped disk has lost those, however. It is therefore promoted only when it has all entries committed
+/// when the addition began, from a leader that a majority confirmed afterwards (the library commits a no-op entry of
+/// its term before the membership). Those entries cover anything that it acknowledged before the wipe.
+///
+/// A wiped node that is still a member is never added, so it is never promoted this way. It stays a learner until a
+/// leader brings it up to date, and the group must elect that leader without it. A group of two may block forever,
+/// which is correct: the other node may have been removed long ago from a group that continued, so its log may not be
+/// the newest.
 /// </remarks>
 internal sealed partial class RaftGroup
 {
@@ -28,7 +27,7 @@ internal sealed partial class RaftGroup
 
     private Newcomer? _newcomer;
 
-    /// <summary>At a member that is about to be added.</summary>
+    /// <summary>Handles a promotion on a joining member.</summary>
     public async ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token)
     {
         await _life.WaitAsync(token).ConfigureAwait(false);
@@ -68,11 +67,12 @@ internal sealed partial class RaftGroup
         }
     }
 
-    /// <summary>Brings a node up to date, and makes it a member; false when it did not catch up, or another one is
-    /// being added.</summary>
+    /// <summary>
+    /// Catches a node up and adds it. Returns false if it did not catch up or another node is being added.
+    /// </summary>
     private async Task<bool> AddAsync(RaftCluster cluster, DataNodeId node, CancellationToken token)
     {
-        // From here on the leader knows what is committed: an entry of its own term is.
+        // The leader knows the commit index once an entry of its own term is committed.
         await State.Committed.WaitAsync(State.ReadFloor, token).ConfigureAwait(false);
         var newcomer = new Newcomer(node, State.LastCommittedEntryIndex);
         if (Interlocked.CompareExchange(ref _newcomer, newcomer, null) is not null)
@@ -112,7 +112,7 @@ internal sealed partial class RaftGroup
         }
     }
 
-    /// <summary>Null when there is no answer.</summary>
+    /// <summary>Returns null if there is no response.</summary>
     private async ValueTask<MetadataError?> TryPromoteAsync(
         DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
     {
@@ -132,7 +132,7 @@ internal sealed partial class RaftGroup
         }
     }
 
-    /// <summary>Its log agrees with the leader's up to there: that is an entry of the leader's own term.</summary>
+    /// <summary>Whether the log matches the leader's up to the index, which is an entry of the leader's term.</summary>
     private bool HasUpTo(long index, long term) =>
         (_parts.Log.BaseIndex >= index ? _parts.Log.BaseTerm : _parts.Log.TermAt(index)) == term;
 

@@ -4,7 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <content>What a leader does: entries, reads, members, and giving leadership away.</content>
+/// <content>Leader operations: replication, reads, membership changes and leadership transfer.</content>
 internal sealed partial class RaftGroup
 {
     private const int TellTries = 5;
@@ -13,12 +13,12 @@ internal sealed partial class RaftGroup
 
     private int _changes;
 
-    /// <summary>On the leader, while it adds or removes somebody.</summary>
+    /// <summary>Whether this leader is adding or removing a member.</summary>
     public bool IsChangingMembers => Volatile.Read(ref _changes) > 0;
 
     /// <summary>
-    /// Appends an entry as the leader; completes when it is applied here. Any exception: it may or may not be in the
-    /// log, see <see cref="RaftProposal.MayBeAppended"/>.
+    /// Appends an entry as the leader; completes when it is applied here. After any exception the entry may or may not
+    /// be in the log; see <see cref="RaftProposal.MayBeAppended"/>.
     /// </summary>
     public async ValueTask ReplicateAsync(RaftProposal proposal, CancellationToken token)
     {
@@ -27,8 +27,8 @@ internal sealed partial class RaftGroup
     }
 
     /// <summary>
-    /// Completes when the state here has everything that was answered by anyone before the call: at once under a lease,
-    /// otherwise after a majority was heard. False when this member does not lead, or could not make sure of it.
+    /// Completes when the local state has every change that any member acknowledged before the call: at once under a
+    /// lease, otherwise after a majority responds. Returns false if this member does not lead or cannot confirm it.
     /// </summary>
     public ValueTask<bool> CanReadAsync(CancellationToken token)
     {
@@ -37,7 +37,7 @@ internal sealed partial class RaftGroup
             return ValueTask.FromResult(false);
         }
 
-        // What was answered under the lease is below the floor, or was applied here before.
+        // Every acknowledged change is covered by the read floor or was applied here first.
         long term = State.Term;
         if (!_lease.Holds(term) || State.Applied.Value < State.ReadFloor)
         {
@@ -67,7 +67,7 @@ internal sealed partial class RaftGroup
             token).ConfigureAwait(false);
     }
 
-    /// <summary>A leader that is to be removed gives leadership away and answers NoLeader.</summary>
+    /// <summary>A leader that is to be removed steps down and returns NoLeader.</summary>
     public async ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token)
     {
         if (!IsLeader || _cluster is not { } cluster)
@@ -94,10 +94,10 @@ internal sealed partial class RaftGroup
             token).ConfigureAwait(false);
     }
 
-    /// <summary>Gives leadership away if it is here and there is somebody to take it.</summary>
+    /// <summary>Steps down if this member leads and is not the only one.</summary>
     public async ValueTask<bool> ResignAsync(CancellationToken token)
     {
-        // Only ever on oneself: the library's way to ask another member would, asked for oneself, wait for itself.
+        // Resign only locally: the library's remote call would deadlock if addressed to this member.
         if (!IsLeader || Members.Count < 2 || _cluster is not ICluster cluster)
         {
             return false;
@@ -117,8 +117,8 @@ internal sealed partial class RaftGroup
     }
 
     /// <summary>
-    /// After leadership was given away: votes and takes entries, and does not ask for votes until another member leads
-    /// or all had the time to try. Under load the last leader is often the first to ask again, and would get it back.
+    /// After stepping down, votes and accepts entries but does not campaign until another member leads or all had time
+    /// to try. Under load the old leader often campaigns first and would be re-elected.
     /// </summary>
     public async ValueTask StandBackAsync(CancellationToken token)
     {
@@ -142,7 +142,7 @@ internal sealed partial class RaftGroup
         }
     }
 
-    /// <summary>Votes and takes entries, but leads no more.</summary>
+    /// <summary>Keeps voting and accepting entries, but never leads again.</summary>
     public async ValueTask DrainAsync(CancellationToken token)
     {
         _isDraining = true;
@@ -154,9 +154,9 @@ internal sealed partial class RaftGroup
     }
 
     /// <summary>
-    /// Makes sure that the members know the newest membership as committed, not only that a majority has the entry: a
-    /// member that does not know of itself, or of the candidate, gives no vote, and without this leader the group might
-    /// find no other. A new member must have heard of it; others that do not answer are left to the log.
+    /// Ensures that the members know the newest membership is committed, beyond a majority having the entry. A member
+    /// refuses to vote if its membership lacks itself or the candidate, so the group might be unable to replace this
+    /// leader. A new member must confirm; other unresponsive members learn it from the log.
     /// </summary>
     private async ValueTask<bool> TellAllAsync(RaftCluster cluster, DataNodeId? added, CancellationToken token)
     {
@@ -183,7 +183,7 @@ internal sealed partial class RaftGroup
     {
         for (int tries = 1; isRequired || tries <= TellTries; tries++)
         {
-            // The present term may be another leader's by now: in its name nothing may be sent.
+            // The current term may be another leader's by now, and nothing may be sent under it.
             if (!IsLeader || State.LedTerm is not { } led)
             {
                 throw new NotLeaderException();
@@ -209,7 +209,7 @@ internal sealed partial class RaftGroup
         return false;
     }
 
-    /// <summary>False when the library's part has stopped, or the member must not lead anyway.</summary>
+    /// <summary>False when the library has stopped, or the member must not lead anyway.</summary>
     private async ValueTask<bool> TrySetStandbyAsync(bool isStandby, CancellationToken token)
     {
         await _life.WaitAsync(token).ConfigureAwait(false);
@@ -242,8 +242,8 @@ internal sealed partial class RaftGroup
     }
 
     /// <summary>
-    /// A round of replication is asked for, but its end proves nothing: what counts is that a majority confirmed this
-    /// leader after it was asked, and it was asked after this call began.
+    /// Forces a replication round. Its completion proves nothing: a majority must confirm this leader in requests sent
+    /// after this call began.
     /// </summary>
     private async ValueTask<bool> HearMajorityAsync(RaftCluster cluster, long term, CancellationToken token)
     {

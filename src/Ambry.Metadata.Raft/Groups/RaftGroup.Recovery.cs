@@ -3,19 +3,17 @@ using Ambry.Metadata.Storage.Snapshots;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <content>
-/// A member whose copy of the shard is damaged, lost or has stopped, while other members have one: it votes and keeps
-/// the log, but neither leads nor applies until it has fetched theirs.
-/// </content>
+/// <content>Recovery of a damaged, lost or failed copy of a shard from other members. The member votes and keeps the
+/// log, but neither leads nor applies until it has fetched a copy.</content>
 internal sealed partial class RaftGroup
 {
     public bool LacksState => (_parts.State.HasFailed || _parts.State.IsDamaged) && HasOthers;
 
     public bool HasOthers => Members.Any(node => node != _parts.Self);
 
-    /// <summary>Puts a fetched state in the place of the lost one, and goes on over it.</summary>
-    /// <param name="replace">Replaces the state durably; null while there is none to replace it by. After a stop
-    /// between that and the change of the log, opening does the rest: <see cref="GroupOpening"/>.</param>
+    /// <summary>Replaces the lost state with a fetched one and resumes.</summary>
+    /// <param name="replace">Replaces the state durably, or returns null if no replacement is ready. After a crash
+    /// between that and the log update, <see cref="GroupOpening"/> finishes the work.</param>
     public async ValueTask<InstalledSnapshot?> TryRecoverAsync(
         Func<CancellationToken, ValueTask<InstalledSnapshot?>> replace, CancellationToken token)
     {
@@ -26,7 +24,7 @@ internal sealed partial class RaftGroup
             return null;
         }
 
-        // Nothing may have been applied since the state failed, and then the loop still waits for what comes next.
+        // If nothing was applied since the state failed, the loop is still waiting for an entry.
         await Applier.StopAsync().ConfigureAwait(false);
         await State.TakeStateAsync(installed).ConfigureAwait(false);
         if (_parts.Shard == 0)

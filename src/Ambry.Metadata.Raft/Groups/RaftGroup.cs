@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>What a group is made of.</summary>
+/// <summary>The dependencies of a Raft group.</summary>
 internal sealed record RaftGroupParts(
     int Shard,
     DataNodeId Self,
@@ -21,14 +21,13 @@ internal sealed record RaftGroupParts(
 {
     public MetadataMetrics Metrics { get; init; } = MetadataMetrics.None;
 
-    /// <summary>Null when no state can be had from others.</summary>
+    /// <summary>Null if snapshots cannot be fetched.</summary>
     public IGroupSnapshots? Snapshots { get; init; }
 }
 
 /// <summary>
-/// A member's place in one Raft group: the consensus library over the group's log, the loop that applies, and who
-/// leads.
-/// It can be started again over the same log when the library gave up. Thread safe.
+/// This member's node in one Raft group: the consensus library over the Raft log, the apply loop and leader tracking.
+/// It can be restarted over the same log if the library stops. Thread safe.
 /// </summary>
 internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
 {
@@ -62,16 +61,18 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
 
     public IReadOnlyList<DataNodeId> Members => _parts.Members.Members.Nodes;
 
-    /// <summary>Its log has failed, or its state with nobody to have another from: it answers nothing until the process
-    /// is started again.</summary>
+    /// <summary>
+    /// Whether the log has failed, or the state has with no replica to recover from. The group serves nothing until the
+    /// process restarts.
+    /// </summary>
     public bool HasFailed => _failure is not null || State.IsFailed;
 
     public bool IsStarted => _cluster is not null && !HasFailed;
 
-    /// <summary>The library holds it for the leader. That is not enough to read.</summary>
+    /// <summary>Whether the library considers this member the leader. That alone does not permit reads.</summary>
     public bool IsLeader => IsStarted && _cluster is { } cluster && cluster.TryGetLeaseToken(out _);
 
-    /// <summary>As far as is known.</summary>
+    /// <summary>The last known leader.</summary>
     public DataNodeId? Leader
     {
         get
@@ -91,7 +92,7 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
             ? MetadataRole.None
             : IsLeader ? MetadataRole.Leader : Leader is null ? MetadataRole.Candidate : MetadataRole.Follower;
 
-    /// <summary>Members that answer, as the leader sees it.</summary>
+    /// <summary>The members that the leader can reach.</summary>
     public IEnumerable<DataNodeId> LiveMembers =>
         _cluster is not { } cluster
             ? []
@@ -99,7 +100,7 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
                 .Where(m => !m.IsRemote || m.Status != ClusterMemberStatus.Unavailable)
                 .Select(m => MemberSet.NodeOf(m.EndPoint));
 
-    /// <summary>Starts the loop that applies, and takes part in the group.</summary>
+    /// <summary>Starts the apply loop and joins the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
     {
         if (!LacksState)
@@ -120,14 +121,16 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
 
     public Task ServeAsync(Stream stream, CancellationToken token) => _transport.ServeAsync(stream, token);
 
-    /// <summary>Starts the library's part again when it gave up though the log is well: no room for a vote, or for a
-    /// leader's first entry.</summary>
+    /// <summary>
+    /// Restarts the library if it stopped although the log is healthy, because a vote or a leader's first entry found
+    /// no room.
+    /// </summary>
     public async ValueTask SuperviseAsync(CancellationToken token)
     {
         await _life.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            // A leader whose state failed while nothing was applied has to be told to give way.
+            // A leader whose state failed outside an apply must be made to step down.
             if (_isDisposed || HasFailed || !(HasGivenUp() || (LacksState && IsLeader)))
             {
                 return;
@@ -240,15 +243,15 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
             _failure = failure;
         }
 
-        // What lacks its state alone comes back to vote: see SuperviseAsync.
+        // A member that lost only its state returns as a voter; see SuperviseAsync.
         Metadata.Log.ShardFailed(_logger, failure, _parts.Shard);
         _ = LeaveAsync();
     }
 
-    /// <summary>A member whose copy has failed must not lead: others are to take over.</summary>
+    /// <summary>Leaves the group so that another member takes over: a failed copy must not lead.</summary>
     private async Task LeaveAsync()
     {
-        // Away from the caller, which is on the library's own path.
+        // Leave the caller's stack, which is inside the library.
         await Task.Yield();
         await _life.WaitAsync().ConfigureAwait(false);
         try

@@ -4,9 +4,9 @@ using Ambry.Metadata.Storage;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// One group's log on the node log. Readers see a change when it is durable, and never one that failed. After a failed
-/// write or sync every later call fails: what the disk has is then known only by opening the log anew. Thread safe;
-/// changes take turns, the node's cut of the log among them.
+/// One group's Raft log, stored in the node log. Readers see only durable changes. After a failed write or sync every
+/// later call fails, because only reopening can determine the state on disk. Thread safe; changes are serialized,
+/// including truncation of the node log.
 /// </summary>
 internal sealed class RaftLog : IRaftLog
 {
@@ -90,8 +90,8 @@ internal sealed class RaftLog : IRaftLog
         }
     }
 
-    /// <exception cref="ArgumentOutOfRangeException">The term is below the one it has, or the vote is
-    /// too long.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The term is below the current one, or the vote is too
+    /// long.</exception>
     public async ValueTask SetTermAsync(long term, ReadOnlyMemory<byte> vote, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(vote.Length, GroupRecordCodec.VoteBytesMax, nameof(vote));
@@ -112,8 +112,8 @@ internal sealed class RaftLog : IRaftLog
         }
     }
 
-    /// <exception cref="ArgumentException">The entries do not follow each other, or are more than <see
-    /// cref="RaftLogs.AppendBytesMax"/>.</exception>
+    /// <exception cref="ArgumentException">The entries are not consecutive, or exceed
+    /// <see cref="RaftLogs.AppendBytesMax"/>.</exception>
     public async ValueTask AppendAsync(
         long startIndex, IReadOnlyList<RaftLogEntry> entries, CancellationToken token)
     {
@@ -158,8 +158,8 @@ internal sealed class RaftLog : IRaftLog
     }
 
     /// <remarks>
-    /// Entries that are not needed stay as long as the node log is within what it retains; a record with the new base
-    /// is written only when some of it is cut.
+    /// Released entries stay while the node log is within its retention. The new base is recorded only when the node
+    /// log is truncated.
     /// </remarks>
     public async ValueTask TruncateToAsync(long index, CancellationToken token)
     {
@@ -188,13 +188,13 @@ internal sealed class RaftLog : IRaftLog
             }
             catch (SegmentGoneException) when (tries < ReadTries)
             {
-                // The log was cut meanwhile: the entries are gone, or were copied to its end before.
+                // The log was truncated meanwhile: the entries are gone or were copied forward.
                 continue;
             }
         }
     }
 
-    /// <summary>Takes an adoption as this group's beginning.</summary>
+    /// <summary>Starts this group's log at a migration record.</summary>
     public void Migrate(long index, long term, long lsn)
     {
         lock (_gate)
@@ -206,8 +206,8 @@ internal sealed class RaftLog : IRaftLog
     }
 
     /// <summary>
-    /// The oldest record that cannot be copied forward, as it has too much behind it; <see cref="long.MaxValue"/> when
-    /// the group holds nothing.
+    /// The LSN of the oldest needed record, if the needed entries are too large to copy forward;
+    /// <see cref="long.MaxValue"/> if the group does not block the truncation.
     /// </summary>
     public long HeldFrom(long cutLsn, long copyBytesMax)
     {
@@ -219,8 +219,8 @@ internal sealed class RaftLog : IRaftLog
     }
 
     /// <summary>
-    /// Writes again what this group has only below an LSN, so that the log can be cut there: needed entries, base, term
-    /// and vote. Each record says what is so already: a crash between two of them changes nothing.
+    /// Copies this group's needed entries, base, term and vote forward from below an LSN, so that the node log can be
+    /// truncated there. Each record restates existing state, so a crash between them is harmless.
     /// </summary>
     /// <returns>False when the group needs more than may be copied.</returns>
     public async ValueTask<bool> LeaveAsync(long cutLsn, long copyBytesMax, CancellationToken token)
@@ -228,7 +228,7 @@ internal sealed class RaftLog : IRaftLog
         await EnterAsync(token);
         try
         {
-            // Entries may have come meanwhile.
+            // Entries may have arrived meanwhile.
             if (HeldFrom(cutLsn, copyBytesMax) != long.MaxValue)
             {
                 return false;
@@ -318,7 +318,7 @@ internal sealed class RaftLog : IRaftLog
         lock (_gate)
         {
             _state.Put(startIndex, slots);
-            // What was let go of and is now another entry is needed.
+            // A released index that now holds another entry is needed again.
             _releasable = Math.Min(_releasable, startIndex - 1);
         }
     }

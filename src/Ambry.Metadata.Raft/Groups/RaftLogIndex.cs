@@ -4,8 +4,8 @@ using Ambry.Metadata.Storage;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// What the records of one group come to: term, vote, base, and the entries behind it. The same steps serve the replay
-/// of the log, which may begin in the midst of a group's history, and what is appended later. Not thread safe.
+/// The in-memory state of one Raft log: term, vote, base and the entries after it. Live appends and replay use the same
+/// operations; a replay may begin in the middle of a group's history. Not thread safe.
 /// </summary>
 internal sealed class RaftLogIndex
 {
@@ -13,7 +13,7 @@ internal sealed class RaftLogIndex
     private bool _isBaseKnown;
     private long _first = 1;
 
-    /// <param name="isWhole">The log has all records from the first on: nothing known means nothing there.</param>
+    /// <param name="isWhole">The log was never truncated, so state without a record does not exist.</param>
     public RaftLogIndex(bool isWhole)
     {
         _isBaseKnown = isWhole;
@@ -42,12 +42,12 @@ internal sealed class RaftLogIndex
 
     public void SetTerm(long term, ReadOnlyMemory<byte> vote, long lsn) => (Term, Vote, TermLsn) = (term, vote, lsn);
 
-    /// <summary>Puts entries at an index; what was there and behind it is gone.</summary>
+    /// <summary>Truncates from an index and appends the entries there.</summary>
     public void Put(long start, IReadOnlyList<RaftLogSlot> slots)
     {
         if (start < _first || start > _first + _slots.Count)
         {
-            // In a replay only: the records between are cut off, and a base to come says that they are not needed.
+            // Only during replay: the records in the gap were truncated, and a later base record covers them.
             _slots.Clear();
             _first = start;
         }
@@ -57,7 +57,7 @@ internal sealed class RaftLogIndex
         _slots.AddRange(slots);
     }
 
-    /// <summary>Moves the base; entries behind it stay.</summary>
+    /// <summary>Moves the base; entries after it stay.</summary>
     public void MoveBase(long index, long term, long lsn)
     {
         long end = _first + _slots.Count;
@@ -75,7 +75,7 @@ internal sealed class RaftLogIndex
         (BaseIndex, BaseTerm, BaseLsn, _isBaseKnown) = (index, term, lsn, true);
     }
 
-    /// <summary>Begins anew behind a base.</summary>
+    /// <summary>Drops all entries and sets a new base.</summary>
     public void Reset(long index, long term, long lsn)
     {
         _slots.Clear();
@@ -83,11 +83,12 @@ internal sealed class RaftLogIndex
         (BaseIndex, BaseTerm, BaseLsn, _isBaseKnown) = (index, term, lsn, true);
     }
 
-    /// <summary>The newest of the first entries, up to an index, whose records all lie below an LSN; or the
-    /// base.</summary>
+    /// <summary>
+    /// The highest index, within a bound, up to which all records lie below an LSN; at least the base.
+    /// </summary>
     public long LastBelow(long lsn, long upTo)
     {
-        // Records of later entries are never older: entries only ever come in at the end.
+        // LSNs never decrease with the index, because entries are added only at the end.
         (long low, long high) = (BaseIndex, Math.Min(upTo, LastIndex));
         while (low < high)
         {
@@ -98,7 +99,7 @@ internal sealed class RaftLogIndex
         return low;
     }
 
-    /// <summary>Payload bytes of the entries behind an index, counted up to a bound.</summary>
+    /// <summary>Payload bytes of the entries after an index, counted up to a bound.</summary>
     public long BytesBehind(long index, long bound)
     {
         long bytes = 0;
@@ -110,8 +111,8 @@ internal sealed class RaftLogIndex
         return bytes;
     }
 
-    /// <summary>Takes a record of this group while the log is replayed.</summary>
-    /// <exception cref="CorruptRecordException">It cannot follow what was before.</exception>
+    /// <summary>Replays one record of this group.</summary>
+    /// <exception cref="CorruptRecordException">The record contradicts the earlier ones.</exception>
     public void Replay(LogRecord record)
     {
         switch (record.Header.Kind)
@@ -132,8 +133,8 @@ internal sealed class RaftLogIndex
         }
     }
 
-    /// <summary>Whether the replayed records make a whole.</summary>
-    /// <exception cref="CorruptRecordException">Something is missing.</exception>
+    /// <summary>Checks that the replayed state is complete.</summary>
+    /// <exception cref="CorruptRecordException">A record is missing.</exception>
     public void RequireWhole(int shard, bool isCut)
     {
         if (isCut && (!_isBaseKnown || TermLsn == 0))

@@ -3,7 +3,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>What the kind of a log entry says; stored, so the values never change.</summary>
+/// <summary>The kinds of Raft log entries. The values are stored, so they never change.</summary>
 internal static class RaftLogKinds
 {
     public const byte Batch = 0;
@@ -11,7 +11,7 @@ internal static class RaftLogKinds
     public const byte Nothing = 2;
 }
 
-/// <summary>An entry of the group's log, or a reference to a snapshot, as the consensus library reads it.</summary>
+/// <summary>An entry of the Raft log, or a reference to a snapshot, as the consensus library reads it.</summary>
 internal readonly struct RaftLogItem(long term, byte kind, bool isSnapshot, ReadOnlyMemory<byte> payload)
     : IRaftLogEntry
 {
@@ -39,14 +39,13 @@ internal readonly struct RaftLogItem(long term, byte kind, bool isSnapshot, Read
 }
 
 /// <summary>
-/// A batch on its way into the log. It tells whether it may have got there: only when not is it certain that it has no
-/// effect.
+/// A proposed batch. Tracks whether it may have reached the log; only otherwise is it certain to have no effect.
 /// </summary>
 internal sealed class RaftProposal(long term, ReadOnlyMemory<byte> payload) : IRaftLogEntry
 {
     public long Term => term;
 
-    /// <summary>Set before the log is asked to take it, unset when the log says that it did not.</summary>
+    /// <summary>Set before the append, and cleared if the log reports that it wrote nothing.</summary>
     public bool MayBeAppended { get; set; }
 
     public bool IsReusable => true;

@@ -1,34 +1,31 @@
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>Bounds of what a node keeps of its groups' logs. Immutable.</summary>
+/// <summary>Retention limits for a node's Raft logs. Immutable.</summary>
 internal sealed record RaftLogOptions
 {
     /// <summary>
-    /// Bytes of the node log that stay although no group needs them, so that a member that was away for a while gets
-    /// entries and not a snapshot.
+    /// Bytes of the node log retained although no group needs them, so that a member can catch up after an outage
+    /// without a snapshot.
     /// </summary>
     public long RetainBytes { get; init; } = 64L << 20;
 
-    /// <summary>Up to this size of the node log a group's entries stay for a member that fetches the group's
-    /// state.</summary>
+    /// <summary>The node log size up to which entries are retained for a member that is fetching a snapshot.</summary>
     public long HoldBytesMax { get; init; } = 4L << 30;
 
-    /// <summary>Payloads of the newest entries, over all groups, that are read from memory.</summary>
+    /// <summary>The size of the cache for the newest payloads of all groups.</summary>
     public int CacheBytes { get; init; } = 32 << 20;
 
     /// <summary>
-    /// Payloads of one group that are copied forward so that it does not hold the node log; a group that needs more
-    /// holds it.
+    /// The most payload bytes that a group copies forward. A group that needs more pins the node log.
     /// </summary>
     public int CopyBytesMax { get; init; } = 256 * 1024;
 
-    /// <summary>What the log's new segments hold, where that is less than its present ones do: bounds a
-    /// record.</summary>
+    /// <summary>The size of new segments, which bounds a record if the existing segments are larger.</summary>
     public long SegmentBytes { get; init; } = long.MaxValue;
 
     public static RaftLogOptions From(MetadataOptions options) => new() { SegmentBytes = options.LogSegmentBytes };
 
-    /// <exception cref="ArgumentOutOfRangeException">A bound is outside its own bounds.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfNegative(RetainBytes);

@@ -4,8 +4,8 @@ using Ambry.Metadata.Storage;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// Reads a node log from its beginning and works out the state of every group. Of a log whose beginning was cut the
-/// first records may be about entries that are gone; what remains at the end has to be whole.
+/// Rebuilds the state of every group from the node log. In a truncated log the first records may refer to entries that
+/// are gone, but the final state must be complete.
 /// </summary>
 internal sealed class RaftLogReplay
 {
@@ -23,13 +23,15 @@ internal sealed class RaftLogReplay
 
     public RaftLogIndex[] States { get; }
 
-    /// <summary>Of the single member: the newest batch of each shard; 0 for none.</summary>
+    /// <summary>The newest single-process batch of each shard; 0 for none.</summary>
     public long[] LastBatches { get; }
 
     public long Records { get; private set; }
 
-    /// <summary>Only a single member has written here. A member of a group leaves records when it cuts, so a log
-    /// that was cut to nothing is a single member's too.</summary>
+    /// <summary>
+    /// Whether only a single-process store has written the log. Raft truncation always leaves records, so a log
+    /// truncated to nothing is also single-process.
+    /// </summary>
     public bool NeedsMigration => !_hasGroups && (_hasBatches || _log.FirstLsn > 1);
 
     public async ValueTask RunAsync(CancellationToken token)

@@ -6,10 +6,10 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <content>Entries: what a leader and a follower append, and what is read to be sent.</content>
+/// <content>Appends on leaders and followers, and reads for replication.</content>
 internal sealed partial class RaftLogState
 {
-    /// <summary>A leader's entry.</summary>
+    /// <summary>Appends an entry on the leader.</summary>
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken token)
     {
         byte[] payload = await entry.ToByteArrayAsync(null, token).ConfigureAwait(false);
@@ -30,8 +30,7 @@ internal sealed partial class RaftLogState
         }
     }
 
-    /// <summary>A leader's entries, seen by a follower. The library has checked that the logs agree before
-    /// them.</summary>
+    /// <summary>Appends entries on a follower. The library has checked that the logs match before them.</summary>
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
     {
@@ -47,7 +46,7 @@ internal sealed partial class RaftLogState
         await ChangeAsync(() => FollowAsync(startIndex, incoming, skipCommitted), token).ConfigureAwait(false);
     }
 
-    /// <summary>An entry at a place: only a snapshot comes this way.</summary>
+    /// <summary>Appends at a given index. Only snapshots use this overload.</summary>
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         TEntry entry, long startIndex, CancellationToken token)
     {
@@ -101,7 +100,7 @@ internal sealed partial class RaftLogState
         return await ReadReferenceAsync(reader, token).ConfigureAwait(false);
     }
 
-    /// <summary>Entries, or none, as a leader's heartbeat: whoever takes them has heard this leader.</summary>
+    /// <summary>Sends zero or more entries as a heartbeat. A follower that accepts them confirms this leader.</summary>
     private async ValueTask<TResult> SendAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader, RaftLogItem[] items, CancellationToken token)
     {
@@ -126,7 +125,7 @@ internal sealed partial class RaftLogState
     private async ValueTask<long> LeadAsync<TEntry>(TEntry entry, byte[] payload, RaftProposal? proposal)
         where TEntry : IRaftLogEntry
     {
-        // Leadership may have ended since the library looked. An entry of an old term behind those of a newer leader
+        // Leadership may have ended since the library checked. An entry of an old term after those of a newer leader
         // would make this log look older than it is.
         if (entry.Term != _log.Term)
         {
@@ -199,7 +198,7 @@ internal sealed partial class RaftLogState
             }
         }
 
-        // Less than a request holds, so the leader had no more.
+        // The request was not full, so the leader had no more entries.
         _isWhole = incoming.Count < ReplicateEntriesMax
             && incoming.Sum(entry => (long)entry.Payload.Length) <= ReplicateBytesMax / 4;
         Volatile.Write(ref _agreedIndex, startIndex + incoming.Count - 1);
@@ -226,7 +225,7 @@ internal sealed partial class RaftLogState
     {
         if (_isInstallUnheard)
         {
-            // The leader gave up before the last one was done. It goes on from there, or refers to another state.
+            // The leader timed out on the last install. It will continue from there or offer another snapshot.
             _isInstallUnheard = false;
             return _lastIndex;
         }
@@ -250,8 +249,7 @@ internal sealed partial class RaftLogState
         Volatile.Write(ref _agreedIndex, installed.Index);
     }
 
-    /// <summary>Keeps in mind the changes of membership that are not committed yet; what was there from an index on is
-    /// gone.</summary>
+    /// <summary>Tracks uncommitted membership changes, dropping those truncated from the index on.</summary>
     private void NoteConfigurations(long from, IReadOnlyList<RaftLogEntry> appended)
     {
         _scanTo = Math.Min(_scanTo, from - 1);
@@ -259,8 +257,10 @@ internal sealed partial class RaftLogState
         _configurations.AddRange(appended.Where(entry => entry.Kind == RaftLogKinds.Configuration));
     }
 
-    /// <summary>Without this a member that did not hear of the commit would give the group's newest member no vote, and
-    /// the group might find no leader.</summary>
+    /// <summary>
+    /// Otherwise a member that missed the commit would not vote for the newest member, and the group might elect no
+    /// leader.
+    /// </summary>
     private async ValueTask SeeConfigurationAsync(long from)
     {
         if (_configurations.Count > 0 && _configurations[^1] is var newest && newest.Index >= from)
@@ -275,8 +275,10 @@ internal sealed partial class RaftLogState
         }
     }
 
-    /// <summary>The newest membership among entries that are committed now; what the log held when it was opened has to
-    /// be looked through.</summary>
+    /// <summary>
+    /// Applies the newest membership among the newly committed entries. Entries from before the log was opened must be
+    /// scanned.
+    /// </summary>
     private async ValueTask TakeConfigurationAsync(long from, long to)
     {
         RaftLogEntry? newest = null;
@@ -305,7 +307,7 @@ internal sealed partial class RaftLogState
         _configurations.RemoveAll(entry => entry.Index <= to);
     }
 
-    /// <summary>As many as one request may carry; null when the log was cut meanwhile.</summary>
+    /// <summary>Reads the entries for one request; null if the log was compacted meanwhile.</summary>
     private async ValueTask<RaftLogItem[]?> FindAsync(long startIndex, long endIndex, CancellationToken token)
     {
         try
@@ -334,5 +336,5 @@ internal sealed partial class RaftLogState
     }
 }
 
-/// <summary>The state that a leader refers to is still being fetched; the leader asks again.</summary>
+/// <summary>The leader's snapshot is still being fetched; the leader retries.</summary>
 internal sealed class SnapshotNotStagedException() : Exception("The shard's state is still being fetched.");

@@ -8,10 +8,10 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// What the consensus library keeps of a group, over the group's log on the node's shared log. An append, a term and a
-/// vote are durable before they count. Entries that are there already are left alone, so that a request that comes late
-/// cannot take back what was acknowledged since; what a follower commits ends where the leader's log was seen to agree.
-/// Thread safe: one change at a time.
+/// The consensus library's persistent state, backed by a Raft log in the shared node log. Appends, terms and votes are
+/// durable before they take effect. Matching entries are left alone, so a delayed request cannot truncate entries
+/// acknowledged since. A follower commits only as far as its log is known to match the leader's. Thread safe: changes
+/// are serialized.
 /// </summary>
 /// <remarks>No constructor or field initializer runs: see <see cref="DotNextInternals.CreateLog"/>.</remarks>
 internal sealed partial class RaftLogState
@@ -61,27 +61,26 @@ internal sealed partial class RaftLogState
 
     public long Term => _log.Term;
 
-    /// <summary>The log's outcome is unknown, or it contradicts itself: the group must not go on over it.</summary>
+    /// <summary>Whether a write had an unknown outcome or the log is inconsistent. The group must then stop.</summary>
     public bool IsFailed => _isFailed;
 
-    /// <summary>The first entry of this member's present leadership found no room: the library does not get over
-    /// that by itself.</summary>
+    /// <summary>Whether this leader's first entry found no room. The library does not recover from that.</summary>
     public bool IsStuck { get; private set; }
 
     /// <summary>
-    /// What has to be applied before a leader may read: its first entry commits all that was acknowledged before its
-    /// time. What was acknowledged since was applied first.
+    /// The index that a leader must apply before it serves reads. Its first entry commits everything acknowledged in
+    /// earlier terms; later changes are applied before they are acknowledged.
     /// </summary>
     public long ReadFloor => Volatile.Read(ref _ledTerm) == Term ? Volatile.Read(ref _ledFrom) : LastEntryIndex;
 
-    /// <summary>The present term, if this member was elected in it; null otherwise.</summary>
+    /// <summary>The current term, if this member was elected in it; null otherwise.</summary>
     public long? LedTerm => Volatile.Read(ref _ledTerm) is var led && led == Term ? led : null;
 
     int IPersistentState.Version => 0;
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
-    /// <param name="knownCommitted">What the state has applied, or has by itself: certainly committed.</param>
+    /// <param name="knownCommitted">The state's applied or flushed index, which is known to be committed.</param>
     public static RaftLogState Create(IRaftLog log, IRaftLogHost host, long knownCommitted)
     {
         var state = DotNextInternals.CreateLog();
@@ -99,7 +98,7 @@ internal sealed partial class RaftLogState
         return state;
     }
 
-    /// <summary>Before the library starts over it again: whatever was seen of a leader is seen anew.</summary>
+    /// <summary>Clears all observations of a leader before the library restarts.</summary>
     public void ResetForStart()
     {
         IsStuck = false;
@@ -124,8 +123,8 @@ internal sealed partial class RaftLogState
     }
 
     /// <summary>
-    /// The shard's state was lost here and is now one fetched from another member. The log is kept if it leads there;
-    /// else it begins anew behind that state, which holds committed entries alone.
+    /// Adapts the log to a fetched state that replaced a lost one. Keeps the log if it reaches that state; otherwise
+    /// restarts it after the state, which holds only committed entries.
     /// </summary>
     public async ValueTask TakeStateAsync(InstalledSnapshot installed) =>
         await ChangeAsync(
@@ -145,8 +144,8 @@ internal sealed partial class RaftLogState
     public new Task InitializeAsync(CancellationToken token) => Task.CompletedTask;
 
     /// <summary>
-    /// Nobody gets a vote while a leader that was heard here may read alone. The library asks for that, too, but before
-    /// it waits for its turn, and a leader may be heard meanwhile.
+    /// Refuses votes while a leader that this member confirmed may hold a read lease. The library checks that too, but
+    /// before it takes its lock, and a heartbeat may arrive in between.
     /// </summary>
     bool IPersistentState.IsVotedFor(in ClusterMemberId id)
     {
@@ -207,7 +206,7 @@ internal sealed partial class RaftLogState
                     return 0L;
                 }
 
-                // A changed membership counts before the commit is acknowledged: the next change relies on it.
+                // A new membership takes effect before the commit is acknowledged: the next change relies on it.
                 await TakeConfigurationAsync(from, to).ConfigureAwait(false);
                 _committed.Advance(to);
                 return to - from + 1;
@@ -215,8 +214,8 @@ internal sealed partial class RaftLogState
             token).ConfigureAwait(false);
 
     /// <summary>
-    /// What was sent reached the leader's end, and an entry of the leader's own term is committed: then whatever was
-    /// committed before it was sent is here.
+    /// A follower has caught up when a request reached the end of the leader's log and an entry of the leader's term is
+    /// committed. It then has everything committed before that request was sent.
     /// </summary>
     private ValueTask LookCaughtUpAsync(long endIndex) =>
         _isWhole && endIndex > 0 && endIndex <= Math.Min(_lastIndex, _agreedIndex) && _log.TermAt(endIndex) == _log.Term
@@ -229,7 +228,7 @@ internal sealed partial class RaftLogState
 
     void IDisposable.Dispose()
     {
-        // The log belongs to whoever opened it, and the base was never constructed.
+        // The caller owns the log, and the base class was never constructed.
     }
 
     ValueTask IAsyncDisposable.DisposeAsync() => ValueTask.CompletedTask;
@@ -247,8 +246,8 @@ internal sealed partial class RaftLogState
     }
 
     /// <summary>
-    /// A change is not given up half-way: the token counts only before it begins. A log without room has changed
-    /// nothing; any other fault stops the group.
+    /// Runs a change, which can be cancelled only before it begins. A full log changes nothing; any other fault stops
+    /// the group.
     /// </summary>
     private async ValueTask<T> ChangeAsync<T>(Func<ValueTask<T>> change, CancellationToken token)
     {
@@ -271,40 +270,44 @@ internal sealed partial class RaftLogState
     }
 }
 
-/// <summary>What a group's log state needs of the group.</summary>
+/// <summary>The callbacks from a log state to its group.</summary>
 internal interface IRaftLogHost
 {
     TimeProvider Time { get; }
 
-    /// <summary>For so long a leader may read alone after a member heard it.</summary>
+    /// <summary>How long a leader may serve local reads after a member received its heartbeat.</summary>
     TimeSpan ReadLease { get; }
 
-    /// <summary>On the clocks of the lease.</summary>
+    /// <summary>The current instant on the lease's clocks.</summary>
     LeaseInstant Now { get; }
 
-    /// <summary>A member took what this leader sent it, and votes for nobody else for a while.</summary>
+    /// <summary>A member accepted this leader's request and will not vote for another candidate for a while.</summary>
     void OnConfirmed(Heartbeat heartbeat);
 
-    /// <summary>Makes a committed membership durable, and tells of it.</summary>
+    /// <summary>Persists and publishes a committed membership.</summary>
     ValueTask TakeConfigurationAsync(long index, ReadOnlyMemory<byte> members);
 
-    /// <summary>The newest membership in the log that is not committed; null when it is gone again.</summary>
+    /// <summary>Reports the newest uncommitted membership in the log; null when it was truncated.</summary>
     ValueTask SeeConfigurationAsync(long index, ReadOnlyMemory<byte>? members);
 
-    /// <summary>Before a leader appends a membership: whoever it adds has to be able to vote by then.</summary>
-    /// <exception cref="Exception">It is not: nothing is appended.</exception>
+    /// <summary>Ensures that an added member can vote before the leader appends the membership.</summary>
+    /// <exception cref="Exception">The promotion failed; nothing is appended.</exception>
     ValueTask PromoteAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token);
 
-    /// <summary>All that the leader had committed a moment ago is here.</summary>
+    /// <summary>Reports that this member has everything that the leader had committed a moment ago.</summary>
     ValueTask OnCaughtUpAsync();
 
-    /// <summary>A reference for a follower that the log does not reach back to; not before the base.</summary>
+    /// <summary>
+    /// Creates a snapshot reference, at or after the base, for a follower that needs compacted entries.
+    /// </summary>
     SnapshotReference MakeReference();
 
-    /// <summary>Swaps the state for the one referred to; null when it is not there yet.</summary>
+    /// <summary>Installs the referenced snapshot; null if it is not staged yet.</summary>
     ValueTask<InstalledSnapshot?> TryInstallAsync(ReadOnlyMemory<byte> reference, CancellationToken token);
 
-    /// <summary>A follower was sent less than there is: it should not wait for the next heartbeat.</summary>
+    /// <summary>
+    /// Reports that a follower has more entries to receive and should not wait for the next heartbeat.
+    /// </summary>
     void OnFollowerBehind();
 
     void OnLogFailed(Exception failure);

@@ -1,14 +1,12 @@
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <content>
-/// Giving the beginning of the node log back. A quiet group must not hold it for ever: the few entries that a group
-/// still needs from there are copied forward; only who needs many holds it.
-/// </content>
+/// <content>Truncation of the node log. An idle group must not pin it forever, so the few old entries that a group
+/// needs are copied forward. Only a group that needs many pins it.</content>
 internal sealed partial class RaftLogs
 {
     /// <summary>
-    /// Deletes segments that no group needs, but for what is retained. One at a time; a second call returns at once. A
-    /// failure is not the caller's: the log stays as long as it is, and a group whose write failed says so itself.
+    /// Deletes the segments beyond the retention that no group needs. A concurrent call returns at once. Failures do
+    /// not reach the caller: the log keeps its length, and a group reports its own failed write.
     /// </summary>
     internal async ValueTask CutAsync(CancellationToken token)
     {
@@ -63,7 +61,7 @@ internal sealed partial class RaftLogs
         }
     }
 
-    /// <summary>Where the log may begin so that it still has what is to be retained.</summary>
+    /// <summary>The latest start of the log that satisfies the retention.</summary>
     private long RetainedFrom()
     {
         var segments = _log.Segments;

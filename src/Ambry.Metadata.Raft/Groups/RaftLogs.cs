@@ -5,13 +5,13 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// The logs of all groups of a node on one append log, so that one stream of syncs serves them all. What is written is
-/// on the disk when a call completes, in every durability mode: a vote or an entry that a power cut takes back would
-/// break the promise to the other members. Thread safe. The append log belongs to the caller.
+/// All Raft logs of a node on one append log, so that they share syncs. Writes are on disk when a call completes, in
+/// every durability mode: losing a vote or an entry in a power cut would violate Raft's guarantees. Thread safe. The
+/// caller owns the append log.
 /// </summary>
 internal sealed partial class RaftLogs
 {
-    /// <summary>The term of everything a single member wrote before it became one of several.</summary>
+    /// <summary>The term of all entries written before the migration to Raft.</summary>
     public const long MigratedTerm = 1;
 
     private const int ReadStartBytes = 64;
@@ -23,7 +23,7 @@ internal sealed partial class RaftLogs
     private readonly long[] _lastBatches;
     private volatile bool _needsMigration;
 
-    // Whoever has set _isCutting owns _isStuck.
+    // The caller that set _isCutting owns _isStuck.
     private int _isCutting;
     private bool _isStuck;
 
@@ -33,29 +33,29 @@ internal sealed partial class RaftLogs
         _needsMigration = replay.NeedsMigration;
         _lastBatches = replay.LastBatches;
         Cache = new GroupRecordCache(options.CacheBytes);
-        // An eighth is room for what frames a record.
+        // An eighth is reserved for record framing.
         AppendBytesMax = (int)(Math.Min(log.Segments[^1].SizeBytes, options.SegmentBytes) / 8 * 7);
         _groups = [.. replay.States.Select((state, shard) => new RaftLog(shard, this, state))];
     }
 
     /// <summary>
-    /// The log is a single member's: its batches are folded into the shards by it, then <see cref="MigrateAsync"/> lets
-    /// the groups begin where the shards are.
+    /// Whether this is a single-process log. The local store must flush its batches, and then
+    /// <see cref="MigrateAsync"/> starts the groups at the shards' indexes.
     /// </summary>
     public bool NeedsMigration => _needsMigration;
 
-    /// <summary>Of the single member: the newest batch of each shard; 0 for none.</summary>
+    /// <summary>The newest single-process batch of each shard; 0 for none.</summary>
     public IReadOnlyList<long> LastBatches => _lastBatches;
 
     public int ShardCount => _groups.Length;
 
     /// <summary>
-    /// What the entries of one append may come to: their payloads and <see cref="GroupRecordCodec.SlotBytes"/> for
-    /// each. Seven eighths of a segment.
+    /// The size limit of one append, counting payloads plus <see cref="GroupRecordCodec.SlotBytes"/> per entry. Seven
+    /// eighths of a segment.
     /// </summary>
     public int AppendBytesMax { get; }
 
-    /// <summary>Records, not entries: of all groups.</summary>
+    /// <summary>The first LSN of the shared node log. LSNs number records, not Raft entries.</summary>
     public long FirstLsn => _log.FirstLsn;
 
     public long DurableLsn => _log.SyncedLsn;
@@ -65,24 +65,24 @@ internal sealed partial class RaftLogs
 
     internal GroupRecordCache Cache { get; }
 
-    /// <summary>How the log of a member's groups is opened.</summary>
+    /// <summary>The options for a Raft member's node log.</summary>
     public static AppendLogOptions LogOptions(MetadataOptions options) => new()
     {
         SegmentBytes = options.LogSegmentBytes,
         Mode = options.Durability,
-        // Kept from entries for the short records without which nothing can be cut.
+        // Reserved for the short records that truncation needs.
         HeadroomBytes = options.LogSegmentBytes,
     };
 
-    /// <summary>Reads the whole log and finds what each group has.</summary>
-    /// <exception cref="CorruptRecordException">A record is damaged, missing, or makes no sense.</exception>
+    /// <summary>Replays the whole log to recover each group's state.</summary>
+    /// <exception cref="CorruptRecordException">A record is damaged, missing, or inconsistent.</exception>
     public static async ValueTask<RaftLogs> OpenAsync(
         IAppendLog log, int shardCount, RaftLogOptions options, ILogger logger, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(shardCount, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(shardCount, ushort.MaxValue);
         options.Validate();
-        // What is read must be on the disk before anybody builds on it.
+        // Replayed records must be durable before anything relies on them.
         await log.SyncAsync(token);
         var replay = new RaftLogReplay(log, shardCount);
         await replay.RunAsync(token);
@@ -90,14 +90,14 @@ internal sealed partial class RaftLogs
         return new RaftLogs(log, options, replay, logger);
     }
 
-    /// <exception cref="InvalidOperationException">The log is a single member's as yet.</exception>
+    /// <exception cref="InvalidOperationException">The log has not been migrated to Raft.</exception>
     public IRaftLog For(int shard) => _needsMigration
         ? throw new InvalidOperationException("The node log is a single member's and has to be migrated to Raft first.")
         : _groups[shard];
 
     /// <summary>
-    /// Lets every group begin behind what the single member's shard has applied and folded. One record: after a crash
-    /// it is done or not begun.
+    /// Starts every group after its shard's applied and flushed index. A single record makes this atomic across a
+    /// crash.
     /// </summary>
     public async ValueTask MigrateAsync(IReadOnlyList<long> appliedIndexPerShard, CancellationToken token)
     {
@@ -125,7 +125,7 @@ internal sealed partial class RaftLogs
         Log.RaftLogsMigrated(_logger, _groups.Length, record.Lsn);
     }
 
-    /// <summary>Everything that was answered is durable anyway; this waits for what is on its way.</summary>
+    /// <summary>Waits for writes in flight. Acknowledged writes are already durable.</summary>
     public ValueTask SyncAsync(CancellationToken token) => _log.SyncAsync(token);
 
     /// <summary>Appends a record; on the disk when this completes, whatever the log's mode.</summary>
@@ -141,8 +141,8 @@ internal sealed partial class RaftLogs
         return appended;
     }
 
-    /// <summary>What entries take in one record.</summary>
-    /// <exception cref="ArgumentException">There is none, or they do not follow each other.</exception>
+    /// <summary>The size of the entries in one record.</summary>
+    /// <exception cref="ArgumentException">The list is empty or not consecutive.</exception>
     internal long BytesOf(IReadOnlyList<RaftLogEntry> entries, long startIndex)
     {
         ArgumentOutOfRangeException.ThrowIfZero(entries.Count, nameof(entries));
@@ -157,7 +157,7 @@ internal sealed partial class RaftLogs
         return bytes;
     }
 
-    /// <summary>The entries of slots: from memory, or with one read for all of a record.</summary>
+    /// <summary>Reads the slots' entries from the cache, or with one read per record.</summary>
     internal async ValueTask<IReadOnlyList<RaftLogEntry>> ReadPayloadsAsync(
         long fromIndex, IReadOnlyList<RaftLogSlot> slots, CancellationToken token)
     {
@@ -198,7 +198,7 @@ internal sealed partial class RaftLogs
 
         byte[] payload = new byte[record.PayloadBytes];
         await _log.ReadPartAsync(record.Position, header, 3, payload, token);
-        // Who reads a part of it comes back for the rest.
+        // A caller that reads part of a record will read the rest next.
         Cache.Add(record, payload);
         return payload;
     }

@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// One shard as a member of its Raft group: proposes commands when it leads, answers reads when it certainly leads, and
-/// otherwise says NoLeader, with the leader's name if it knows it. Commands wait in a bounded queue; two entries are on
-/// their way at most, while the next collects. Thread safe.
+/// A shard replicated by Raft. Proposes commands when it leads and serves reads when its leadership is confirmed.
+/// Otherwise returns NoLeader, with a leader hint if known. Commands wait in a bounded queue; at most two entries are
+/// in flight while the next batch fills. Thread safe.
 /// </summary>
 internal sealed class RaftShard : IShard
 {
@@ -44,26 +44,28 @@ internal sealed class RaftShard : IShard
 
     public DataNodeId Self => _parts.Self;
 
-    /// <summary>Started, not stopped, and its log and state have not failed: it answers when it leads.</summary>
+    /// <summary>
+    /// Started, not stopped, and its log and state have not failed: it serves requests when it leads.
+    /// </summary>
     public bool IsOpen => _isOpen && !_group.HasFailed && !State.HasFailed;
 
-    /// <summary>One object for good; what is in it is swapped when a snapshot is installed.</summary>
+    /// <summary>Always the same object; installing a snapshot swaps its content.</summary>
     public IShardState State => _parts.State;
 
     public RaftGroup Group => _group;
 
     public bool IsLeader => IsOpen && _group.IsLeader;
 
-    /// <summary>Who leads, as far as is known: a hint to whoever was answered NoLeader.</summary>
+    /// <summary>The last known leader, as a hint for callers that got NoLeader.</summary>
     public DataNodeId? Leader => _isOpen ? _group.Leader : null;
 
-    /// <summary>Of the group, as last committed here.</summary>
+    /// <summary>The group's membership as last committed here.</summary>
     public IReadOnlyList<DataNodeId> Members => _group.Members;
 
-    /// <summary>It neither votes nor leads yet.</summary>
+    /// <summary>Whether this member is a learner, which neither votes nor leads.</summary>
     public bool IsLearner => _parts.Members.IsLearner;
 
-    /// <summary>Takes part in the group.</summary>
+    /// <summary>Joins the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
     {
         await _group.StartAsync(token).ConfigureAwait(false);
@@ -83,23 +85,25 @@ internal sealed class RaftShard : IShard
         _parts.Log.BaseIndex,
         Members);
 
-    /// <summary>The term of an entry that the log still knows; null otherwise.</summary>
+    /// <summary>The term of an entry that the log still has; null otherwise.</summary>
     public long? TermAt(long index) => _parts.Log.TermAt(index);
 
-    /// <summary>On the leader: adds a member. None when it is one afterwards; Unavailable when it did not catch up
-    /// yet: ask again.</summary>
+    /// <summary>
+    /// Adds a member; leader only. Returns None on success, or Unavailable if the node is still catching up and the
+    /// caller should retry.
+    /// </summary>
     public ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token) =>
         _levels?.AddMemberAsync(node, token) ?? _group.AddMemberAsync(node, token);
 
-    /// <summary>On the leader: removes a member. None when it is none afterwards.</summary>
+    /// <summary>Removes a member; leader only. Returns None if the node is no longer a member.</summary>
     public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token) =>
         _group.RemoveMemberAsync(node, token);
 
     /// <summary>
-    /// Gives leadership away if it is here. What is on its way is answered first, and what comes meanwhile waits and is
-    /// told to look for the next leader: no outcome is left open.
+    /// Steps down if this member leads. Proposals in flight complete first. New commands wait and are then redirected
+    /// to the next leader, so no outcome is left unknown.
     /// </summary>
-    /// <returns>False as well when the proposals under way do not end in time.</returns>
+    /// <returns>Also false if the proposals in flight do not finish in time.</returns>
     public async ValueTask<bool> ResignAsync(CancellationToken token)
     {
         int held = 0;
@@ -126,8 +130,8 @@ internal sealed class RaftShard : IShard
         }
     }
 
-    /// <summary>Gives leadership to another member, if one takes it.</summary>
-    /// <returns>False when it stays here, or was not here.</returns>
+    /// <summary>Transfers leadership, if another member wins the election.</summary>
+    /// <returns>False if this member still leads, or did not lead.</returns>
     public async ValueTask<bool> HandOverAsync(CancellationToken token)
     {
         if (!await ResignAsync(token).ConfigureAwait(false))
@@ -139,7 +143,7 @@ internal sealed class RaftShard : IShard
         return !IsLeader;
     }
 
-    /// <summary>Gives leadership away for good, before this member stops.</summary>
+    /// <summary>Steps down permanently, before shutdown.</summary>
     public async ValueTask DrainAsync(CancellationToken token)
     {
         await ResignAsync(token).ConfigureAwait(false);
@@ -170,7 +174,7 @@ internal sealed class RaftShard : IShard
             ? await ShardQueries.AnswerAsync(State, query, token).ConfigureAwait(false)
             : ShardPage.Refused(MetadataError.NoLeader);
 
-    /// <summary>Leaves the group's talk, answers what waits, and closes the state.</summary>
+    /// <summary>Stops participating in the group, completes waiting commands and closes the state.</summary>
     public async ValueTask DisposeAsync()
     {
         _isOpen = false;
@@ -265,8 +269,8 @@ internal sealed class RaftShard : IShard
     }
 
     /// <summary>
-    /// Also after leadership was lost the entry may be committed by the next leader, and then its outcomes come by way
-    /// of the log: that is waited for as long as a proposal may take.
+    /// The next leader may still commit the entry after leadership was lost. Its outcomes then arrive through the log,
+    /// so this waits for the full proposal timeout.
     /// </summary>
     private async ValueTask AnswerAsync(
         List<PendingCommand> batch, RaftProposal proposal, Task<CommandOutcome[]?> waiting)
@@ -326,7 +330,8 @@ internal sealed class RaftShard : IShard
     }
 
     /// <summary>
-    /// Another member's disk may have room. Asked for once: when none has, somebody has to lead, for reading.
+    /// Hands over leadership, because another member's disk may have room. Tried only once: if all disks are full,
+    /// reads still need a leader.
     /// </summary>
     private async Task LeaveToOthersAsync()
     {

@@ -1,12 +1,12 @@
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// Bounds of time of Raft groups, as consequences of one: a leader that is not heard for an election time-out is
-/// replaced. Voting waits for every member, so a request must end well before that. Immutable.
+/// The timeouts of Raft groups, derived from the election timeout. A vote waits for every member, so a request must
+/// time out well before an election does. Immutable.
 /// </summary>
 internal sealed record RaftTiming
 {
-    /// <param name="election">The shortest time without a leader's word after which another one is elected.</param>
+    /// <param name="election">The minimum time without a heartbeat before an election starts.</param>
     public static RaftTiming For(TimeSpan election) => new()
     {
         ElectionMinMilliseconds = (int)election.TotalMilliseconds,
@@ -23,26 +23,27 @@ internal sealed record RaftTiming
 
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>For so long after the start of a round that a majority answered, a leader reads without asking. Members
-    /// that heard it vote for nobody else for the shortest election time-out; the rest is room for clocks that run
-    /// apart.</summary>
+    /// <summary>
+    /// How long a leader serves local reads after the start of a round that a majority acknowledged. Those members vote
+    /// for no other candidate for the minimum election timeout; the difference allows for clock drift.
+    /// </summary>
     public TimeSpan ReadLease => TimeSpan.FromMilliseconds(ElectionMinMilliseconds * 0.7);
 
-    /// <summary>After this a proposal is given up; whether it takes effect is not known.</summary>
+    /// <summary>The timeout of a proposal, after which its outcome is unknown.</summary>
     public TimeSpan ProposalTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>After this a read is given up.</summary>
+    /// <summary>The timeout of a read.</summary>
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>After this a change of membership is given up, to be asked for again.</summary>
+    /// <summary>The timeout of a membership change, after which the caller retries.</summary>
     public TimeSpan MemberTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Requests within which a new member has to catch up; then it is to be asked for again, from where it
-    /// got.</summary>
+    /// <summary>The number of requests within which a new member must catch up. A retry keeps its progress.</summary>
     public int CatchUpRounds { get; init; } = 50;
 
-    /// <summary>How often members look whether leadership is spread evenly, and whether a group has to be
-    /// restarted.</summary>
+    /// <summary>
+    /// How often members check whether leadership is spread evenly, and whether a group has to be restarted.
+    /// </summary>
     public TimeSpan SupervisionPeriod { get; init; } = TimeSpan.FromSeconds(5);
 
     public TimeSpan ElectionMax => TimeSpan.FromMilliseconds(ElectionMaxMilliseconds);

@@ -5,10 +5,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>
-/// The connections of one group over the mapping's streams: those it opens to other members, and those that they open
-/// here. Thread safe.
-/// </summary>
+/// <summary>One group's outgoing and incoming connections, over metadata streams. Thread safe.</summary>
 internal sealed class RaftTransport(
     int channel, IMetadataClient client) : IConnectionFactory, IConnectionListenerFactory
 {

@@ -1,12 +1,12 @@
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
-/// How long a leader may answer reads alone. A member that heard its leader votes for nobody else for the shortest
-/// election time-out, so for less than that since the oldest question that a majority answered there is no other
-/// leader. The clocks alone decide, no timer: a process or a machine that was stopped finds its lease over when it goes
-/// on. Thread safe.
+/// The period in which a leader may serve reads locally. A member that received a heartbeat votes for no other
+/// candidate for the minimum election timeout. So no other leader exists within that time of the oldest request that a
+/// majority acknowledged. Expiry uses clocks, not a timer, so a paused process or machine finds its lease expired when
+/// it resumes. Thread safe.
 /// </summary>
-/// <param name="length">Well below the shortest election time-out: clocks may run apart.</param>
+/// <param name="length">Well below the minimum election timeout, to allow for clock drift.</param>
 internal sealed class ReadLease(LeaseClock clock, TimeSpan length)
 {
     private Grant? _grant;
@@ -15,15 +15,17 @@ internal sealed class ReadLease(LeaseClock clock, TimeSpan length)
     public bool Holds(long term) => Age(term) < length;
 
     /// <summary>
-    /// True for one caller of those who find more than half of the lease gone: it should ask a majority again, and call
-    /// <see cref="EndRenewal"/> then. So a busy leader's reads never wait.
+    /// Returns true to one caller once half of the lease has passed. That caller should contact a majority and then
+    /// call <see cref="EndRenewal"/>, so a busy leader's reads never wait.
     /// </summary>
     public bool TryBeginRenewal(long term) =>
         Age(term) > length / 2 && Interlocked.Exchange(ref _isRenewing, 1) == 0;
 
     public void EndRenewal() => Volatile.Write(ref _isRenewing, 0);
 
-    /// <summary>A majority confirmed the leader of this term; the first of them was asked at this instant.</summary>
+    /// <summary>
+    /// Renews the lease after a majority confirmed this term's leader, from the send time of the earliest request.
+    /// </summary>
     public void Renew(long term, LeaseInstant asked)
     {
         var grant = new Grant(term, asked);

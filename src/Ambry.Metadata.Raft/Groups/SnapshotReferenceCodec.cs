@@ -3,7 +3,7 @@ using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <summary>Bytes of a snapshot reference; docs/formats.md, "Mapping: Raft".</summary>
+/// <summary>Encodes a snapshot reference; docs/formats.md, "Metadata: Raft".</summary>
 internal static class SnapshotReferenceCodec
 {
     private const byte Version = 1;

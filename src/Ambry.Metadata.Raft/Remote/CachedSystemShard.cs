@@ -4,9 +4,8 @@ using Ambry.Metadata.Shards;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// A shard whose word that a bucket is closed is not the last one: another process may have closed it for a moment, to
-/// see whether it is empty, or made a bucket of the name anew. The copy of the buckets is brought up to date, and the
-/// shard is asked once more.
+/// Refreshes the bucket cache and retries once when a shard reports a closed bucket. Another process may have closed
+/// the bucket briefly to check that it is empty, or recreated it.
 /// </summary>
 internal sealed class CachedSystemShard(IShard shard, SystemView view) : IShard
 {

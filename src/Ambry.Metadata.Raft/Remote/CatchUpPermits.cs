@@ -1,8 +1,8 @@
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Lets any number of callers share a question whose answer counts for all who asked before it was sent: one is under
-/// way at a time, and who comes meanwhile shares the next one. Thread safe; guarded by <c>_gate</c>.
+/// Coalesces callers into shared requests. A response is valid for all callers that arrived before the request was
+/// sent. One request is in flight at a time; later callers share the next. Thread safe; guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class CatchUpPermits
 {

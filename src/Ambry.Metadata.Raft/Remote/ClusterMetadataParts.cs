@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>What a process uses a replicated mapping with. Made before anything is asked.</summary>
+/// <summary>The components of a replicated metadata store's client, created before the first request.</summary>
 internal sealed class ClusterMetadataParts
 {
     private readonly ILocalMember? _local;
@@ -35,12 +35,12 @@ internal sealed class ClusterMetadataParts
 
     public MemberCaller Caller { get; }
 
-    /// <summary>Reads shards of members as a whole.</summary>
+    /// <summary>Reads shard snapshots from members.</summary>
     public SnapshotReading Snapshots { get; }
 
     public MemberPoll Poll { get; }
 
-    /// <summary>What all members know.</summary>
+    /// <summary>The command level that all members support.</summary>
     public MemberRelease Release { get; }
 
     public SystemView View { get; }

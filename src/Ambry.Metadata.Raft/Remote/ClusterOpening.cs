@@ -2,13 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>Waits until the members of a mapping answer. Stateless.</summary>
+/// <summary>Waits until the metadata replicas respond. Stateless.</summary>
 internal static class ClusterOpening
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SayEvery = TimeSpan.FromSeconds(5);
 
-    /// <exception cref="IOException">They did not in time.</exception>
+    /// <exception cref="IOException">The replicas did not respond in time.</exception>
     public static async ValueTask RunAsync(
         ClusterMetadataParts parts, ClusterMetadataSetup setup, ILogger logger, CancellationToken token)
     {
@@ -35,7 +35,7 @@ internal static class ClusterOpening
         }
     }
 
-    /// <summary>Null when it is open; else what is missing.</summary>
+    /// <summary>Returns null on success, or else a description of the obstacle.</summary>
     private static async ValueTask<string?> TryAsync(ClusterMetadataParts parts, CancellationToken token)
     {
         await parts.Poll.RunOnceAsync(token).ConfigureAwait(false);

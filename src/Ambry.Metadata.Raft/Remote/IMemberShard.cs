@@ -3,34 +3,36 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>One shard of a member, as the service that answers other nodes needs it. Thread safe.</summary>
+/// <summary>A member's shard, as the request service uses it. Thread safe.</summary>
 internal interface IMemberShard
 {
-    /// <summary>Answers NoLeader where another member leads.</summary>
+    /// <summary>Returns NoLeader if another member leads.</summary>
     IShard Shard { get; }
 
     bool IsLeader { get; }
 
-    /// <summary>Who leads as far as is known here; null when nobody is known to.</summary>
+    /// <summary>The last known leader, or null.</summary>
     DataNodeId? Leader { get; }
 
     MetadataShardStatus Status();
 
-    /// <summary>Completes when the newcomer takes part. At the leader only; present members are no error.</summary>
+    /// <summary>Completes when the node has joined. Leader only; succeeds for an existing member.</summary>
     ValueTask<MetadataError> AddMemberAsync(DataNodeId member, CancellationToken token);
 
-    /// <summary>At a member that is about to be added: it votes from now on. None when that is durable; Unavailable
-    /// when it has not caught up, or knows better.</summary>
+    /// <summary>
+    /// Lets a joining member vote. Returns None once that is durable, or Unavailable if the member has not caught up or
+    /// has newer information.
+    /// </summary>
     ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token);
 
-    /// <summary>At the leader only; absent members are no error.</summary>
+    /// <summary>Leader only; succeeds for an absent member.</summary>
     ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token);
 
-    /// <summary>At the leader only: lets another one lead, the given one if that can be had.</summary>
+    /// <summary>Transfers leadership, to the given member if possible. Leader only.</summary>
     ValueTask<MetadataError> GiveLeadershipAsync(DataNodeId? to, CancellationToken token);
 }
 
-/// <summary>The shards of the member in this process, which its gateway asks without a message. Thread safe.</summary>
+/// <summary>The shards of the member in this process, which its gateway calls directly. Thread safe.</summary>
 internal interface ILocalMember
 {
     /// <summary>Null unless this member leads the shard.</summary>

@@ -6,7 +6,7 @@ namespace Ambry.Metadata.Raft.Remote;
 internal readonly record struct LeaderMove(int Shard, DataNodeId From, DataNodeId To);
 
 /// <summary>
-/// Spreads leaders so that no two members that answer differ by more than one, with as few moves as that takes. Pure.
+/// Plans the fewest moves after which the reachable members' leader counts differ by at most one. Pure.
 /// </summary>
 internal static class LeaderBalance
 {

@@ -6,30 +6,30 @@ namespace Ambry.Metadata.Raft.Remote;
 /// <summary>How a call ended.</summary>
 internal enum CallEnd
 {
-    /// <summary>The reply says what was asked for.</summary>
+    /// <summary>The reply carries the result.</summary>
     Done,
 
-    /// <summary>No leader was found in time; it certainly had no effect.</summary>
+    /// <summary>No leader was found in time; the call had no effect.</summary>
     NoLeader,
 
-    /// <summary>The member has too much to do; it certainly had no effect.</summary>
+    /// <summary>The member is overloaded; the call had no effect.</summary>
     Busy,
 
-    /// <summary>Whether it had an effect is not known.</summary>
+    /// <summary>The outcome is unknown.</summary>
     Unknown,
 }
 
-/// <param name="Payload">With Done.</param>
+/// <param name="Payload">Set for Done.</param>
 internal readonly record struct CallResult(CallEnd End, ReadOnlyMemory<byte> Payload);
 
-/// <summary>A request to whoever leads a shard.</summary>
-/// <param name="MayRepeat">It changes nothing: it may be asked again when its fate is unknown.</param>
-/// <param name="Limit">Of all attempts together.</param>
+/// <summary>A request to a shard's leader.</summary>
+/// <param name="MayRepeat">The request is idempotent and may be retried after an unknown outcome.</param>
+/// <param name="Limit">The time limit for all attempts together.</param>
 internal readonly record struct LeaderCall(int Shard, MetadataRequest Request, bool MayRepeat, TimeSpan Limit);
 
 /// <summary>
-/// Finds the leader of a shard and asks it: follows hints, tries other members, waits through a fail-over, each within
-/// limits. What changes something is repeated only when it certainly had no effect. Thread safe.
+/// Finds and calls a shard's leader. Follows hints, tries other members and waits through a failover, each within
+/// limits. A change is retried only if it certainly had no effect. Thread safe.
 /// </summary>
 internal sealed class MemberCaller(
     MetadataDirectory directory,
@@ -45,7 +45,7 @@ internal sealed class MemberCaller(
 
     public TimeProvider Time => time;
 
-    /// <param name="token">Ends the search for a leader; a change that was sent is waited for.</param>
+    /// <param name="token">Cancels the search for a leader, but not a change that was already sent.</param>
     public async ValueTask<CallResult> CallLeaderAsync(LeaderCall call, CancellationToken token)
     {
         var search = new LeaderSearch(this, call);
@@ -70,7 +70,7 @@ internal sealed class MemberCaller(
         }
     }
 
-    /// <summary>Asks one member once. Null when there is no usable answer.</summary>
+    /// <summary>Calls one member once. Returns null without a usable response.</summary>
     public async ValueTask<MetadataReply?> CallMemberAsync(
         DataNodeId node, MetadataRequest request, TimeSpan limit, CancellationToken token)
     {
@@ -82,8 +82,8 @@ internal sealed class MemberCaller(
     private async ValueTask<(MetadataReply? Reply, bool WasSent)> SendAsync(
         DataNodeId node, byte[] request, TimeSpan limit, CancellationToken token)
     {
-        // Not a timer that cancels the source: one that fires as the call ends would meet a disposed one, and throw
-        // where nobody can catch it.
+        // A separate timer could fire as the call ends, cancel the disposed source, and throw an exception that nothing
+        // can catch.
         using var limited = new CancellationTokenSource(limit, time);
         using var source = CancellationTokenSource.CreateLinkedTokenSource(token, limited.Token);
         MetadataAnswer answer;
@@ -100,7 +100,7 @@ internal sealed class MemberCaller(
         {
             Log.MemberSilent(logger, node, answer.Error);
 
-            // A listener that serves no mapping says so before it looks at a request.
+            // A listener without a metadata service rejects a request before processing it.
             return (null, answer.WasSent && answer.Error != PeerError.BadRequest);
         }
 
@@ -113,7 +113,7 @@ internal sealed class MemberCaller(
         return (reply, WasSent: true);
     }
 
-    /// <summary>Waits, but not when a leader turns up meanwhile.</summary>
+    /// <summary>Waits for the pause, or until a leader appears.</summary>
     private async ValueTask PauseAsync(TimeSpan pause, CancellationToken token)
     {
         await directory.ChangedAsync().WaitAsync(Jittered(pause), time, token)
@@ -121,10 +121,10 @@ internal sealed class MemberCaller(
         token.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Between half of it and all of it.</summary>
+    /// <summary>Returns 50% to 100% of the pause.</summary>
     private TimeSpan Jittered(TimeSpan pause) => (pause / 2) + (pause / 2 * (ids.NextInt(1000) / 1000.0));
 
-    /// <summary>One call on its way to the leader. Used by one caller.</summary>
+    /// <summary>The state of one call's search for the leader. Used by one caller.</summary>
     private sealed class LeaderSearch(MemberCaller caller, LeaderCall call)
     {
         private readonly HashSet<DataNodeId> _asked = [];
@@ -133,7 +133,7 @@ internal sealed class MemberCaller(
         private DataNodeId? _unreached;
         private DataNodeId? _named;
 
-        // Whom others are asked to pass the request on to.
+        // The leader to which other members are asked to relay the request.
         private DataNodeId? _relayed;
         private byte[]? _request;
         private bool _hasFailed;
@@ -142,7 +142,7 @@ internal sealed class MemberCaller(
 
         public bool IsOver => Elapsed >= call.Limit;
 
-        /// <summary>What to say when it is over.</summary>
+        /// <summary>The result if the search gives up.</summary>
         public CallResult Ended => new(_hasFailed ? CallEnd.Unknown : CallEnd.NoLeader, default);
 
         private TimeSpan Elapsed => caller.Time.GetElapsedTime(_started);
@@ -156,13 +156,13 @@ internal sealed class MemberCaller(
             return pause;
         }
 
-        /// <summary>Null when others are to be asked.</summary>
+        /// <summary>Returns null if another member should be tried.</summary>
         public async ValueTask<CallResult?> AskAsync(DataNodeId node, CancellationToken token)
         {
             _asked.Add(node);
             Encode(node);
 
-            // From here on a change is not cancelled: it may be on its way.
+            // From here on a change is not cancelled: it may be in flight.
             var (reply, wasSent) = await caller.SendAsync(
                 node, _request!, AttemptLimit(), call.MayRepeat ? token : CancellationToken.None)
                 .ConfigureAwait(false);
@@ -221,7 +221,7 @@ internal sealed class MemberCaller(
             _ => call.Request,
         };
 
-        /// <summary>The leader answered: itself, or by way of a member that had named it.</summary>
+        /// <summary>Records whether the leader responded directly or through a relay.</summary>
         private void NoteWay(DataNodeId node)
         {
             if (_relayed is not { } leader)
@@ -237,7 +237,7 @@ internal sealed class MemberCaller(
             }
         }
 
-        /// <summary>What is left of the time, but enough for an answer.</summary>
+        /// <summary>The remaining time, but at least enough for a response.</summary>
         private TimeSpan AttemptLimit()
         {
             var left = call.Limit - Elapsed;

@@ -6,19 +6,20 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Asks every member from time to time for its shards, so that leaders, members and their absence are known before a
-/// request has to find out. A leader that does not answer here may still be reached by others: then it is asked through
-/// them, so that a process which nobody sends requests knows that it could serve them. Run by one loop.
+/// Polls every member's status, so that leaders, members and outages are known before a request needs them. An
+/// unreachable leader is probed through other members, so that even an idle process knows it can serve requests. Run by
+/// one loop.
 /// </summary>
 internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger logger)
 {
-    /// <summary>While a shard has no leader: an election takes a second or two, and everybody waits for its
-    /// end.</summary>
+    /// <summary>
+    /// The period while a shard is leaderless. An election takes a second or two, and all requests wait for it.
+    /// </summary>
     private static readonly TimeSpan Urgent = TimeSpan.FromMilliseconds(150);
 
     private Task _asking = Task.CompletedTask;
 
-    /// <summary>Asks all, at the same time, and waits for those that answer in time.</summary>
+    /// <summary>Polls all members concurrently, with a timeout.</summary>
     public async ValueTask RunOnceAsync(CancellationToken token)
     {
         await Task.WhenAll(caller.Directory.Members.Select(member => AskAsync(member, token))).ConfigureAwait(false);
@@ -52,7 +53,7 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
         }
     }
 
-    /// <summary>Asks the leaders that said nothing in the last round for something small.</summary>
+    /// <summary>Sends a small probe to the leaders that did not respond in the last round.</summary>
     private Task AskLeadersAsync(CancellationToken token) => Task.WhenAll(
         caller.Directory.Leaderless(period * 1.25).Select(shard => AskLeaderAsync(shard, token)));
 
@@ -78,7 +79,7 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
 
     private async Task AskAsync(DataNodeId member, CancellationToken token)
     {
-        // One that hangs must not delay the next round, which finds who leads in its place.
+        // A hung member must not delay the next round, which finds the new leader.
         var reply = await caller.CallMemberAsync(
             member, new StatusRequest(), Min(period, caller.Limits.Attempt), token).ConfigureAwait(false);
         if (reply is { Status: ReplyStatus.Done } && StatusCodec.TryRead(reply.Payload) is { } status)

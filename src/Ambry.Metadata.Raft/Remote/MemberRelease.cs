@@ -6,9 +6,9 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Whether a command that older members do not know may be written: one that met it in its log would have to stop. So
-/// each member is asked for the newest commands that it knows, once, and the mapping remembers that all of them do.
-/// Whoever is older then cannot become a member any more. Thread safe.
+/// Decides whether a newer command may be written; an older member would stop on finding it in its log. Queries each
+/// member's command level once, and the store records that all support it. Older releases can no longer join after
+/// that. Thread safe.
 /// </summary>
 internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, RemoteShard system) : ICommandGate
 {
@@ -17,7 +17,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
     {
         await poll.RunOnceAsync(token).ConfigureAwait(false);
 
-        // The first one has the settings, and is asked for above all.
+        // Shard 0 holds the settings, so its leader must have responded.
         MetadataShardStatus[] led = [.. ShardsByTheirLeaders()];
         if (!led.Any(shard => shard.Shard == 0))
         {
@@ -29,7 +29,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
         return levels.Min() >= level;
     }
 
-    /// <summary>Why a process cannot become a member; null when it can, as far as this goes.</summary>
+    /// <summary>Why a node's release cannot join; null if it can.</summary>
     public async ValueTask<string?> FaultOfAsync(DataNodeId newcomer, CancellationToken token)
     {
         var query = new GetQuery(null, StateKeys.Setting(CommandLevel.SettingName));
@@ -47,13 +47,13 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
     public static string TooOld(DataNodeId newcomer) =>
         $"{newcomer} does not answer, or runs a release that is too old for this metadata store: upgrade it first.";
 
-    /// <summary>A removed member may still be configured, and believe that it has a part.</summary>
+    /// <summary>A removed member may still be configured and consider itself a member.</summary>
     private IEnumerable<MetadataShardStatus> ShardsByTheirLeaders() => caller.Directory.Members
         .Select(caller.Directory.StatusOf)
         .OfType<MetadataStatus>()
         .SelectMany(status => status.Shards.Where(shard => shard.Role == MetadataRole.Leader));
 
-    /// <summary>0 for one that does not answer; the first releases answer that they do not know the question.</summary>
+    /// <summary>Returns 0 for an unresponsive member. The first releases reject the request as unknown.</summary>
     private async Task<int> LevelOfAsync(DataNodeId member, CancellationToken token)
     {
         var reply = await caller.CallMemberAsync(member, new LevelRequest(), caller.Limits.Attempt, token)

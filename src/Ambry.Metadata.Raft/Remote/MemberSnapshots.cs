@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// What a member does with snapshots: lets others read its own, and brings its shards level with those of others. They
-/// travel as requests between members. Thread safe.
+/// Serves this member's snapshots and syncs its shards from other members' snapshots, over ordinary member requests.
+/// Thread safe.
 /// </summary>
 internal sealed class MemberSnapshots : IAsyncDisposable
 {

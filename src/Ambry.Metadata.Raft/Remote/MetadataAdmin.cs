@@ -3,19 +3,19 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Changes of members, shard by shard at each shard's leader. Every step is idempotent, so what was interrupted is
-/// simply asked for again. Thread safe; one change at a time.
+/// Changes the membership shard by shard, at each shard's leader. Every step is idempotent, so an interrupted change
+/// can be repeated. Thread safe; one change at a time.
 /// </summary>
 internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, MemberRelease release)
     : IMetadataAdmin, IDisposable
 {
-    /// <summary>A newcomer gets the shard's state first, which takes as long as there is of it.</summary>
+    /// <summary>A new member first fetches the shard's state, which takes time proportional to its size.</summary>
     private static readonly TimeSpan StepLimit = TimeSpan.FromMinutes(10);
 
-    /// <summary>Rounds of moving leaders: an election may go to another one than was hoped for.</summary>
+    /// <summary>Balancing takes several rounds, because an unintended member may win an election.</summary>
     private const int BalanceRounds = 8;
 
-    /// <summary>On a loaded machine a round may be lost to elections that nobody asked for.</summary>
+    /// <summary>On a loaded machine a round may be lost to spurious elections.</summary>
     private static readonly TimeSpan BalanceLimit = TimeSpan.FromMinutes(3);
 
     private readonly SemaphoreSlim _one = new(1, 1);
@@ -35,7 +35,7 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
             .ToList();
         var overview = new MetadataOverview(directory.ShardCount, nodes, silent, leaderless);
 
-        // A removed member may still be among the configured ones, and is missed by nobody.
+        // A removed member may still be configured; do not report it as missing.
         return nodes.Count == 0
             ? overview
             : overview with { Silent = [.. silent.Where(overview.Members.Contains)] };
@@ -148,8 +148,8 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
     }
 
     /// <summary>
-    /// Null when the shard's group is as asked. Asked again and again: a newcomer that needs the shard's state first is
-    /// refused until it has it.
+    /// Returns null once the group has the requested membership. Retries, because a new member is refused until it has
+    /// fetched the shard's state.
     /// </summary>
     private async ValueTask<string?> ChangeShardAsync(MemberRequest request, CancellationToken token)
     {
@@ -179,7 +179,7 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
 
     private async ValueTask<MetadataError> TryChangeShardAsync(MemberRequest request, CancellationToken token)
     {
-        // Idempotent: it may be asked again whatever became of it.
+        // Idempotent, so it may be retried after any outcome.
         var call = new LeaderCall(request.Shard, request, MayRepeat: true, StepLimit);
         var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
         return result.End switch

@@ -4,15 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Who the members are and who leads which shard, as far as this process has heard: from the members' own status, and
-/// from their answers to other calls. A leader is known by the newest term it was claimed for; hints without a term
-/// count until something better comes. Thread safe; guarded by <c>_gate</c>.
+/// This process's view of the members and shard leaders, from status polls and other responses. The leadership claim
+/// with the newest term wins; hints without a term are used until better information arrives. Thread safe; guarded by
+/// <c>_gate</c>.
 /// </summary>
 internal sealed class MetadataDirectory
 {
     private const int MaxMembers = 128;
 
-    /// <summary>A member that did not answer is asked last for this long.</summary>
+    /// <summary>An unresponsive member is tried last for this long.</summary>
     private static readonly TimeSpan SuspectFor = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -22,7 +22,7 @@ internal sealed class MetadataDirectory
     private readonly Dictionary<DataNodeId, MetadataStatus> _statuses = [];
     private readonly Dictionary<DataNodeId, long> _suspects = [];
 
-    // Suspects that others reach.
+    // Unresponsive members that are reachable through a relay.
     private readonly HashSet<DataNodeId> _relayed = [];
     private DataNodeId[] _members;
     private Lead[] _leads = [];
@@ -36,7 +36,7 @@ internal sealed class MetadataDirectory
         _members = [.. seeds.Distinct().Take(MaxMembers)];
     }
 
-    /// <summary>Seeds, and whoever takes part in a group by the word of a member.</summary>
+    /// <summary>The seeds, and all nodes that a member reports as being in a group.</summary>
     public IReadOnlyList<DataNodeId> Members
     {
         get
@@ -48,7 +48,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>0 until a member has said.</summary>
+    /// <summary>0 until a member has reported it.</summary>
     public int ShardCount
     {
         get
@@ -69,8 +69,8 @@ internal sealed class MetadataDirectory
     }
 
     /// <summary>
-    /// Completes when some shard gets a leader that says so itself. What others say of one does not count: while there
-    /// is none they name the last, and whoever waits would ask it in vain, again and again.
+    /// Completes when a shard's new leader confirms its own leadership. Hints do not count: during an election members
+    /// name the old leader, and waiters would keep calling it in vain.
     /// </summary>
     public Task ChangedAsync()
     {
@@ -81,7 +81,7 @@ internal sealed class MetadataDirectory
     }
 
     /// <summary>
-    /// Whom to ask next: the leader, then members that answer, then the others; null when all were asked.
+    /// The next member to try: the leader, then responsive members, then the rest; null when all were tried.
     /// </summary>
     public DataNodeId? Choose(int shard, IReadOnlySet<DataNodeId> asked, int random)
     {
@@ -142,8 +142,8 @@ internal sealed class MetadataDirectory
     }
 
     /// <summary>
-    /// Another member passed a request on to a leader that does not answer here. Until it does, that is the way to it,
-    /// and nobody waits again to find that out.
+    /// Records that a relay reached an unreachable leader. Until the leader responds directly, requests use a relay
+    /// without waiting first.
     /// </summary>
     public void Relay(DataNodeId leader)
     {
@@ -156,7 +156,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>The leader of a shard answered by way of another member: the shard has one.</summary>
+    /// <summary>Records that a shard has a leader, which responded through a relay.</summary>
     public void ConfirmThroughOthers(int shard)
     {
         lock (_gate)
@@ -165,7 +165,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>The way through others does not lead to it any more.</summary>
+    /// <summary>Records that relaying no longer reaches the leader.</summary>
     public void EndRelay(DataNodeId leader)
     {
         lock (_gate)
@@ -174,7 +174,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>A member answered as the leader of a shard.</summary>
+    /// <summary>Records that a member responded as the leader of a shard.</summary>
     public void Confirm(int shard, DataNodeId node)
     {
         lock (_gate)
@@ -184,7 +184,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>A member named the leader of a shard, or none.</summary>
+    /// <summary>Records a member's leader hint, which may be null.</summary>
     public void Hint(int shard, DataNodeId from, DataNodeId? leader)
     {
         lock (_gate)
@@ -201,7 +201,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>False when the member's mapping is another one.</summary>
+    /// <summary>Returns false if the member belongs to another metadata store.</summary>
     public bool Learn(DataNodeId from, MetadataStatus status)
     {
         lock (_gate)
@@ -229,7 +229,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>A member does not answer: what it said last does not count.</summary>
+    /// <summary>Discards the last status of an unresponsive member.</summary>
     public void Forget(DataNodeId node)
     {
         lock (_gate)
@@ -247,8 +247,9 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>Entries that a member has not applied, of those that anybody says are decided; in the shard where they
-    /// are the most.</summary>
+    /// <summary>
+    /// A member's largest lag in any shard: entries that some member reports as committed and it has not applied.
+    /// </summary>
     public long LagOf(DataNodeId node)
     {
         lock (_gate)
@@ -259,7 +260,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>Shards that no leader has answered for since long.</summary>
+    /// <summary>The shards from which no leader has responded within the limit.</summary>
     public IReadOnlyList<int> Leaderless(TimeSpan limit)
     {
         lock (_gate)
@@ -273,7 +274,7 @@ internal sealed class MetadataDirectory
         }
     }
 
-    /// <summary>Whether a leader has said so itself for the shard's newest term.</summary>
+    /// <summary>Whether a leader has confirmed its own leadership in the shard's newest term.</summary>
     public bool IsLed(int shard)
     {
         lock (_gate)

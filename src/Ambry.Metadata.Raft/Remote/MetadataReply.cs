@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>What became of a request at a member; the values travel on the wire and never change.</summary>
+/// <summary>The status of a request at a member; the values travel on the wire and never change.</summary>
 internal enum ReplyStatus : byte
 {
     Done = 0,
@@ -11,19 +11,19 @@ internal enum ReplyStatus : byte
     /// <summary>Another member leads the shard, or none does; nothing was done.</summary>
     NotLeader = 1,
 
-    /// <summary>Not a request, or of a shard that is not here; nothing was done.</summary>
+    /// <summary>The request is malformed or names an unknown shard; nothing was done.</summary>
     BadRequest = 2,
 
-    /// <summary>More requests than the member admits; nothing was done.</summary>
+    /// <summary>The member is overloaded; nothing was done.</summary>
     Busy = 3,
 
-    /// <summary>It failed, and what it did is not known.</summary>
+    /// <summary>The request failed with an unknown outcome.</summary>
     Failed = 4,
 }
 
-/// <summary>The answer of a member. Immutable.</summary>
-/// <param name="Leader">With NotLeader: who leads, as far as the member knows.</param>
-/// <param name="Payload">With Done: what the kind of the request says.</param>
+/// <summary>The response of a member. Immutable.</summary>
+/// <param name="Leader">For NotLeader, the member's leader hint.</param>
+/// <param name="Payload">For Done, the result, whose format depends on the request kind.</param>
 internal sealed record MetadataReply(ReplyStatus Status, DataNodeId? Leader, ReadOnlyMemory<byte> Payload)
 {
     private const byte Version = 1;
@@ -44,7 +44,7 @@ internal sealed record MetadataReply(ReplyStatus Status, DataNodeId? Leader, Rea
         return writer.ToArray();
     }
 
-    /// <summary>Null when it is no reply. The payload is a view of the source.</summary>
+    /// <summary>Returns null for a malformed reply. The payload is a view of the source.</summary>
     public static MetadataReply? TryDecode(ReadOnlyMemory<byte> source)
     {
         var reader = new RecordReader(source.Span);

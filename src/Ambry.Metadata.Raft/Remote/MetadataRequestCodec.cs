@@ -4,12 +4,12 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>Requests to members as bytes; docs/formats.md, "Mapping: requests between nodes". Pure.</summary>
+/// <summary>Encodes requests to members; docs/formats.md, "Metadata: requests between nodes". Pure.</summary>
 internal static class MetadataRequestCodec
 {
     public const int MaxWaitMilliseconds = 60_000;
 
-    /// <summary>As many as there are slots.</summary>
+    /// <summary>There are at most as many shards as hash slots.</summary>
     public const int MaxShard = State.SlotMap.Slots - 1;
 
     private const byte Version = 1;
@@ -63,7 +63,7 @@ internal static class MetadataRequestCodec
         return writer.ToArray();
     }
 
-    /// <summary>Null for everything that is not exactly a request.</summary>
+    /// <summary>Returns null unless the bytes are exactly one valid request.</summary>
     public static MetadataRequest? TryDecode(ReadOnlyMemory<byte> source)
     {
         var reader = new RecordReader(source.Span);

@@ -7,8 +7,8 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Which roles may ask a member for what: the one place that says it. A kind without a row may be asked for by nobody.
-/// Pure; drawn in docs/operations/peer-authentication.md, "Permissions by role".
+/// The single definition of which roles may send which metadata requests. Unlisted kinds are denied. Pure; see
+/// docs/operations/peer-authentication.md, "Permissions by role".
 /// </summary>
 internal static class MetadataRights
 {
@@ -31,7 +31,7 @@ internal static class MetadataRights
             [MetadataRequestKind.Promote] = Metadata,
         }.ToFrozenDictionary();
 
-    /// <summary>Whether the roles permit the request; one that does not decode is refused by whoever answers.</summary>
+    /// <summary>Whether the roles permit the request. The handler rejects requests that do not decode.</summary>
     public static bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) =>
         caller.HasFlag(Metadata)
         || MetadataRequestCodec.TryDecode(request) is not { } decoded
@@ -46,10 +46,12 @@ internal static class MetadataRights
             _ => true,
         });
 
-    /// <summary>Gateways change names, and no map; data nodes pass a map on, and change no names.</summary>
+    /// <summary>
+    /// Gateways may change keys but not the cluster map; data nodes may publish the map but not change keys.
+    /// </summary>
     private static bool AllowsChange(PeerRoles caller, SubmitRequest request)
     {
-        // One that is not known here is refused by the leader, unless that is newer: then it is about names.
+        // The leader rejects an unknown command unless it is newer; the command then concerns keys.
         CommandCodec.TryDecode(request.Command.Span, out Command? command);
         bool isMap = command is PutSettingCommand { Name: ISystemSettings.ClusterMap }
             or DeleteSettingCommand { Name: ISystemSettings.ClusterMap };
@@ -57,8 +59,8 @@ internal static class MetadataRights
     }
 
     /// <summary>
-    /// What a data node follows: whether shards answer, the cluster map, and the buckets' records, which come with it.
-    /// No access keys, no names.
+    /// Data nodes may read shard liveness, the cluster map, and the bucket records that come with it, but no access
+    /// keys or object keys.
     /// </summary>
     private static bool IsOfNodes(ReadRequest request) => request.Query switch
     {

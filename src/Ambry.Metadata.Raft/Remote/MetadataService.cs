@@ -8,9 +8,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>What a member lets other nodes ask for.</summary>
-/// <param name="Shards">By number.</param>
-/// <param name="Changes">Of shard 0.</param>
+/// <summary>The components that a member exposes to other nodes.</summary>
+/// <param name="Shards">The shards by number.</param>
+/// <param name="Changes">The change journal of shard 0.</param>
 internal sealed record MetadataServiceParts(
     DataNodeId Self,
     IReadOnlyList<IMemberShard> Shards,
@@ -19,28 +19,28 @@ internal sealed record MetadataServiceParts(
     TimeProvider Time,
     ILogger Logger)
 {
-    /// <summary>Answers requests about snapshots; null when there are none here.</summary>
+    /// <summary>Handles snapshot requests; null if this member serves none.</summary>
     public Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>? ServeSnapshot { get; init; }
 }
 
 /// <summary>
-/// A member's side of the requests between nodes. What is certain to have had no effect is answered as such: NotLeader,
-/// Busy, BadRequest. A request is passed on at most once, and never repeated here. Bounded. Thread safe.
+/// The server side of metadata requests between nodes. NotLeader, Busy and BadRequest guarantee that a request had no
+/// effect. A request is relayed at most once and never retried here. Concurrency is bounded. Thread safe.
 /// </summary>
 internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataService, IMetadataCalls
 {
-    /// <summary>Requests under way; a gateway has at most some hundreds.</summary>
+    /// <summary>The limit on concurrent requests. A gateway has at most a few hundred.</summary>
     private const int MaxCalls = 4096;
 
-    /// <summary>Waits for news under way: one a process, and a few more at fail-over.</summary>
+    /// <summary>The limit on concurrent long polls: one per process, and a few more during a failover.</summary>
     private const int MaxWatches = 1024;
 
-    // Changes of members that are under way; also the lock.
+    // The membership changes in progress; also the lock.
     private readonly Dictionary<MemberRequest, Task<MetadataError>> _changes = [];
     private int _calls;
     private int _watches;
 
-    /// <summary>The service of a member, once its shards and its catalogue are made.</summary>
+    /// <summary>Creates a member's service, once its shards and bucket cache exist.</summary>
     public static MetadataService Of(
         MetadataNode node, MetadataNodeSetup setup, MemberSnapshots? snapshots = null) => new(new MetadataServiceParts(
         node.Self,
@@ -65,7 +65,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
 
     public bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) => MetadataRights.Allows(caller, request);
 
-    /// <summary>No streams beside those of consensus, which the node serves itself.</summary>
+    /// <summary>The only streams are Raft's, which the node serves itself.</summary>
     public Task ServeStreamAsync(int channel, Stream stream, CancellationToken token) => Task.CompletedTask;
 
     public MetadataStatus Status() => new(parts.Self, [.. parts.Shards.Select(shard => shard.Status())]);
@@ -132,14 +132,14 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
                 : MetadataReply.NotLeader(FindOther(member));
         }
 
-        // Once in the log it would stop every copy of the shard that does not know it.
+        // Once in the log, the command would stop every replica that cannot decode it.
         if (!CommandCodec.TryDecode(request.Command.Span, out _))
         {
             Log.UnknownCommand(parts.Logger, request.Shard);
             return MetadataReply.Done(ReplyCodec.Write(new CommandOutcome(MetadataError.Unavailable)));
         }
 
-        // Whether the caller is still there says nothing about a command that was taken in.
+        // An accepted command runs even if the caller disconnects.
         var outcome = await member.Shard.SubmitAsync(request.Command, CancellationToken.None).ConfigureAwait(false);
         return outcome.Error == MetadataError.NoLeader
             ? MetadataReply.NotLeader(FindOther(member))
@@ -171,7 +171,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
     }
 
     /// <summary>
-    /// Everything that was answered before the call is in the answer, or in the tables when it says so.
+    /// The response has every change acknowledged before the call, or directs the caller to reread the tables.
     /// </summary>
     private async ValueTask<MetadataReply> WatchAsync(WatchRequest request, CancellationToken token)
     {
@@ -200,8 +200,8 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
     }
 
     /// <summary>
-    /// Puts back in what the journal leaves out. What changed once more since then comes as it is now, and again with
-    /// the next answer. Null when the shard cannot say.
+    /// Adds the documents that the journal omits. A record that changed again is sent in its current form, and again in
+    /// the next response. Returns null if the shard is unavailable.
     /// </summary>
     private static async ValueTask<SystemChangePage?> CompleteAsync(
         IMemberShard member, SystemChangePage page, CancellationToken token)
@@ -228,7 +228,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
             bytes += value?.Length ?? 0;
             if (bytes > ShardQueries.AnswerBytesMax)
             {
-                // More than an answer may have: everything has to be read again, which is done in pieces.
+                // Too large for one response: the caller must reread everything, page by page.
                 return new SystemChangePage(page.Position, IsComplete: false, [], []);
             }
         }
@@ -253,7 +253,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            // No news is an answer too.
+            // An empty page is a valid response.
             return parts.Changes.Read(request.Since);
         }
     }
@@ -277,9 +277,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
             : MetadataReply.Done(ReplyCodec.Write(error));
     }
 
-    /// <summary>
-    /// A change takes longer than a caller waits for an answer: it goes on without one, and who asks again joins it.
-    /// </summary>
+    /// <summary>A membership change can outlast the caller's timeout. It keeps running, and a retry joins it.</summary>
     private Task<MetadataError> ChangeOnceAsync(IMemberShard member, MemberRequest request)
     {
         lock (_changes)
@@ -342,7 +340,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
             ? new MetadataReply(ReplyStatus.Done, null, await serve(request.Body, token).ConfigureAwait(false))
             : MetadataReply.Of(ReplyStatus.BadRequest);
 
-    /// <summary>The leader, when it is somebody else: what was asked here is not asked here again.</summary>
+    /// <summary>The leader, unless it is this member, which must not receive the same request again.</summary>
     private DataNodeId? FindOther(IMemberShard member) =>
         member.Leader is { } leader && leader != parts.Self ? leader : null;
 

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>Nodes within requests and answers. Pure.</summary>
+/// <summary>Encodes node ids in requests and responses. Pure.</summary>
 internal static class NodeCodec
 {
     private const int MaxHostBytes = 255;

@@ -11,7 +11,7 @@ internal sealed class NodeMember(MetadataNode node) : ILocalMember
         shard < node.Shards.Count && node.Shards[shard] is { IsLeader: true } led ? led : null;
 }
 
-/// <summary>A shard of a member as others ask for it. Thread safe.</summary>
+/// <summary>Adapts a Raft shard to the request service. Thread safe.</summary>
 internal sealed class NodeShard(RaftShard shard) : IMemberShard
 {
     public IShard Shard => shard;
@@ -31,7 +31,7 @@ internal sealed class NodeShard(RaftShard shard) : IMemberShard
     public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token) =>
         shard.RemoveMemberAsync(member, token);
 
-    /// <summary>Which of the others is elected then is the group's affair.</summary>
+    /// <summary>The election determines which other member takes over.</summary>
     public async ValueTask<MetadataError> GiveLeadershipAsync(DataNodeId? to, CancellationToken token) =>
         await shard.HandOverAsync(token).ConfigureAwait(false) ? MetadataError.None : MetadataError.NoLeader;
 }

@@ -4,11 +4,11 @@ using Ambry.Metadata.Shards;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// A shard on the members: asks whoever leads it, in this process without a message. A command takes effect at most
-/// once: it is repeated only when it certainly had none. Thread safe.
+/// The client of a replicated shard. Calls the leader, directly if it is in this process. A command takes effect at
+/// most once: it is retried only if it certainly had no effect. Thread safe.
 /// </summary>
 /// <param name="local">The member in this process, if there is one.</param>
-/// <param name="leaderlessLimit">Without a leader for this long it is not open.</param>
+/// <param name="leaderlessLimit">The shard counts as unavailable after this long without a leader.</param>
 internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember? local, TimeSpan leaderlessLimit)
     : IShard
 {

@@ -7,8 +7,8 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// What answers carry, by the kind of their request; docs/formats.md, "Mapping: requests between nodes". Pure. Reading
-/// answers null for everything that is not exactly that.
+/// Encodes response payloads by request kind; docs/formats.md, "Metadata: requests between nodes". Pure. Decoding
+/// returns null unless the bytes are exactly one valid payload.
 /// </summary>
 internal static class ReplyCodec
 {
@@ -77,8 +77,7 @@ internal static class ReplyCodec
         return reader.AtEnd ? new ShardPage(error, rows, isTruncated, next) : null;
     }
 
-    /// <summary>More than an answer may have is not told: the page says that everything has to be read again, which is
-    /// done in pieces.</summary>
+    /// <summary>An oversized page is sent as incomplete, so that the caller rereads everything page by page.</summary>
     public static RecordWriter Write(SystemChangePage page)
     {
         var writer = new RecordWriter();
@@ -152,7 +151,7 @@ internal static class ReplyCodec
         return reader.AtEnd ? error : null;
     }
 
-    /// <summary>An error of a newer member that is not known here is one without a known outcome.</summary>
+    /// <summary>An unknown error code from a newer member is treated as an unknown outcome.</summary>
     private static MetadataError ReadError(ref RecordReader reader)
     {
         var error = (MetadataError)reader.Byte();

@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>Reads of a shard as bytes; docs/formats.md, "Mapping: requests between nodes". Pure.</summary>
+/// <summary>Encodes shard queries; docs/formats.md, "Metadata: requests between nodes". Pure.</summary>
 internal static class ShardQueryCodec
 {
     /// <summary>A state key has up to 1,200 bytes.</summary>
@@ -68,7 +68,7 @@ internal static class ShardQueryCodec
         }
     }
 
-    /// <summary>Null, or a reader that failed, when it is no query.</summary>
+    /// <summary>Returns null or fails the reader if the query is malformed.</summary>
     public static ShardQuery? Read(ref RecordReader reader)
     {
         switch (reader.Byte())
@@ -120,7 +120,7 @@ internal static class ShardQueryCodec
         return new HoldsQuery(owner, key, blob, ReadKey(ref reader));
     }
 
-    /// <summary>At least one row: a walk of none would never end.</summary>
+    /// <summary>Requires at least one row: a scan with empty pages would never end.</summary>
     private static int ReadLimit(ref RecordReader reader)
     {
         int limit = reader.Count(MaxLimit);

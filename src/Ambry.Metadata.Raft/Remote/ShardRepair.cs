@@ -4,19 +4,19 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Fetches anew, from other members, what this member holds of a shard and cannot use any more: because its files are
-/// damaged or gone, or because the disk failed them. The old files stay until the new ones are whole. Run by one loop.
+/// Refetches a shard from other members when its local files are damaged or missing, or hit a disk fault. The old files
+/// stay until the new ones are complete. Run by one loop.
 /// </summary>
 internal sealed class ShardRepair(GroupSnapshots snapshots, RaftLogs logs, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(10);
 
-    /// <summary>A member that has no whole copy either may have one when it was repaired itself.</summary>
+    /// <summary>Retries continue, because a member without an intact copy may be repaired later.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<int, Attempts> _attempts = [];
 
-    /// <summary>One step for a shard that needs it: begins to fetch, or puts in place what has been fetched.</summary>
+    /// <summary>Runs one repair step if the shard needs it: starts a fetch, or installs the fetched state.</summary>
     public async ValueTask LookAsync(RaftShard shard, CancellationToken token)
     {
         if (!shard.State.HasFailed && !shard.State.IsDamaged)

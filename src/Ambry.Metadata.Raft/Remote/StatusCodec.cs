@@ -2,7 +2,7 @@ using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Raft.Remote;
 
-/// <summary>A member's view of its shards as bytes; docs/formats.md, "Mapping: requests between nodes". Pure.</summary>
+/// <summary>Encodes a member's status; docs/formats.md, "Metadata: requests between nodes". Pure.</summary>
 internal static class StatusCodec
 {
     private const int MaxShards = State.SlotMap.Slots;
@@ -20,7 +20,7 @@ internal static class StatusCodec
         return writer;
     }
 
-    /// <summary>Null when it is none. Its shards are numbered from 0 in order.</summary>
+    /// <summary>Returns null for a malformed status. Its shards are numbered from 0 in order.</summary>
     public static MetadataStatus? TryRead(ReadOnlyMemory<byte> source)
     {
         var reader = new RecordReader(source.Span);

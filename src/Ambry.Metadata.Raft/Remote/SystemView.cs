@@ -5,25 +5,24 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// This process's copy of the buckets, and its journal of changed settings: every change of the system shard in order,
-/// whoever brings it. At most a period behind while the system shard has a leader. Thread safe; guarded by
-/// <c>_gate</c>.
+/// This process's bucket cache and journal of changed settings. Applies every change of the system shard in order,
+/// whichever request fetched it. Lags by at most one period while the system shard has a leader. Thread safe; guarded
+/// by <c>_gate</c>.
 /// </summary>
-/// <param name="staleAfter">As long without an answer, and the copy is old.</param>
+/// <param name="staleAfter">The cache is stale after this long without a response.</param>
 internal sealed class SystemView(
     MemberCaller caller, RemoteShard system, TimeSpan period, TimeSpan staleAfter, ILogger logger)
 {
     private const int ScanLimit = 512;
 
-    /// <summary>A table that changes faster than it is read has to be read again; this often in a row it is not.
-    /// </summary>
+    /// <summary>Bounds the consecutive rereads of a table that changes faster than it is read.</summary>
     private const int MaxFullReads = 8;
 
     private readonly Lock _gate = new();
     private readonly CatchUpPermits _turns = new();
     private ulong _position;
 
-    // Rises with every change of the copy.
+    // Incremented on every change of the cache.
     private long _edition;
     private bool _isStarted;
     private long _freshAt = caller.Time.GetTimestamp();
@@ -31,20 +30,20 @@ internal sealed class SystemView(
 
     public BucketCache Buckets { get; } = new();
 
-    /// <summary>How long ago the copy was certain to be whole.</summary>
+    /// <summary>The time since the cache was last known to be current.</summary>
     public TimeSpan Age => caller.Time.GetElapsedTime(Volatile.Read(ref _freshAt));
 
-    /// <summary>So old that nobody may be served by it: buckets and access keys may have changed since.</summary>
+    /// <summary>Whether the cache is too old to serve requests: buckets and access keys may have changed.</summary>
     public bool IsStale => Age > staleAfter;
 
     /// <summary>
-    /// Brings in everything that was answered anywhere before this call. Callers that come together share one request.
+    /// Fetches every change acknowledged anywhere before this call. Concurrent callers share one request.
     /// </summary>
-    /// <returns>None, or why it is not known whether the copy is whole.</returns>
+    /// <returns>None, or why the cache may not be current.</returns>
     public ValueTask<MetadataError> CatchUpAsync(CancellationToken token) =>
         _turns.RunAsync(() => FollowAsync(TimeSpan.Zero, CancellationToken.None), token);
 
-    /// <summary>Follows until cancelled.</summary>
+    /// <summary>Follows the system shard until cancelled.</summary>
     public async Task RunAsync(CancellationToken token)
     {
         while (!token.IsCancellationRequested)
@@ -71,7 +70,7 @@ internal sealed class SystemView(
         }
     }
 
-    /// <summary>Asks for news once, and waits for some; reads everything when that is what it takes.</summary>
+    /// <summary>Runs one long poll, and a full reload if necessary.</summary>
     private async ValueTask<MetadataError> FollowAsync(TimeSpan wait, CancellationToken token)
     {
         long asked = caller.Time.GetTimestamp();
@@ -89,7 +88,7 @@ internal sealed class SystemView(
 
         lock (_gate)
         {
-            // Another question may have brought as much meanwhile, and more.
+            // Another request may already have fetched these changes or newer ones.
             if (page.Position > _position)
             {
                 _position = page.Position;
@@ -131,9 +130,9 @@ internal sealed class SystemView(
     }
 
     /// <summary>
-    /// Reads all buckets while they go on changing, then what changed since before the reading began: the last word on
-    /// every record that it may have seen too early or too late. When the copy has changed since that was asked for, by
-    /// another question, this may be the older answer, and positions of two leaders do not tell: it is read once more.
+    /// Scans all buckets under concurrent changes, then fetches the changes since before the scan, which correct any
+    /// record read too early or too late. Starts over if another request updated the cache during that fetch: this
+    /// response may be the older one, and positions from two leaders cannot decide that.
     /// </summary>
     private async ValueTask<MetadataError> ReadAllAsync(ulong position, CancellationToken token)
     {
@@ -188,7 +187,7 @@ internal sealed class SystemView(
         }
     }
 
-    /// <summary>False when the copy is of another edition by now.</summary>
+    /// <summary>Returns false if the cache has changed since the given edition.</summary>
     private bool TryReplace(long edition, List<BucketChange> buckets, SystemChangePage since, long asked)
     {
         lock (_gate)
@@ -203,7 +202,7 @@ internal sealed class SystemView(
                 .Select(name => new BucketChange(name, null));
             Buckets.Apply([.. gone, .. buckets, .. since.Buckets]);
 
-            // Which settings changed meanwhile is not known: whoever follows them reads them again.
+            // The settings that changed meanwhile are unknown, so watchers must reread all.
             Buckets.Changes.Restart(since.Position);
             _position = since.Position;
             _edition++;
@@ -223,7 +222,7 @@ internal sealed class SystemView(
         }
     }
 
-    /// <summary>Being without news for long is itself news, once.</summary>
+    /// <summary>Logs once when the cache becomes stale.</summary>
     private void NoteAge()
     {
         bool isStale = IsStale;
