@@ -5,10 +5,10 @@ using Ambry.Metadata;
 
 namespace Ambry.Objects;
 
-/// <summary>The pieces that annotations are written in. Pure.</summary>
+/// <summary>The field encodings of blob metadata. Pure.</summary>
 internal static class BlobMetadataFields
 {
-    /// <summary>As many as the mapping takes.</summary>
+    /// <summary>The metadata store's limit.</summary>
     private const int MaxItems = 512;
 
     private static readonly long TimeMin = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();

@@ -5,18 +5,19 @@ using Ambry.Router;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Loans: lists of what another name's blob is made of. First the list is written, which says whose holder it is, then
-/// it becomes a holder of that blob, provided that the other name still holds it, then somebody takes the list as a
-/// part. What stops in between leaves a list that the orphan scan finds, and whose holder it gives back.
+/// Creates shared parts, which list the content of another key's blob. The order is: write the list, which records its
+/// reference; add that reference, if the source key still has the blob; commit the list as a part. A crash in between
+/// leaves a list that the garbage scan finds and whose reference it releases.
 /// </summary>
 internal sealed class BlobSharedParts(
     IMetadataStore metadata, IBlobRouter router, IIdSource ids, PendingBlobs pending, SharedBlobs shared)
 {
-    /// <summary>How many lists are asked for at a time when a source has loans itself.</summary>
+    /// <summary>The number of lists read concurrently when the source itself has shared parts.</summary>
     private const int ListsInFlight = 16;
 
-    /// <summary>Conflict when the source has let go of its blob, or that is made of more than a list has room
-    /// for.</summary>
+    /// <summary>
+    /// Returns Conflict if the source has released its blob, or has more pieces than a list can hold.
+    /// </summary>
     public async ValueTask<Lent> ShareAsync(
         StoredObject source, ObjectBlobMetadata blobMetadata, CancellationToken token)
     {
@@ -43,12 +44,12 @@ internal sealed class BlobSharedParts(
         var list = await router.StitchAsync(options, pieces, token);
         if (list.Error != RouterError.None)
         {
-            // The one thing that can be wrong with the request is that the list is too long.
+            // The request can be invalid only because the list is too long.
             return new Lent(
                 list.Error == RouterError.BadRequest ? ObjectError.Conflict : ObjectErrorMap.From(list.Error));
         }
 
-        // What is listed is as it was: the source has held it until now, or is refused.
+        // The listed blobs are intact: this fails unless the source has referenced them until now.
         var held = await metadata.AddReferenceAsync(bucket, key, entry, referenceId, token);
         if (held != MetadataError.None)
         {
@@ -59,7 +60,7 @@ internal sealed class BlobSharedParts(
         return new Lent(ObjectError.None, new BlobPart(list.Id, list.SizeBytes), release);
     }
 
-    /// <summary>The parts of an object that was put together; of any other its blob.</summary>
+    /// <summary>The parts of a stitched object, or the blob of any other object.</summary>
     public async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Parts)> PartsOfAsync(
         ObjectVersion entry, CancellationToken token)
     {
@@ -75,7 +76,7 @@ internal sealed class BlobSharedParts(
             : (ObjectError.None, list.Parts);
     }
 
-    /// <summary>Of a loan that nobody took.</summary>
+    /// <summary>Undoes a shared part that was not committed.</summary>
     public async ValueTask TakeBackAsync(BlobId list, ReferenceRelease release)
     {
         await shared.ReleaseAsync(release);
@@ -83,8 +84,8 @@ internal sealed class BlobSharedParts(
     }
 
     /// <summary>
-    /// What a list may name to have all bytes of an object: its blob, or the parts of one that was put together, with
-    /// what their loans list in place of these.
+    /// The pieces that a list needs to cover an object: its blob, or the parts of a stitched object, with shared parts
+    /// expanded into the blobs they list.
     /// </summary>
     private async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Pieces)> PiecesOfAsync(
         ObjectVersion entry, CancellationToken token)
@@ -122,8 +123,9 @@ internal sealed class BlobSharedParts(
         static bool IsSharedPart(BlobPart part) => part.Id.Kind == BlobKind.Loan;
     }
 
-    /// <summary>Nothing holds the source's blob for this request while it is read: it may have been deleted with its
-    /// name.</summary>
+    /// <summary>
+    /// This request has no reference while it reads the source's blob, which may have been deleted with its key.
+    /// </summary>
     private async ValueTask<bool> IsStillThereAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion entry, CancellationToken token)
     {
@@ -131,6 +133,6 @@ internal sealed class BlobSharedParts(
         return now.Error == MetadataError.None && now.Entry?.ReferenceId == entry.ReferenceId;
     }
 
-    /// <param name="Release">Null when nothing was lent.</param>
+    /// <param name="Release">Null when nothing was shared.</param>
     public readonly record struct Lent(ObjectError Error, BlobPart List = default, ReferenceRelease? Release = null);
 }

@@ -6,8 +6,8 @@ namespace Ambry.Objects;
 internal static class BucketLookup
 {
     /// <summary>
-    /// Null when there is no such bucket, also when another one has its name by now. Every bucket that a caller names
-    /// is looked up here, so that what one was allowed to do is never done to the other.
+    /// Returns null if the bucket is gone, even if another now has its name. All look-ups pass here, so access granted
+    /// for one bucket never applies to its successor.
     /// </summary>
     public static async ValueTask<BucketRecord?> FindRecordAsync(
         this IMetadataStore metadata, BucketRef bucket, CancellationToken token)

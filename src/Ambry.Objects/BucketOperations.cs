@@ -39,7 +39,7 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
             return ObjectError.NoSuchBucket;
         }
 
-        // Uploads under way keep no bucket: whoever emptied it saw no object in it, as after a client that was killed.
+        // Unfinished uploads, such as a killed client's, do not block deletion: the user saw an empty bucket.
         var error = await metadata.DeleteBucketAsync(record, token);
         if (error == MetadataError.BucketNotEmpty && await AbortUploadsOfEmptyAsync(record, token))
         {
@@ -65,8 +65,8 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
     }
 
     /// <summary>
-    /// Aborts the uploads under way in a bucket that has nothing else. False when it has, and when there are still more
-    /// uploads after so many: whoever begins them faster than they can be aborted is using the bucket.
+    /// Aborts the uploads of an otherwise empty bucket. Returns false if it is not empty, or if uploads remain at the
+    /// limit: a client that starts them faster than they are aborted is using the bucket.
     /// </summary>
     private async ValueTask<bool> AbortUploadsOfEmptyAsync(BucketRecord bucket, CancellationToken token)
     {

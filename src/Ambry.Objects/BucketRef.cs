@@ -3,8 +3,8 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Which bucket is meant. That of a <see cref="Bucket"/> is this very one, and never another that has taken its name
-/// since; a name alone means whichever bucket has it.
+/// Identifies a bucket. A reference from a <see cref="Bucket"/> matches only that bucket, never a later one with the
+/// same name. A bare name matches whichever bucket has it.
 /// </summary>
 public readonly record struct BucketRef(string Name)
 {

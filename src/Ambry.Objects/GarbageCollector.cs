@@ -6,24 +6,22 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Works off the shards' reclaim queues: deletes blobs that no name holds any more and releases holders that live in
-/// another shard. At least once and idempotent: an item leaves its queue only after its work is done. What keeps
-/// failing stops neither the items behind it nor other shards: each run goes on where the last one stopped, and begins
-/// anew at the end. At most as many items a second as it is told, so that a mass deletion leaves room for reads. Where
-/// several processes have one, each works for the shards that it leads. Single driver: one <see cref="RunOnceAsync"/>
-/// at a time.
+/// Processes the shards' garbage queues: deletes unreferenced blobs and releases references in other shards. At least
+/// once and idempotent: an item leaves its queue only after its work is done. A failing item blocks neither later items
+/// nor other shards, because each run resumes where the last stopped and wraps around. A rate limit keeps a mass
+/// deletion from starving reads. In a cluster, each process handles the shards that it leads. One
+/// <see cref="RunOnceAsync"/> at a time.
 /// </summary>
 public sealed class GarbageCollector
 {
     /// <summary>Items of one page: bounds memory and the acknowledgement.</summary>
     private const int PageItems = 256;
 
-    /// <summary>Pages of one shard and run: how long the other shards wait.</summary>
+    /// <summary>Pages per shard and run, which bounds how long the other shards wait.</summary>
     private const int PagesMax = 4;
 
     /// <summary>
-    /// Items at once. Each waits for a sync of the disk, which they then share; one by one they fall behind clients,
-    /// who do not wait for each other either.
+    /// Concurrent items share disk syncs. Sequential processing would fall behind concurrent clients.
     /// </summary>
     private const int InFlight = 16;
 
@@ -41,7 +39,7 @@ public sealed class GarbageCollector
     {
     }
 
-    /// <param name="itemsPerSecond">0 for as many as it goes.</param>
+    /// <param name="itemsPerSecond">0 for no limit.</param>
     /// <param name="metrics">Null for none.</param>
     /// <param name="leads">Whether this process leads a shard; null when there is no other.</param>
     public GarbageCollector(
@@ -66,15 +64,14 @@ public sealed class GarbageCollector
     }
 
     /// <summary>
-    /// Entries of each shard's queue that could not be done yet, by the number of the shard: of the last walk, or of
-    /// the
-    /// one under way when those are more. Thread safe.
+    /// The items left in each shard's queue, by shard number: the larger count of the last and the current scan. Thread
+    /// safe.
     /// </summary>
     public IReadOnlyList<long> QueueLengths => [.. _shards.Select(shard => shard.QueueLength)];
 
     /// <summary>
-    /// One pass over the shards that are this process's to do. Returns how many items were done; 0 means that there is
-    /// nothing to do just now.
+    /// Runs one pass over this process's shards. Returns the number of completed items; 0 means that there is nothing
+    /// to do now.
     /// </summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
@@ -130,7 +127,7 @@ public sealed class GarbageCollector
         var items = await _metadata.ReadGarbageQueueAsync(shard.Number, shard.AfterSequence, PageItems, token);
         bool isMore = items.Count == PageItems;
 
-        // Remembered first: whatever goes wrong with these items, the next page is another one.
+        // Advance the cursor first, so that a failure cannot repeat this page.
         shard.AfterSequence = isMore ? items[^1].Sequence : 0;
         var finished = new List<ulong>(items.Count);
         foreach (var batch in items.Chunk(InFlight))
@@ -187,7 +184,9 @@ public sealed class GarbageCollector
         return released == MetadataError.None;
     }
 
-    /// <summary>Loud once, until a run goes well: a shard that has stopped would fill the log each second.</summary>
+    /// <summary>
+    /// Logs prominently only once until a run succeeds: a stopped shard would flood the log every second.
+    /// </summary>
     private void Report(Progress shard, Exception fault)
     {
         if (shard.MarkFailed())
@@ -200,8 +199,9 @@ public sealed class GarbageCollector
         }
     }
 
-    /// <summary>How far one shard's queue was walked, and whether that goes well. Its numbers may be read, and failures
-    /// told, by any thread.</summary>
+    /// <summary>
+    /// The cursor and health of one shard's queue. Any thread may read its counts and report failures.
+    /// </summary>
     private sealed class Progress(int number, TimeProvider time)
     {
         private bool _failedBefore;
@@ -218,7 +218,7 @@ public sealed class GarbageCollector
 
         public long QueueLength => Math.Max(Interlocked.Read(ref _left), Interlocked.Read(ref _leftBefore));
 
-        /// <summary>A page was walked, and so many of its items stay in the queue.</summary>
+        /// <summary>Records how many items of a processed page stay in the queue.</summary>
         public void Count(long left, bool isEnd)
         {
             long sum = Interlocked.Add(ref _left, left);
@@ -229,7 +229,7 @@ public sealed class GarbageCollector
             }
         }
 
-        /// <summary>The queue is another process's to work off, and to count.</summary>
+        /// <summary>Leaves processing and counting the queue to another process.</summary>
         public void Leave()
         {
             AfterSequence = 0;
@@ -242,7 +242,7 @@ public sealed class GarbageCollector
             _failedBefore = Interlocked.Exchange(ref _failed, 0) != 0;
         }
 
-        /// <summary>True for the first failure after a run without.</summary>
+        /// <summary>True for the first failure after a successful run.</summary>
         public bool MarkFailed() => Interlocked.Exchange(ref _failed, 1) == 0 && !_failedBefore;
     }
 }

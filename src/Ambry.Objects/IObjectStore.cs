@@ -1,38 +1,36 @@
 namespace Ambry.Objects;
 
 /// <summary>
-/// Objects in buckets: in which order blobs and names change, so that a success is never said before both are durable
-/// and nothing half-written is ever visible. Thread safe. Expected outcomes are values. NoSuchBucket also says that
-/// another bucket has taken the name of the one that is meant; see <see cref="BucketRef"/>.
+/// Objects in buckets. Orders blob and key changes so that success is reported only when both are durable and no
+/// partial write is visible. Thread safe. Expected outcomes are values. NoSuchBucket is also returned if another bucket
+/// has taken the name; see <see cref="BucketRef"/>.
 /// </summary>
 public interface IObjectStore
 {
     /// <summary>
-    /// Makes a bucket with its settings in one step. BucketExists carries the existing bucket; TooManyBuckets when its
-    /// owner has as many as one may have.
+    /// Creates a bucket with its settings atomically. BucketExists carries the existing bucket; TooManyBuckets means
+    /// that the owner has reached the limit.
     /// </summary>
     ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token);
 
     ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token);
 
-    /// <summary>
-    /// A setting of a bucket that was found; null when there is none. The same array for as long as it is in memory.
-    /// </summary>
+    /// <summary>Returns a bucket setting, or null. Returns the same array for as long as it is cached.</summary>
     /// <param name="name">One of <see cref="BucketSettingNames"/>.</param>
-    /// <exception cref="IOException">It has to be read and cannot be.</exception>
+    /// <exception cref="IOException">The setting is not cached and cannot be read.</exception>
     ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(Bucket bucket, string name, CancellationToken token);
 
     /// <summary>By name, in ordinal order.</summary>
     ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token);
 
     /// <summary>
-    /// BucketNotEmpty while it has a version or a delete marker; uploads under way are aborted.
+    /// Returns BucketNotEmpty if the bucket has a version or delete marker. Aborts unfinished uploads.
     /// </summary>
     ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token);
 
     /// <summary>
-    /// Sets a setting of a bucket, or removes it; a success too when there was none to remove. Answers the bucket as it
-    /// is now; TooLarge beyond 256 KiB a value, 2 MiB together, or what its owner may have in all buckets.
+    /// Sets or removes a bucket setting and returns the updated bucket. Removing an absent setting succeeds. Returns
+    /// TooLarge above 256 KiB per value, 2 MiB per bucket, or the owner's quota.
     /// </summary>
     /// <param name="name">One of <see cref="BucketSettingNames"/>.</param>
     /// <param name="value">Null removes it.</param>
@@ -40,21 +38,21 @@ public interface IObjectStore
         BucketRef bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token);
 
     /// <summary>
-    /// Stores the content, then the name. What the content's stream throws is thrown on, and nothing is stored.
+    /// Stores the content, then commits the key. Exceptions from the content stream propagate, and nothing is stored.
     /// </summary>
     ValueTask<Outcome<StoredObject>> PutObjectAsync(ObjectPath path, PutObjectRequest request, CancellationToken token);
 
     /// <summary>
-    /// A version of an object. NoSuchKey when there is no current one, with the delete marker if that is why;
-    /// DeleteMarker, with it, when the id is a marker's; NoSuchVersion; InvalidVersionId for what is no id at all.
+    /// Finds an object version. Returns NoSuchKey if there is no current version, with the delete marker if one is
+    /// current; DeleteMarker with the marker if the id is a marker's; NoSuchVersion; or InvalidVersionId for a
+    /// malformed id.
     /// </summary>
     /// <param name="versionId">Null for the current version.</param>
     ValueTask<Outcome<StoredObject>> FindObjectAsync(ObjectPath path, string? versionId, CancellationToken token);
 
     /// <summary>
-    /// Replaces the tags of a version, all of them; the version stays the same one. Fails as
-    /// <see cref="FindObjectAsync"/> does; TooLarge for more than 10 tags, names of more than 128 characters, values of
-    /// more than 256, or a name that is empty or there twice.
+    /// Replaces all tags of a version in place. Fails as <see cref="FindObjectAsync"/> does; TooLarge for more than 10
+    /// tags, names of more than 128 characters, values of more than 256, or a name that is empty or repeated.
     /// </summary>
     /// <param name="versionId">Null for the current version.</param>
     ValueTask<Outcome<StoredObject>> SetTagsAsync(
@@ -64,25 +62,23 @@ public interface IObjectStore
         CancellationToken token);
 
     /// <summary>
-    /// Opens a range; 0 ≤ offset, offset + length ≤ size. The first block is there when this returns. The caller
+    /// Opens a range; 0 ≤ offset, offset + length ≤ size. The first block is ready when this returns. The caller
     /// disposes the reader.
     /// </summary>
     ValueTask<Outcome<ObjectReader>> OpenReadAsync(
         StoredObject source, long offset, long length, CancellationToken token);
 
     /// <summary>
-    /// Without a version id deletes the name: in a bucket with versioning by a delete marker, whether or not there is
-    /// such a name. With one it removes exactly that version. Answers the marker that was made, or else what was
-    /// removed. NoSuchKey and NoSuchVersion when there was none, which S3 tells its clients only if their condition
-    /// asked for one.
+    /// Without a version id, deletes the key; a versioned bucket gets a delete marker even if the key is absent. With
+    /// an id, removes exactly that version. Returns the new marker or the removed version. If there was none, returns
+    /// NoSuchKey or NoSuchVersion, which S3 reports only if the client's condition required one.
     /// </summary>
     ValueTask<Outcome<StoredObject>> DeleteObjectAsync(
         ObjectPath path, DeleteObjectRequest request, CancellationToken token);
 
     /// <summary>
-    /// Gives the bytes of one object a second name, in constant time. <paramref name="decide"/> sees the source as it
-    /// is at that moment and says what the copy gets; what it throws is thrown on. It runs again when the source
-    /// changed meanwhile.
+    /// Gives an object's blob a second key, in constant time. <paramref name="decide"/> receives the current source and
+    /// returns the copy's attributes; its exceptions propagate. It runs again if the source changed meanwhile.
     /// </summary>
     /// <param name="sourceVersionId">As with <see cref="FindObjectAsync"/>.</param>
     ValueTask<Outcome<StoredObject>> CopyObjectAsync(
@@ -93,27 +89,28 @@ public interface IObjectStore
         CancellationToken token);
 
     /// <summary>
-    /// Gives an object another name in its bucket, in constant time; an object of that name is replaced. Nobody finds
-    /// neither name at any moment, and for a moment, or until the client repeats a request that failed, both are there.
-    /// ParametersDiffer when the token was used for another rename to the same name. For buckets without versioning.
+    /// Renames an object within an unversioned bucket in constant time, replacing any object at the new key. At least
+    /// one of the keys always exists. Both exist briefly, or until the client retries a failed request. Returns
+    /// ParametersDiffer if the token was used for another rename to the same key.
     /// </summary>
     ValueTask<Outcome<StoredObject>> RenameObjectAsync(
         ObjectPath source, ObjectPath target, RenameObjectRequest request, CancellationToken token);
 
     /// <summary>
-    /// Adds content at the end of an object, without moving what is there. Conflict when it is not the current one any
-    /// more. For buckets without versioning.
+    /// Appends to an object in an unversioned bucket without moving existing data. Returns Conflict if the version is
+    /// no longer current.
     /// </summary>
     ValueTask<Outcome<StoredObject>> AppendObjectAsync(
         StoredObject current, AppendObjectRequest request, CancellationToken token);
 
     /// <summary>
-    /// Current objects by key. Of each it tells what a listing shows: version, tags and parts are told by
-    /// <see cref="FindObjectAsync"/>.
+    /// Lists current objects by key, with only the listed fields. Use <see cref="FindObjectAsync"/> for version, tags
+    /// and parts.
     /// </summary>
     ValueTask<Outcome<ObjectListing>> ListObjectsAsync(BucketRef bucket, ListRequest request, CancellationToken token);
 
-    /// <summary>All versions and delete markers, by key and newest first; InvalidVersionId for a marker that is none.
+    /// <summary>
+    /// All versions and delete markers, by key and newest first; InvalidVersionId for a malformed marker.
     /// </summary>
     ValueTask<Outcome<VersionListing>> ListVersionsAsync(
         BucketRef bucket, ListVersionsRequest request, CancellationToken token);
@@ -128,10 +125,10 @@ public interface IObjectStore
         ObjectPath path, string uploadId, int partNumber, ObjectContent content, CancellationToken token);
 
     /// <summary>
-    /// Makes all bytes of an object a part, without moving them. Conflict when they have to be read instead: the object
-    /// was replaced meanwhile, or is made of too many pieces.
+    /// Makes a whole object a part without moving its bytes. Returns Conflict if they must be copied instead, because
+    /// the object was replaced or has too many pieces.
     /// </summary>
-    /// <param name="digest">Of these bytes.</param>
+    /// <param name="digest">The digest of the object's bytes.</param>
     ValueTask<Outcome<StoredPart>> SharePartAsync(
         StoredObject source,
         ObjectPath path,
@@ -140,7 +137,7 @@ public interface IObjectStore
         ContentDigest digest,
         CancellationToken token);
 
-    /// <summary>Parts behind <paramref name="afterPart"/>, at most <paramref name="maxParts"/>, 0 to 10,000.</summary>
+    /// <summary>Parts after <paramref name="afterPart"/>, at most <paramref name="maxParts"/>, 0 to 10,000.</summary>
     ValueTask<Outcome<PartListing>> ListPartsAsync(
         ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token);
 

@@ -2,18 +2,18 @@ using Ambry.Metadata;
 
 namespace Ambry.Objects;
 
-/// <summary>An object, or a common prefix without one.</summary>
+/// <summary>An object or a common prefix.</summary>
 public readonly record struct ObjectListItem(ReadOnlyMemory<byte> Key, StoredObject? Object);
 
 public sealed record ObjectListing(IReadOnlyList<ObjectListItem> Items, bool IsTruncated);
 
-/// <summary>A version or delete marker, or a common prefix without one.</summary>
-/// <param name="IsLatest">It is the current one of its key.</param>
+/// <summary>A version, a delete marker or a common prefix.</summary>
+/// <param name="IsLatest">Whether this is the key's current version.</param>
 public readonly record struct ObjectVersionListItem(ReadOnlyMemory<byte> Key, StoredObject? Version, bool IsLatest);
 
 public sealed record VersionListing(IReadOnlyList<ObjectVersionListItem> Items, bool IsTruncated);
 
-/// <summary>A multipart upload under way.</summary>
+/// <summary>A multipart upload in progress.</summary>
 public sealed record MultipartUpload(
     ObjectPath Path,
     string UploadId,
@@ -22,11 +22,11 @@ public sealed record MultipartUpload(
     string? ChecksumAlgorithm,
     bool ChecksumIsComposite)
 {
-    /// <summary>Those that the object will have.</summary>
+    /// <summary>The headers of the resulting object.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 }
 
-/// <summary>An upload, or a common prefix without one.</summary>
+/// <summary>An upload or a common prefix.</summary>
 public readonly record struct ObjectUploadListItem(ReadOnlyMemory<byte> Key, MultipartUpload? Upload);
 
 public sealed record UploadListing(IReadOnlyList<ObjectUploadListItem> Items, bool IsTruncated);

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Ambry.Objects;
 
-/// <summary>A list seen through a function, which is asked when somebody looks. Immutable if the list is.</summary>
+/// <summary>A view of a list that maps each item on access. Immutable if the list is.</summary>
 internal sealed class MappedList<TFrom, TTo>(IReadOnlyList<TFrom> source, Func<TFrom, TTo> map) : IReadOnlyList<TTo>
 {
     public int Count => source.Count;

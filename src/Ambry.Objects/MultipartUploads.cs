@@ -231,8 +231,7 @@ internal sealed class MultipartUploads(
             CancellationToken.None);
         await pending.RescueAsync(blobMetadata, stitched.Id, result.Error);
 
-        // Refused, or another Complete of the same upload was first: the parts are not ours to delete, the list over
-        // them is.
+        // If the commit was refused or another Complete of this upload won, delete our list but not the parts.
         bool lostRace = result.Error == MetadataError.None && result.Entry?.Handle.Id != stitched.Id;
         if (result.Error.HadNoEffect() || lostRace)
         {
@@ -301,7 +300,7 @@ internal sealed class MultipartUploads(
             return new LocatedUpload(ObjectError.None, bucket, upload);
         }
 
-        // It may have gone with its bucket, which this process has learned only by asking for it.
+        // The upload may be gone with its bucket, whose deletion this process only just learned of.
         bool isBucketThere = await metadata.FindRecordAsync(BucketRef.Of(bucket), token) is not null;
         return new LocatedUpload(isBucketThere ? ObjectError.NoSuchUpload : ObjectError.NoSuchBucket, bucket, null);
     }

@@ -5,10 +5,9 @@ using Ambry.Router;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Appending. The new bytes are stored, then a list of all that the object is made of and of them, then one command
-/// puts the longer object in the place of the very one that was seen: until then readers and the old blob know nothing
-/// of it, and after it the old blob's content belongs to the new one. What stops before leaks the new bytes, what stops
-/// after leaks the old list.
+/// Appends to objects. Stores the new bytes, writes a list of the old content and the new bytes, and swaps the observed
+/// version for the longer one in one command. Until then readers and the old blob are unaffected; afterwards the new
+/// blob owns the old content. A crash before the command leaks the new bytes; a crash after it leaks the old list.
 /// </summary>
 internal sealed class ObjectAppends(
     IMetadataStore metadata,
@@ -30,7 +29,7 @@ internal sealed class ObjectAppends(
             return ObjectError.NoSuchBucket;
         }
 
-        // A copy shares its bytes, and those count as one part when it goes on alone.
+        // A copy's shared content becomes a single part on append.
         if (current.Parts.Count >= PartsMax && current.Entry.Handle.OwningKey is null)
         {
             return ObjectError.TooManyParts;
@@ -90,7 +89,7 @@ internal sealed class ObjectAppends(
         return result;
     }
 
-    /// <summary>Lists the old content, which belongs to others too, as one part that is lent.</summary>
+    /// <summary>Lists the old content as one shared part, because it has other references.</summary>
     private async ValueTask<Appended> BorrowAsync(Appending appending, CancellationToken token)
     {
         var lent = await sharedParts.ShareAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
@@ -149,7 +148,7 @@ internal sealed class ObjectAppends(
             await pending.DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
         }
 
-        // Not the one that was seen: somebody else appended to the object, or replaced it.
+        // The version has changed: another writer appended to the object or replaced it.
         bool isOther = result.Error is MetadataError.PreconditionFailed or MetadataError.NoSuchKey;
         return new Appended(
             isOther ? ObjectError.Conflict : ObjectErrorMap.From(result.Error),
@@ -178,7 +177,7 @@ internal sealed class ObjectAppends(
     }
 
     /// <param name="Current">The object as it was seen.</param>
-    /// <param name="Begun">What the blobs of this change say of it.</param>
+    /// <param name="Begun">The blob metadata for this append's blobs.</param>
     private sealed record Appending(
         BucketRecord Bucket,
         ObjectKey Key,
@@ -187,8 +186,8 @@ internal sealed class ObjectAppends(
         PartRecord Added,
         Func<StoredPart, int, ContentDigest> Combine);
 
-    /// <param name="IsShared">Nothing has happened, because others hold the old content.</param>
-    /// <param name="IsOpen">Whether it has happened is not known.</param>
+    /// <param name="IsShared">Nothing changed, because the old content has other references.</param>
+    /// <param name="IsOpen">The outcome is unknown.</param>
     private readonly record struct Appended(
         ObjectError Error, ObjectVersion? Entry = null, bool IsShared = false, bool IsOpen = false)
     {

@@ -6,8 +6,8 @@ using static Ambry.Objects.BlobMetadataFields;
 namespace Ambry.Objects;
 
 /// <summary>
-/// How a bucket kept versions when the writing of a blob began. That may have changed when the blob was named: a
-/// rebuild only counts by it how many versions it could not bring back.
+/// A bucket's versioning mode when a blob write began. It may differ at commit, so a rebuild uses it only to count the
+/// versions that it could not restore.
 /// </summary>
 internal enum VersionMode : byte
 {
@@ -18,9 +18,9 @@ internal enum VersionMode : byte
 }
 
 /// <summary>
-/// What is stored beside a blob's bytes so that the mapping can be rebuilt from the blobs alone, and so that the blob
-/// of a name can be told from one that nobody holds: which name it was written for and what that name carried. Chunks
-/// carry it without the latter. Layout: docs/formats.md, "Blob annotation". Pure.
+/// The metadata stored with a blob: the key it was written for and the object's attributes. It allows rebuilding the
+/// metadata store from blobs and identifying unreferenced blobs. Chunks omit the attributes. Layout: docs/formats.md,
+/// "Blob annotation". Pure.
 /// </summary>
 internal sealed record ObjectBlobMetadata
 {
@@ -47,22 +47,22 @@ internal sealed record ObjectBlobMetadata
 
     public required string Owner { get; init; }
 
-    /// <summary>The holder id of the name, or the upload id of a part.</summary>
+    /// <summary>The reference id of the object version, or the upload id of a part.</summary>
     public required Guid ReferenceId { get; init; }
 
     /// <summary>0 for a whole object.</summary>
     public int PartNumber { get; init; }
 
-    /// <summary>A chunk of what is described, not the blob itself.</summary>
+    /// <summary>Whether this blob is a chunk of the described object or part.</summary>
     public bool IsChunk { get; init; }
 
-    /// <summary>The mapping that the bucket's number is of; empty where it is not known.</summary>
+    /// <summary>The metadata store that assigned the bucket id; empty if unknown.</summary>
     public Guid StoreId { get; init; }
 
     /// <summary>The upload that an object was completed from; empty for others.</summary>
     public Guid UploadId { get; init; }
 
-    /// <summary>Until then its writer may give it a name, and not after. Default where nothing was promised.</summary>
+    /// <summary>The writer's deadline for committing the blob; default if there is none.</summary>
     public DateTimeOffset NamedBefore { get; init; }
 
     /// <summary>Default where it is not known.</summary>
@@ -77,16 +77,20 @@ internal sealed record ObjectBlobMetadata
 
     public IReadOnlyList<NameValue> UserMetadata { get; init; } = [];
 
-    /// <summary>Of an object the one it shows, of a part all that were computed.</summary>
+    /// <summary>An object's visible checksum, or all checksums computed for a part.</summary>
     public IReadOnlyList<ObjectChecksum> Checksums { get; init; } = [];
 
-    /// <summary>A composite of what several writers wrote, each for the same name: something was appended.</summary>
+    /// <summary>
+    /// Whether this composite results from appends, and so lists blobs of several writers of one key.
+    /// </summary>
     public bool IsAppended { get; init; }
 
-    /// <summary>Of a loan: the holder that keeps what it lists, to be given back when the loan is over.</summary>
+    /// <summary>
+    /// For a shared part, the reference that keeps its listed blobs alive. Released when the part is deleted.
+    /// </summary>
     public ReferenceRelease? Loan { get; init; }
 
-    /// <summary>What a chunk carries: enough to look for a holder.</summary>
+    /// <summary>The subset that a chunk carries: enough to look up its references.</summary>
     public ObjectBlobMetadata ForChunk() => new()
     {
         BucketId = BucketId,
@@ -133,7 +137,7 @@ internal sealed record ObjectBlobMetadata
         return output.WrittenMemory;
     }
 
-    /// <summary>False when the bytes are not an annotation of a known version.</summary>
+    /// <summary>False when the bytes are not blob metadata of a known version.</summary>
     public static bool TryDecode(ReadOnlyMemory<byte> source, out ObjectBlobMetadata? blobMetadata)
     {
         blobMetadata = source.Length == 0 ? null : source.Span[0] switch
@@ -209,7 +213,7 @@ internal sealed record ObjectBlobMetadata
         };
     }
 
-    /// <summary>What both versions have in the same order: owner, ETag, headers, user metadata.</summary>
+    /// <summary>Reads the fields common to both versions: owner, ETag, headers, user metadata.</summary>
     private static bool TryReadCommon(ReadOnlyMemory<byte> source, ref int at, out ObjectBlobMetadata common)
     {
         common =

@@ -47,7 +47,7 @@ internal sealed class ObjectCopies(
         return ObjectError.Conflict;
     }
 
-    /// <summary>Names the held blob a second time; lets go of it again when the name is refused.</summary>
+    /// <summary>Commits the second key, and releases the reference if the commit is refused.</summary>
     private async ValueTask<Outcome<StoredObject>> InstallCopyAsync(
         BucketRecord sourceBucket,
         ObjectVersion source,

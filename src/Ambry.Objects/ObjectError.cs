@@ -1,7 +1,7 @@
 namespace Ambry.Objects;
 
 /// <summary>
-/// Expected outcomes of object operations. Whatever has no line in the caller's table is an internal error.
+/// Expected outcomes of object operations. An outcome missing from the caller's table is an internal error.
 /// </summary>
 public enum ObjectError
 {
@@ -17,7 +17,7 @@ public enum ObjectError
     /// <summary>The version asked for is a delete marker: it can be deleted and nothing else.</summary>
     DeleteMarker,
 
-    /// <summary>The text is no version's id.</summary>
+    /// <summary>The version id is malformed.</summary>
     InvalidVersionId,
     NoSuchUpload,
     InvalidPart,
@@ -26,19 +26,19 @@ public enum ObjectError
     /// <summary>A setting or a set of tags is beyond its bounds.</summary>
     TooLarge,
 
-    /// <summary>The owner has as many buckets as one may have.</summary>
+    /// <summary>The owner has reached the bucket limit.</summary>
     TooManyBuckets,
 
-    /// <summary>An object has as many parts as it may have.</summary>
+    /// <summary>The object has reached the part limit.</summary>
     TooManyParts,
 
-    /// <summary>The client's token was used before, for something else.</summary>
+    /// <summary>The client token was already used for a different request.</summary>
     ParametersDiffer,
 
-    /// <summary>Another change won the race again and again; the client may retry.</summary>
+    /// <summary>Another change won the race repeatedly; the client may retry.</summary>
     Conflict,
 
-    /// <summary>More work than is admitted; the client should slow down.</summary>
+    /// <summary>The store is overloaded; the client should slow down.</summary>
     Busy,
 
     /// <summary>Too few replicas, no leader, or shutting down; the client may retry.</summary>

@@ -4,8 +4,8 @@ using Ambry.Router;
 namespace Ambry.Objects;
 
 /// <summary>
-/// The rung from the mapping's and the router's outcomes to the objects'. What has no line of its own is internal: an
-/// inner error becomes visible to a client only where a line says so.
+/// Maps metadata store and router errors to object errors. Unlisted errors become internal errors, so clients see only
+/// explicitly mapped ones.
 /// </summary>
 internal static class ObjectErrorMap
 {
@@ -30,8 +30,8 @@ internal static class ObjectErrorMap
     };
 
     /// <summary>
-    /// A blob that a name points at and that is not there is damage, never "no such key": the name is proof that it was
-    /// stored. Objects neither change how long a blob lives nor undelete one: what comes of those is a defect here.
+    /// A missing blob of an existing key is damage, never "no such key": the key proves that it was stored. TTL update
+    /// and undelete errors are not expected here and indicate a bug.
     /// </summary>
     public static ObjectError From(RouterError error) => error switch
     {
@@ -46,7 +46,7 @@ internal static class ObjectErrorMap
 
     /// <summary>
     /// Whether a refused commit is known to have had no effect. "Unavailable" may have been applied: its blob is left
-    /// for the orphan scan, because a leak can be repaired and a lost object cannot.
+    /// for the garbage scan, because a leak can be repaired and a lost object cannot.
     /// </summary>
     public static bool HadNoEffect(this MetadataError error) =>
         error is not (MetadataError.None or MetadataError.Unavailable);

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Names an object that somebody was let at: who asks the store for one has a <see cref="Grant"/>. The key is taken
-/// byte by byte, 1 to 1,024 of them, and must not change afterwards.
+/// The path of an object that the caller is authorized to access: creating one requires a <see cref="Grant"/>. The key
+/// is 1 to 1,024 verbatim bytes and must not change afterwards.
 /// </summary>
 public readonly record struct ObjectPath
 {

@@ -16,7 +16,7 @@ public sealed class ObjectReader : IAsyncDisposable
     }
 
     /// <summary>The next verified block, valid until the next call; empty at the end.</summary>
-    /// <exception cref="IOException">The rest cannot be had: abort what was begun with it.</exception>
+    /// <exception cref="IOException">The rest is unreadable; the caller must abort its operation.</exception>
     public ValueTask<ReadOnlyMemory<byte>> ReadAsync(CancellationToken token) => _blob.ReadAsync(token);
 
     /// <summary>As <see cref="IBlobReader.TryLend"/>.</summary>

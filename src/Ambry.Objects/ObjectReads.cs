@@ -39,14 +39,14 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
     public async ValueTask<Outcome<ObjectReader>> OpenReadAsync(
         StoredObject source, long offset, long length, CancellationToken token)
     {
-        // The version was there when it was looked up; a blob that was displaced since then stays readable.
+        // The version existed when it was looked up; a blob that was replaced since then stays readable.
         var opened = await router.OpenReadAsync(
             source.Entry.Handle.Id, offset, length, ReadScope.IncludeDeleted, token);
         if (opened.Reader is null)
         {
             if (opened.Error == RouterError.NotFound && !await IsThereAsync(source, token))
             {
-                // Displaced, and not kept for as long as this took. Whoever asks again gets what is there now.
+                // The version was replaced and its blob purged meanwhile. A retry gets the current version.
                 return ObjectError.Unavailable;
             }
 

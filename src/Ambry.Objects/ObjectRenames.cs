@@ -4,9 +4,9 @@ using Ambry.Protocol;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Renaming: the blob gets a holder more, then it gets the new name, then the old name goes, each durable before the
-/// next begins. What stops in between leaves a holder too many, or both names; the same request again takes the old one
-/// away. There is no moment without a name.
+/// Renames objects: adds a reference to the blob, commits the new key, and removes the old key. Each step is durable
+/// before the next, so the object always has a key. A crash leaves an extra reference or both keys; retrying the
+/// request removes the old key.
 /// </summary>
 internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, ObjectClock clock, SharedBlobs shared)
 {
@@ -63,7 +63,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
         return ObjectError.Conflict;
     }
 
-    /// <summary>The same request has been here before; or another one with its token.</summary>
+    /// <summary>Detects a retry of this request, or another request with the same token.</summary>
     private static (ObjectError Error, Guid Source)? FindEarlier(Renaming renaming, RenameObjectRequest request)
     {
         if (request.ClientToken is null || RenameMark.Find(renaming.Target) is not { } mark)
@@ -77,7 +77,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             : (ObjectError.None, mark.Source);
     }
 
-    /// <summary>PreconditionFailed or NoSuchKey when one of the names has changed since it was looked at.</summary>
+    /// <summary>Returns PreconditionFailed or NoSuchKey if either key changed since its look-up.</summary>
     private async ValueTask<ObjectResult> InstallRenamedAsync(
         Renaming renaming, ObjectVersion source, RenameObjectRequest request, CancellationToken token)
     {
@@ -114,7 +114,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
                 renaming.Bucket, target, entry, new WriteCondition(IfNoneMatch: "*"), CancellationToken.None));
     }
 
-    /// <summary>Takes the old name away, unless somebody has given it to another object since.</summary>
+    /// <summary>Removes the old key, unless it has been overwritten since.</summary>
     private async ValueTask<Outcome<StoredObject>> FinishAsync(Renaming renaming, Guid source, bool isInstalledNow)
     {
         var target = renaming.Target!;
@@ -136,7 +136,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             : ObjectErrorMap.From(gone.Error);
     }
 
-    /// <summary>Tags make no new version, so the old name may have got others until it went.</summary>
+    /// <summary>Tagging creates no version, so the old key's tags may have changed before its removal.</summary>
     private async ValueTask<ObjectVersion> KeepTagsAsync(Renaming renaming, ObjectVersion target, ObjectVersion last)
     {
         if (last.Tags.SequenceEqual(target.Tags))

@@ -1,9 +1,9 @@
 namespace Ambry.Objects;
 
-/// <summary>Shorter ways to ask an object store.</summary>
+/// <summary>Convenience overloads for the object store.</summary>
 public static class ObjectStoreExtensions
 {
-    /// <summary>Makes a bucket without settings.</summary>
+    /// <summary>Creates a bucket without settings.</summary>
     public static ValueTask<Outcome<Bucket>> CreateBucketAsync(
         this IObjectStore store, string name, string owner, string region, CancellationToken token) =>
         store.CreateBucketAsync(new CreateBucketRequest(name, owner, region), token);

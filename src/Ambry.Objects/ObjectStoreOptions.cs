@@ -4,9 +4,9 @@ namespace Ambry.Objects;
 public sealed class ObjectStoreOptions
 {
     /// <summary>
-    /// How long one put or one part may take from its first byte to its name. Every blob carries the moment until which
-    /// its writer may still name it, and no orphan scan touches it before. 12 hours: the largest body of one request,
-    /// 5 GiB, at a megabit a second. Minutes at least.
+    /// The time limit for a put or part from first byte to commit. Every blob records this deadline, and the garbage
+    /// scan skips it until then. 12 hours allow the largest request body, 5 GiB, at 1 Mbit/s. Must be at least some
+    /// minutes.
     /// </summary>
     public TimeSpan PutDurationMax { get; set; } = TimeSpan.FromHours(12);
 }

@@ -4,8 +4,8 @@ using Ambry.Router;
 namespace Ambry.Objects;
 
 /// <summary>
-/// One object on its way in: its blob and its name say the same, because both are made of one description. Used by one
-/// put.
+/// An object being written. Its blob metadata and its version agree, because both derive from one description. Used by
+/// one put.
 /// </summary>
 internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest request, Func<DateTimeOffset> now)
 {
@@ -16,7 +16,7 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
         UserMetadata = VersionTranslation.ToRecords(request.UserMetadata),
     };
 
-    /// <summary>The content was read to its end: adds what is known of it then.</summary>
+    /// <summary>Adds the fields that are known once the content is fully read.</summary>
     public ObjectBlobMetadata Describe()
     {
         var digest = request.Content.Digest();

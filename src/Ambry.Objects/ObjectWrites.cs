@@ -44,7 +44,7 @@ internal sealed class ObjectWrites(
             return ObjectError.Unavailable;
         }
 
-        // Not cancellable: a client that hangs up now must not leave the outcome open.
+        // Not cancellable: a client that disconnects now must not leave the outcome unknown.
         var result = await metadata.CommitObjectAsync(
             bucket, key, write.ToEntry(put), VersionTranslation.ToRecord(request.Condition), CancellationToken.None);
         await pending.RescueAsync(write.BlobMetadata, put.Id, result.Error);
@@ -62,7 +62,7 @@ internal sealed class ObjectWrites(
         IReadOnlyList<KeyValuePair<string, string>> tags,
         CancellationToken token)
     {
-        // Which bucket, and that the id is one of its versions: the number alone could name a later one.
+        // Check the bucket and the full version id: the number alone could match a later version.
         var found = versionId is null ? default : await reads.FindObjectAsync(path, versionId, token);
         if (found.Error != ObjectError.None)
         {
@@ -105,7 +105,7 @@ internal sealed class ObjectWrites(
 
         if (name.Version.Number is not null)
         {
-            // A number is never given out again while a mapping lives, so what this finds is what is deleted.
+            // A running store never reuses a version number, so the version found is the one deleted.
             var found = await reads.FindVersionAsync(bucket, key, name, token);
             if (found.Entry is null)
             {
@@ -117,7 +117,7 @@ internal sealed class ObjectWrites(
             path, bucket, await metadata.DeleteVersionAsync(bucket, key, name.Version, condition, token));
     }
 
-    /// <summary>What was removed may have been a marker, and the marker made is no failure.</summary>
+    /// <summary>A delete marker in the result, whether removed or created, is not an error.</summary>
     private static Outcome<StoredObject> ToDeleted(ObjectPath path, BucketRecord bucket, ObjectResult result) =>
         result switch
         {
@@ -127,8 +127,8 @@ internal sealed class ObjectWrites(
         };
 
     /// <summary>
-    /// Looks at a write condition before the body is read, so that a lost race costs no upload. The shard decides again
-    /// at commit.
+    /// Checks a write condition before the body is read, so that a lost race costs no upload. The shard checks again at
+    /// commit.
     /// </summary>
     private async ValueTask<ObjectError> CheckConditionEarlyAsync(
         BucketRecord bucket, ObjectKey key, ObjectCondition condition, CancellationToken token)

@@ -5,8 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Objects;
 
 /// <summary>
-/// What the object layer of a process counts, on one meter. Tags come from closed sets: outcomes, verdicts and the
-/// numbers of shards. The names of the instruments are listed in docs/metrics.md. Thread safe.
+/// The object layer's metrics in one process, on one meter. Tags come from closed sets: outcomes, scan results and
+/// shard numbers. docs/metrics.md lists the instruments. Thread safe.
 /// </summary>
 public sealed class ObjectsMetrics
 {
@@ -39,11 +39,11 @@ public sealed class ObjectsMetrics
             "ambry.objects.verify.names", "{name}", "Names that were compared with their blobs, by what was found");
     }
 
-    /// <summary>Counts where nobody looks: for a process without a meter factory.</summary>
+    /// <summary>An unobserved instance, for a process without a meter factory.</summary>
     internal static ObjectsMetrics None { get; } = new(new Meter(MeterName + ".None"));
 
-    /// <summary>From now on the reclaim queues can be watched; not on <see cref="None"/>.</summary>
-    /// <param name="queueLengths">By the number of the shard.</param>
+    /// <summary>Publishes the garbage queue lengths, except on <see cref="None"/>.</summary>
+    /// <param name="queueLengths">The lengths by shard number.</param>
     internal void Watch(Func<IReadOnlyList<long>> queueLengths)
     {
         if (ReferenceEquals(this, None))

@@ -3,13 +3,13 @@ using Ambry.Router;
 
 namespace Ambry.Objects;
 
-/// <summary>One part on its way in: its blob and its record say the same. Used by one put.</summary>
+/// <summary>A part being written. Its blob metadata and its record agree. Used by one put.</summary>
 internal sealed class PartWrite(ObjectBlobMetadata begun, int number, ObjectContent content, Func<DateTimeOffset> now)
 {
     /// <summary>Complete once <see cref="Describe"/> was called.</summary>
     public ObjectBlobMetadata BlobMetadata { get; private set; } = begun with { PartNumber = number };
 
-    /// <summary>The content was read to its end: adds what is known of it then.</summary>
+    /// <summary>Adds the fields that are known once the content is fully read.</summary>
     public ObjectBlobMetadata Describe()
     {
         var digest = content.Digest();

@@ -7,16 +7,16 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Guards blobs that are stored but have no key yet. Such a blob looks like garbage, so its annotation holds a deadline
-/// for the commit, and the orphan scan waits until well after it. Thread safe.
+/// Guards blobs that are stored but have no key yet. Such a blob looks like garbage, so its metadata holds a deadline
+/// for the commit, and the garbage scan waits until well after it. Thread safe.
 /// </summary>
 internal sealed class PendingBlobs(
     IMetadataStore metadata, IBlobRouter router, ObjectClock clock, ILogger logger, ObjectStoreOptions options)
 {
-    // Set once, by whoever is first: all find the same.
+    // Set once, by the first caller; all callers find the same value.
     private StrongBox<Guid>? _storeId;
 
-    /// <summary>What every blob of one write carries.</summary>
+    /// <summary>Creates the metadata that all blobs of one write share.</summary>
     public async ValueTask<ObjectBlobMetadata> BeginAsync(
         BucketRecord bucket, ObjectKey key, string owner, Guid referenceId, CancellationToken token) => new()
         {
@@ -40,7 +40,7 @@ internal sealed class PendingBlobs(
             Describe = () => describe().Encode(),
         };
 
-    /// <summary>Whether it is too late to name a blob. The caller discards it.</summary>
+    /// <summary>Whether a blob's commit deadline has passed. If so, the caller discards it.</summary>
     public bool IsTooLate(ObjectBlobMetadata blobMetadata, BlobId blob)
     {
         if (clock.Now() < blobMetadata.NamedBefore)
@@ -53,8 +53,8 @@ internal sealed class PendingBlobs(
     }
 
     /// <summary>
-    /// A process that stood still between the last look at the clock and the naming may have named what an orphan scan
-    /// took: its bytes are kept for a while after, so it is taken back.
+    /// If the process paused between the deadline check and the commit, the garbage scan may have deleted the blob.
+    /// Deleted bytes are retained for a while, so this undeletes it.
     /// </summary>
     public async ValueTask RescueAsync(ObjectBlobMetadata blobMetadata, BlobId blob, MetadataError outcome)
     {
@@ -70,7 +70,7 @@ internal sealed class PendingBlobs(
         }
     }
 
-    /// <summary>Deletes a blob that no name was ever given to. A failure leaks it and is logged.</summary>
+    /// <summary>Deletes a blob that was never committed. A failure leaks it and is logged.</summary>
     public async ValueTask DiscardAsync(BlobId blob, DeleteScope scope)
     {
         var error = await router.DeleteAsync(blob, scope, CancellationToken.None);
@@ -88,8 +88,10 @@ internal sealed class PendingBlobs(
         _ => VersionMode.Unknown,
     };
 
-    /// <summary>Which mapping the name goes to; empty while that cannot be told: an orphan scan then keeps what is
-    /// written, which is better than not to write.</summary>
+    /// <summary>
+    /// The metadata store's id, or empty if it is unavailable. The garbage scan then never deletes the blob, which is
+    /// better than failing the write.
+    /// </summary>
     private async ValueTask<Guid> FindStoreIdAsync(CancellationToken token)
     {
         if (_storeId is { } known)

@@ -1,14 +1,13 @@
 namespace Ambry.Objects;
 
 /// <summary>
-/// Looks after the reclaim queue of a shard that another process leads. That one should work it off; perhaps it does
-/// not, because its program is an older one or it does not reach the data nodes. So when the front of the queue has not
-/// moved for long, this process does the work until nothing is left to be done. Others may come to the same: that does
-/// no harm. One caller at a time.
+/// Watches the garbage queue of a shard that another process leads. The leader may fail to process it, because it runs
+/// an older release or cannot reach the data nodes. If the head of the queue is stuck for long, this process takes over
+/// until no work is left. Concurrent takeovers are harmless. One caller at a time.
 /// </summary>
 internal sealed class QueueWatch(TimeProvider time)
 {
-    /// <summary>Nobody waits for a deleted blob to go, and a leader that moved has gone on long before.</summary>
+    /// <summary>Blob deletion is not urgent, and a new leader resumes the queue much sooner.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
@@ -17,7 +16,7 @@ internal sealed class QueueWatch(TimeProvider time)
     private long _since;
     private long? _lookedAt;
 
-    /// <summary>Whether this process works the queue off now.</summary>
+    /// <summary>Whether this process has taken over the queue.</summary>
     public bool IsStandingIn { get; private set; }
 
     /// <param name="readFront">The first item's sequence; null for an empty queue.</param>
@@ -39,7 +38,7 @@ internal sealed class QueueWatch(TimeProvider time)
         IsStandingIn = time.GetElapsedTime(_since) >= Patience;
     }
 
-    /// <summary>A run over the queue is over; one that did nothing was the last.</summary>
+    /// <summary>Records a run. A run that completed nothing ends the takeover.</summary>
     public void Ran(int done)
     {
         if (done == 0)
@@ -48,6 +47,6 @@ internal sealed class QueueWatch(TimeProvider time)
         }
     }
 
-    /// <summary>This process leads the shard, or there is nothing to stand in for.</summary>
+    /// <summary>Resets the watch when this process leads the shard or no takeover is needed.</summary>
     public void Reset() => (IsStandingIn, _front, _lookedAt) = (false, null, null);
 }

@@ -5,12 +5,12 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>
-/// What a renamed object keeps of the request that renamed it, so that the same request is known when it comes again.
-/// Layout: docs/formats.md, "Mapping: keys and values of a shard". Immutable.
+/// Records the rename request in the renamed object, so that a retry is recognised. Layout: docs/formats.md, "Metadata:
+/// keys and values of a shard". Immutable.
 /// </summary>
 /// <param name="Token">Digest of the client's token.</param>
-/// <param name="Parameters">Digest of what the request asked for.</param>
-/// <param name="Source">The holder of the version that was renamed.</param>
+/// <param name="Parameters">Digest of the request's parameters.</param>
+/// <param name="Source">The reference id of the version that was renamed.</param>
 internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
 {
     /// <summary>The number of its field; see docs/formats.md.</summary>

@@ -15,7 +15,7 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
     /// </summary>
     public const int CopyAttempts = 8;
 
-    /// <summary>Gives a held blob its name; lets go of it again when the name is refused.</summary>
+    /// <summary>Commits the key for a new reference, and releases the reference if the commit is refused.</summary>
     public async ValueTask<ObjectResult> NameSharedAsync(Sharing sharing, Func<ValueTask<ObjectResult>> name)
     {
         if (IsLate(sharing))
@@ -49,8 +49,10 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
     private bool IsLate(Sharing sharing) =>
         SharingId.MadeAt(sharing.Release.ReferenceId) is { } madeAt && clock.Now() - madeAt > SharingId.NamedWithin;
 
-    /// <summary>The process stood still between the last look at the clock and the name: the holder may have been taken
-    /// for one that nobody has.</summary>
+    /// <summary>
+    /// Adds the reference again. The process paused between the deadline check and the commit, so a scan may have
+    /// released it.
+    /// </summary>
     private async ValueTask HoldAgainAsync(Sharing sharing)
     {
         var error = await metadata.AddReferenceAsync(
@@ -61,6 +63,6 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
         }
     }
 
-    /// <param name="Source">The version whose blob gets another name, at this bucket and key.</param>
+    /// <param name="Source">The version, at this bucket and key, whose blob gets another key.</param>
     public sealed record Sharing(BucketRecord Bucket, ObjectKey Key, ObjectVersion Source, ReferenceRelease Release);
 }

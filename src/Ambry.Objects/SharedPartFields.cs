@@ -7,7 +7,7 @@ using static Ambry.Objects.BlobMetadataFields;
 namespace Ambry.Objects;
 
 /// <summary>
-/// What the annotation of a loan says of the blob that is lent, of its home and of the holder. Layout: docs/formats.md,
+/// The blob metadata of a shared part: the source blob, its owning key and the reference id. Layout: docs/formats.md,
 /// "Blob annotation". Pure.
 /// </summary>
 internal static class SharedPartFields

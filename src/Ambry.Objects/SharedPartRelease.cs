@@ -6,16 +6,16 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Gives back what the loans of a blob hold, before the blob is deleted: the list that says whose holder it is goes
-/// with the blob. Whatever stops in between is finished by doing it again; a holder is given back once and for all.
-/// Stateless; thread safe.
+/// Releases the references of a blob's shared parts. This must precede deleting the blob, because the lists that record
+/// the references are deleted with it. Releasing is idempotent, so a retry completes an interrupted run. Stateless;
+/// thread safe.
 /// </summary>
 internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter router, ILogger logger)
 {
-    /// <summary>An object may have 10,000 loans: so many at a time bound what they ask of the mapping.</summary>
+    /// <summary>Bounds the load on the metadata store: an object may have 10,000 shared parts.</summary>
     private const int InFlight = 16;
 
-    /// <summary>False when something could not be given back now: then the blob must stay.</summary>
+    /// <summary>Returns false if a reference could not be released. The blob must then stay.</summary>
     public async ValueTask<bool> TryReturnAsync(BlobId blob, CancellationToken token)
     {
         if (blob.Kind == BlobKind.Loan)
@@ -50,7 +50,7 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
         var read = await router.GetPropertiesAsync(sharedPart, ReadScope.IncludeDeleted, token);
         if (read.Error == RouterError.NotFound)
         {
-            // It was given back before it was deleted.
+            // Its reference was released before it was deleted.
             return true;
         }
 

@@ -4,15 +4,14 @@ using Ambry.Protocol;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Ids of holders that come before their name: those of copies and renamed objects. They are of version 7 (RFC 9562),
-/// so they say when they were made, and end in a check, so that no random id is taken for one. A process that stops
-/// between the holder and the name leaves a holder without a name; its id tells whether the name may still come.
-/// Layout: docs/formats.md, "Mapping: keys and values of a shard".
+/// Ids of references that are added before their key is committed: those of copies and renames. They are version 7
+/// UUIDs (RFC 9562), so they carry their creation time, and end in a checksum that distinguishes them from random ids.
+/// A crash can leave a reference without a key; its id shows whether the key may still be committed. Layout:
+/// docs/formats.md, "Metadata: keys and values of a shard".
 /// </summary>
 internal static class SharingId
 {
-    /// <summary>So long after the id was made its name may be given: a copy has only the mapping to ask by then.
-    /// </summary>
+    /// <summary>The commit deadline after an id's creation. By then a copy has only metadata operations left.</summary>
     public static readonly TimeSpan NamedWithin = TimeSpan.FromMinutes(10);
 
     private const int Bytes = 16;
@@ -49,7 +48,7 @@ internal static class SharingId
             : null;
     }
 
-    /// <summary>CRC-16/CCITT-FALSE of what comes before it.</summary>
+    /// <summary>CRC-16/CCITT-FALSE of the preceding bytes.</summary>
     private static ushort Check(ReadOnlySpan<byte> bytes)
     {
         int sum = 0xFFFF;

@@ -3,20 +3,18 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>
-/// A bucket as known when it was asked for; for its settings see <see cref="IObjectStore.FindBucketSettingAsync"/>.
-/// Immutable.
+/// A bucket as of its look-up; for its settings see <see cref="IObjectStore.FindBucketSettingAsync"/>. Immutable.
 /// </summary>
 public sealed record Bucket(string Name, DateTimeOffset CreatedAt, string Owner, string Region)
 {
-    /// <summary>Whether a write keeps the version before it: false while that is suspended, null when it never did.
-    /// </summary>
+    /// <summary>True if versioning is enabled, false if it is suspended, null if it was never enabled.</summary>
     public bool? KeepsVersions => Record.Versioning switch
     {
         VersioningMode.Off => null,
         var mode => mode == VersioningMode.Enabled,
     };
 
-    /// <summary>Names this very bucket.</summary>
+    /// <summary>A reference to this exact bucket.</summary>
     public BucketRef Ref => BucketRef.Of(Record);
 
     internal BucketRecord Record { get; init; } = null!;
@@ -33,7 +31,7 @@ public sealed record StoredChecksum(string Algorithm, string Value, bool IsCompo
 public readonly record struct StoredPartSummary(int Number, long SizeBytes, string? Checksum);
 
 /// <summary>
-/// One version of an object, as found. Immutable; it stays readable for a while after the name has gone.
+/// One version of an object, as found. Immutable; it stays readable for a while after its key is deleted.
 /// </summary>
 public sealed record StoredObject
 {
@@ -42,8 +40,10 @@ public sealed record StoredObject
     /// <summary>As S3 shows it: "null" for the null version; C# null when the bucket never had versioning.</summary>
     public string? VersionId { get; init; }
 
-    /// <summary>It says that the object was deleted; it has no content. Comes beside an error only, or from a listing
-    /// of versions.</summary>
+    /// <summary>
+    /// Whether this is a delete marker, which has no content. Look-ups return one only with an error; deletions and
+    /// version listings return them normally.
+    /// </summary>
     public bool IsDeleteMarker { get; init; }
 
     public required long SizeBytes { get; init; }

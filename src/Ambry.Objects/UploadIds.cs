@@ -30,7 +30,7 @@ internal static class UploadIds
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>False for any other text than <see cref="Format"/> makes: an upload has one id.</summary>
+    /// <summary>Accepts only the exact output of <see cref="Format"/>, so an upload has a single id.</summary>
     public static bool TryParse(string text, out Guid id)
     {
         Span<byte> bytes = stackalloc byte[16];

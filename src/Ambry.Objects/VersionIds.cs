@@ -6,9 +6,9 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>
-/// The text form of a version id: "null", or 32 characters of base64url over the version's number and its holder id.
-/// The number alone says which version is meant; a mapping that was restored from a backup gives numbers out again, and
-/// the holder id keeps a client's old id from naming, and deleting, a newer version.
+/// The text form of a version id: "null", or 32 base64url characters of the version number and reference id. The number
+/// identifies the version, but a store restored from a backup reuses numbers. The reference id keeps a client's old id
+/// from matching, and deleting, a newer version.
 /// </summary>
 internal static class VersionIds
 {
@@ -17,7 +17,7 @@ internal static class VersionIds
     private const int TextLength = 32;
     private const int BytesLength = sizeof(ulong) + 16;
 
-    /// <summary>Null for a version of a bucket that never had any.</summary>
+    /// <summary>Returns null if the bucket never had versioning.</summary>
     public static string? Format(ObjectVersion entry, VersioningMode mode)
     {
         if (entry.IsNull)
@@ -31,7 +31,7 @@ internal static class VersionIds
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>False for a text that no version ever had.</summary>
+    /// <summary>Returns false for a malformed id.</summary>
     public static bool TryParse(string text, out VersionName name)
     {
         name = default;
@@ -56,7 +56,7 @@ internal static class VersionIds
 }
 
 /// <summary>A version as a client names it.</summary>
-/// <param name="ReferenceId">Means nothing for the null version.</param>
+/// <param name="ReferenceId">Unused for the null version.</param>
 internal readonly record struct VersionName(VersionRef Version, Guid ReferenceId)
 {
     public bool Names(ObjectVersion entry) => Version.Number is null || entry.ReferenceId == ReferenceId;

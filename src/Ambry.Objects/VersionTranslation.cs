@@ -2,10 +2,10 @@ using Ambry.Metadata;
 
 namespace Ambry.Objects;
 
-/// <summary>Between the mapping's records and what the layers above see of them. Pure.</summary>
+/// <summary>Converts between metadata store records and the types of the layers above. Pure.</summary>
 internal static class VersionTranslation
 {
-    /// <param name="isListed">Of a listing, which does not show versions.</param>
+    /// <param name="isListed">For a listing, which does not show versions.</param>
     public static StoredObject ToStored(
         ObjectPath path, BucketRecord bucket, ObjectVersion entry, bool isListed = false) => new()
         {
@@ -49,7 +49,7 @@ internal static class VersionTranslation
         Headers = ToPairs(upload.Headers),
     };
 
-    /// <summary>An object may have 10,000, and hardly anybody asks for them.</summary>
+    /// <summary>An object may have 10,000 parts, and few requests read them.</summary>
     private static IReadOnlyList<StoredPartSummary> ToStored(IReadOnlyList<PartSummary> parts) => parts.Count == 0
         ? []
         : new MappedList<PartSummary, StoredPartSummary>(

@@ -3,15 +3,15 @@ using Ambry.Router;
 
 namespace Ambry.Objects.Consistency;
 
-/// <summary>Null inside when nothing is wrong.</summary>
+/// <summary>The result of a check. The fault is null for a healthy blob.</summary>
 internal readonly record struct CheckedBlob(MetadataFaultKind? Fault, BlobId Blob)
 {
     public static CheckedBlob Sound { get; } = default;
 }
 
 /// <summary>
-/// Compares a blob with the size that a name or a list says, and a composite with all that it lists. One task at a
-/// time.
+/// Checks a blob against the size that its object version or list records, and checks all blobs that a composite lists.
+/// One task at a time.
 /// </summary>
 internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace blobs, Pace bytes)
 {
@@ -63,7 +63,7 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace 
             var found = await CheckOneAsync(part.Id, part.SizeBytes, MetadataFaultKind.PartMissing, token);
             if (found.Fault is null && part.Id.IsList)
             {
-                // A composite that is listed itself lists no lists, a loan does.
+                // A nested composite must not contain lists; a shared part may.
                 found = isNested && composite.Kind == BlobKind.Composite
                     ? new CheckedBlob(MetadataFaultKind.Corrupt, part.Id)
                     : await CheckListedAsync(part.Id, isNested: true, token);

@@ -4,8 +4,8 @@ using Ambry.Router;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// What blobs say of themselves, remembered as long as there is room: annotations and lists of parts, which never
-/// change. Deleted blobs are read too, while their bytes are there. One task at a time.
+/// A bounded cache of blob metadata and part lists, which are immutable. Also reads deleted blobs while their bytes
+/// exist. One task at a time.
 /// </summary>
 internal sealed class BlobFacts(IBlobRouter router)
 {
@@ -19,7 +19,7 @@ internal sealed class BlobFacts(IBlobRouter router)
     private readonly Dictionary<BlobId, IReadOnlyList<BlobPart>> _lists = [];
     private int _parts;
 
-    /// <summary>Null inside when the blob has none that is known; the error when it could not be read.</summary>
+    /// <summary>Returns null metadata if the blob has none in a known format, or the error if the read fails.</summary>
     public async ValueTask<(RouterError Error, ObjectBlobMetadata? BlobMetadata)> BlobMetadataOfAsync(
         BlobId blob, CancellationToken token)
     {
@@ -40,7 +40,7 @@ internal sealed class BlobFacts(IBlobRouter router)
             _blobMetadataCache.Clear();
         }
 
-        // What a name shows is long, and nobody asks for it here.
+        // The object's attributes are large and not needed here.
         _blobMetadataCache[blob] = blobMetadata is null ? null : blobMetadata with { Headers = [], UserMetadata = [] };
         return (RouterError.None, _blobMetadataCache[blob]);
     }

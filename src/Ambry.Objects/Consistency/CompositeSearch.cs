@@ -3,24 +3,23 @@ using Ambry.Router;
 
 namespace Ambry.Objects.Consistency;
 
-/// <summary>Whether a composite is made of a blob.</summary>
+/// <summary>Whether a composite contains a blob.</summary>
 internal enum Containment
 {
     No,
     Yes,
 
-    /// <summary>Something could not be read: it may be.</summary>
+    /// <summary>A read failed, so the composite may contain the blob.</summary>
     Unknown,
 }
 
 /// <summary>
-/// Looks for a blob in a composite and in the parts of that. The parts of an object are listed in the order of their
-/// numbers, and a chunk says which part it is of: so of ten thousand lists a dozen annotations and one list are read.
-/// One task at a time.
+/// Searches a composite and its parts for a blob. Parts are sorted by number and a chunk records its part number, so
+/// 10,000 parts take about a dozen metadata reads and one list read. One task at a time.
 /// </summary>
 internal sealed class CompositeSearch(BlobFacts facts)
 {
-    /// <param name="wanted">What the blob says of itself.</param>
+    /// <param name="wanted">The metadata of the blob to find.</param>
     public async ValueTask<Containment> FindAsync(
         BlobId composite, BlobId blob, ObjectBlobMetadata wanted, CancellationToken token)
     {
@@ -49,14 +48,14 @@ internal sealed class CompositeSearch(BlobFacts facts)
     }
 
     /// <summary>
-    /// A composite is made by the writer of its chunks, or of the parts of one upload, or of all that was written for a
-    /// name that was appended to. One that does not say so may be made of anything.
+    /// A composite holds its own writer's chunks, the parts of one upload, or, after appends, anything written for its
+    /// key. One whose metadata does not specify which may contain any blob.
     /// </summary>
     private static bool MayContain(ObjectBlobMetadata? made, ObjectBlobMetadata wanted) =>
         made is null || made.StoreId == Guid.Empty || made.IsAppended
         || made.ReferenceId == wanted.ReferenceId || made.UploadId == wanted.ReferenceId;
 
-    /// <summary>Where parts are in no order: a chunk and its part have one writer and one number.</summary>
+    /// <summary>Searches unordered parts. A chunk has the same writer and number as its part.</summary>
     private async ValueTask<Containment> FindInAnyAsync(
         List<BlobPart> nested, BlobId blob, ObjectBlobMetadata wanted, CancellationToken token)
     {

@@ -5,10 +5,9 @@ using Ambry.Router;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Decides whether anybody needs a blob. It is an orphan when its home, the shard of the name it was written for, says
-/// at one moment that nothing there holds it, neither by itself nor as a part of a composite that is held there, and
-/// its writer may not name it any more. That is final: every other hold on a blob is got from one that is there. What
-/// cannot be decided is no orphan. One task at a time.
+/// Decides whether a blob is garbage. It is if its commit deadline has passed and the shard of its owning key reports,
+/// at one moment, no reference to it, either direct or through a composite. That is final, because every new reference
+/// derives from an existing one. A blob that cannot be decided is kept. One task at a time.
 /// </summary>
 internal sealed class GarbagePolicy(
     IMetadataStore metadataStore,
@@ -23,7 +22,7 @@ internal sealed class GarbagePolicy(
     private readonly BlobFacts _facts = new(router);
     private readonly Dictionary<(uint Bucket, ObjectKey Key), OwningKey> _owningKeys = [];
 
-    /// <param name="isFinal">Whatever may change is asked anew: before a deletion.</param>
+    /// <param name="isFinal">Rereads all mutable state; used before a deletion.</param>
     public async ValueTask<ScannedBlob> DecideAsync(CatalogueBlob blob, bool isFinal, CancellationToken token)
     {
         if (blob.Id.Account != ObjectStore.Account || blob.Id.Container != ObjectStore.Container)
@@ -78,10 +77,7 @@ internal sealed class GarbagePolicy(
             : null;
     }
 
-    /// <summary>
-    /// Asked last: a mapping that was put back to an earlier state meanwhile does not know the ids of those who wrote
-    /// since.
-    /// </summary>
+    /// <summary>Checked last: a metadata store that was rolled back meanwhile lacks the ids of later writers.</summary>
     private async ValueTask<GarbageScanResult> ConfirmAsync(Guid id, CancellationToken token)
     {
         try
@@ -106,7 +102,7 @@ internal sealed class GarbagePolicy(
         var bucket = new BucketId(blobMetadata.BucketId);
         var key = new ObjectKey(blobMetadata.Key);
 
-        // Of itself first, of composites then: a blob moves from an upload, or a name, into a composite, never back.
+        // Check direct references first: a blob moves from an upload or a key into a composite, never back.
         if (!blobMetadata.IsChunk)
         {
             var hold = await metadataStore.FindHoldsAsync(bucket, key, blob, token);
@@ -117,7 +113,7 @@ internal sealed class GarbagePolicy(
             }
         }
 
-        // A whole object too becomes a part, of the one that it is when something was appended.
+        // An append turns a whole object into a part too.
         return await AskCompositesAsync(blob, blobMetadata, isFinal, token);
     }
 
@@ -147,8 +143,8 @@ internal sealed class GarbagePolicy(
     }
 
     /// <summary>
-    /// What a name holds, asked once for many chunks of one object: an answer counts for all blobs whose writers had
-    /// given up by then.
+    /// The references at a key, queried once for many chunks of an object. The result is valid for all blobs whose
+    /// commit deadline had passed by then.
     /// </summary>
     private async ValueTask<OwningKey> OwningKeyOfAsync(
         ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)

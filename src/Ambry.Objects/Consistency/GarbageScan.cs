@@ -6,14 +6,14 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Finds blobs that no name holds, and deletes them: what failed puts, lost answers and lost races left behind. It
-/// walks one replica of each partition, in bounded memory, and asks <see cref="GarbagePolicy"/> about each old blob,
-/// twice before a deletion. A composite is deleted without what it lists: each chunk is judged by itself. Holders that
-/// no name has are released too: <see cref="ReferenceScan"/>. One run at a time.
+/// Finds and deletes unreferenced blobs left by failed puts, lost responses and lost races. Scans one replica of each
+/// partition in bounded memory and checks each old blob with <see cref="GarbagePolicy"/>, twice before a deletion. A
+/// composite is deleted without its chunks, which are checked separately. <see cref="ReferenceScan"/> also releases
+/// references that belong to no key. One run at a time.
 /// </summary>
 public sealed class GarbageScan
 {
-    /// <summary>Pages without progress before a partition is left for another time.</summary>
+    /// <summary>Pages without progress before a partition is left for a later scan.</summary>
     private const int StallsMax = 3;
 
     private readonly IBlobCatalogue _catalogue;
@@ -43,12 +43,12 @@ public sealed class GarbageScan
     }
 
     /// <summary>
-    /// Walks what is there now. Stopped by the token, it has done what <paramref name="progress"/> says, and a run with
-    /// the same goes on from there.
+    /// Scans the blobs that exist now. After a cancellation, <paramref name="progress"/> records the work done, and a
+    /// run with the same object resumes there.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
-    /// <exception cref="IOException">The mapping cannot say which it is, or a generation must not be given up: nothing
-    /// was done.</exception>
+    /// <exception cref="IOException">The metadata store's identity is unavailable, or a forced delete was refused.
+    /// Nothing was done.</exception>
     public async ValueTask<GarbageScanReport> RunAsync(
         GarbageScanOptions options, GarbageScanProgress progress, CancellationToken token)
     {
@@ -90,7 +90,9 @@ public sealed class GarbageScan
         return report;
     }
 
-    /// <summary>Looks through everything first: who still writes is no former generation of this mapping.</summary>
+    /// <summary>
+    /// Runs a full dry run first: a generation that still writes is not a former generation of this store.
+    /// </summary>
     private async ValueTask CheckGivenUpAsync(
         GarbageScanOptions options, MetadataIdentity identity, CancellationToken token)
     {
@@ -118,7 +120,7 @@ public sealed class GarbageScan
         return false;
     }
 
-    /// <summary>False when the replica stopped answering; what it said before counts.</summary>
+    /// <summary>Returns false if the replica stopped responding. Its earlier pages remain valid.</summary>
     private async ValueTask<bool> TryWalkAsync(Run run, CataloguePosition position, CancellationToken token)
     {
         long end = -1;
@@ -163,7 +165,7 @@ public sealed class GarbageScan
         run.Progress.Count(scanned, run.Options.ListMax);
     }
 
-    /// <summary>Looks once more, and deletes what is still an orphan.</summary>
+    /// <summary>Rechecks a blob and deletes it if it is still unreferenced.</summary>
     private async ValueTask<ScannedBlob> DeleteAsync(Run run, CatalogueBlob blob, CancellationToken token)
     {
         var scanned = await run.Judge.DecideAsync(blob, isFinal: true, token);
@@ -172,7 +174,7 @@ public sealed class GarbageScan
             return scanned;
         }
 
-        // A composite's loans are blobs that are judged by themselves.
+        // A composite's shared parts are blobs that are checked separately.
         bool isReturned = blob.Id.Kind != BlobKind.Loan || await _sharedParts.TryReturnAsync(blob.Id, token);
         var error = isReturned
             ? await _router.DeleteAsync(blob.Id, DeleteScope.MetadataBlobOnly, token)

@@ -4,8 +4,8 @@ using Ambry.Router;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// How far an orphan scan has come: written by the scan, read by whoever wants to know. Given to another scan, that one
-/// goes on where this one stopped. Thread safe, under <c>_gate</c>.
+/// The progress of a garbage scan. The scan writes it, and any thread may read it. Passing it to another scan resumes
+/// the work. Thread safe, under <c>_gate</c>.
 /// </summary>
 public sealed class GarbageScanProgress
 {
@@ -27,7 +27,7 @@ public sealed class GarbageScanProgress
     {
     }
 
-    /// <summary>For a scan that goes on where an earlier process stopped.</summary>
+    /// <summary>For a scan that resumes where an earlier process stopped.</summary>
     public GarbageScanProgress(IEnumerable<CataloguePosition> positions)
     {
         foreach (var position in positions)
@@ -110,7 +110,7 @@ public sealed class GarbageScanProgress
         }
     }
 
-    /// <summary>As many as processes were started: thousands.</summary>
+    /// <summary>There is one generation per process start: thousands.</summary>
     private void CountFormerLocked(in ScannedBlob blob)
     {
         if (!_former.TryGetValue(blob.Generation, out var known))

@@ -3,52 +3,53 @@ using Ambry.Router;
 
 namespace Ambry.Objects.Consistency;
 
-/// <summary>What an orphan scan found out about one blob.</summary>
+/// <summary>The garbage scan's result for one blob.</summary>
 public enum GarbageScanResult
 {
-    /// <summary>Deleted or expired, as enough replicas say.</summary>
+    /// <summary>Enough replicas report the blob deleted or expired.</summary>
     Gone,
 
-    /// <summary>Its writer may still name it, or it is not old enough.</summary>
+    /// <summary>Its writer may still commit it, or it is not old enough.</summary>
     Young,
 
     /// <summary>A version, an upload or a copy needs it.</summary>
     Held,
 
-    /// <summary>The reclaim queue has it.</summary>
+    /// <summary>The blob is in the garbage queue.</summary>
     Queued,
 
-    /// <summary>Nobody needs it.</summary>
+    /// <summary>The blob is unreferenced.</summary>
     Orphan,
 
-    /// <summary>Not an object's: of another account or container.</summary>
+    /// <summary>The blob belongs to another account or container, not to an object.</summary>
     Foreign,
 
-    /// <summary>It does not say what it was written for: older than that is done, or another program's.</summary>
+    /// <summary>The blob has no blob metadata: it predates that, or another program wrote it.</summary>
     Unannotated,
 
-    /// <summary>Written for a name of another mapping, when none was known, or after the state that this one was put
-    /// back to.</summary>
+    /// <summary>
+    /// Written for another metadata store, without a store id, or after the state that this store was rolled back to.
+    /// </summary>
     OtherMapping,
 
-    /// <summary>Older than the mapping itself.</summary>
+    /// <summary>Older than the metadata store.</summary>
     BeforeMapping,
 
     /// <summary>Its properties cannot be read now.</summary>
     BlobUnreadable,
 
-    /// <summary>The shard where its name would be does not answer.</summary>
+    /// <summary>The shard of its owning key is unavailable.</summary>
     MappingUnavailable,
 
-    /// <summary>A held composite that may list it cannot be read.</summary>
+    /// <summary>A referenced composite that may list it cannot be read.</summary>
     CompositeUnreadable,
 
-    /// <summary>An orphan that could not be deleted now.</summary>
+    /// <summary>An unreferenced blob that could not be deleted now.</summary>
     DeleteFailed,
 }
 
-/// <param name="SizeBytes">Of the blob's own content.</param>
-/// <param name="Generation">The mapping's id that it was written with; empty where it was not looked at.</param>
+/// <param name="SizeBytes">The size of the blob's own content.</param>
+/// <param name="Generation">The metadata store id that the blob was written with; empty if it was not read.</param>
 public readonly record struct ScannedBlob(
     BlobId Id, DateTimeOffset CreatedAt, long SizeBytes, GarbageScanResult Verdict, string Bucket, Guid Generation);
 
@@ -58,18 +59,19 @@ public readonly record struct BlobTally(long Blobs, long Bytes)
     public BlobTally Add(long bytes) => new(Blobs + 1, Bytes + bytes);
 }
 
-/// <summary>Blobs that were written with one id of a mapping that this one does not know, named or not.</summary>
+/// <summary>The blobs, referenced or not, written with one id that this metadata store does not know.</summary>
 public readonly record struct FormerGeneration(
     Guid Id, BlobTally Written, DateTimeOffset FirstAt, DateTimeOffset LastAt);
 
-/// <summary>A moment of an orphan scan. Immutable.</summary>
-/// <param name="Verdicts">Of the blobs examined.</param>
-/// <param name="Deleted">Orphans that are deleted; none in a dry run.</param>
-/// <param name="Listed">The first orphans, and the first of each kind that could not be decided.</param>
-/// <param name="Former">Who wrote what is of <see cref="GarbageScanResult.OtherMapping"/>, the oldest first.</param>
-/// <param name="Positions">How far each partition was scanned; where a later scan may go on.</param>
-/// <param name="SkippedPartitions">Those whose replicas did not answer.</param>
-/// <param name="IsComplete">Every partition was walked to the end it had.</param>
+/// <summary>A snapshot of a garbage scan. Immutable.</summary>
+/// <param name="Verdicts">The examined blobs by result.</param>
+/// <param name="Deleted">The deleted blobs; none in a dry run.</param>
+/// <param name="Listed">The first unreferenced blobs, and the first undecided ones of each kind.</param>
+/// <param name="Former">The generations that wrote the <see cref="GarbageScanResult.OtherMapping"/> blobs, oldest
+/// first.</param>
+/// <param name="Positions">How far each partition was scanned; where a later scan may resume.</param>
+/// <param name="SkippedPartitions">The partitions whose replicas did not respond.</param>
+/// <param name="IsComplete">Every partition was scanned to its end at the time.</param>
 public sealed record GarbageScanReport(
     bool IsDryRun,
     long Examined,
@@ -81,11 +83,12 @@ public sealed record GarbageScanReport(
     IReadOnlyList<PartitionId> SkippedPartitions,
     bool IsComplete)
 {
-    /// <summary>Holders of blobs that no name has. Null before they were looked for, and when a shard did not
-    /// answer.</summary>
+    /// <summary>
+    /// References that belong to no key. Null before they are scanned, or if a shard was unavailable.
+    /// </summary>
     public ReferenceTally? References { get; init; }
 
-    /// <summary>In a dry run what would be deleted; else what was, or should have been.</summary>
+    /// <summary>The unreferenced blobs found, whether or not they were deleted.</summary>
     public BlobTally Orphans => Verdicts.GetValueOrDefault(GarbageScanResult.Orphan);
 
     public BlobTally Of(GarbageScanResult verdict) => Verdicts.GetValueOrDefault(verdict);

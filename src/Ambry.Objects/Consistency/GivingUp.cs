@@ -3,18 +3,22 @@ using Ambry.Metadata;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// When blobs of former generations may be judged as if this mapping had written them. What it was restored from is the
-/// only other place where their names may be, so there has to be time to go back to that. Pure.
+/// Guards the forced delete, which treats blobs of former generations as this store's own. Their keys may exist only in
+/// the store from before the restore, so the operator needs time to return to it. Pure.
 /// </summary>
 internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity identity, DateTimeOffset now)
 {
-    /// <summary>A mapping that writes to the same data nodes does so once in this time, or is taken for gone.</summary>
+    /// <summary>
+    /// Another metadata store on the same data nodes is presumed gone after this long without a write.
+    /// </summary>
     private static readonly TimeSpan DayMin = TimeSpan.FromHours(24);
 
-    /// <summary>Of this mapping, before anything is given up: a day, or more when blobs have to be older.</summary>
+    /// <summary>
+    /// This store's minimum age for a forced delete: a day, or the minimum blob age if that is longer.
+    /// </summary>
     private readonly TimeSpan _ageMin = options.MinAge > DayMin ? options.MinAge : DayMin;
 
-    /// <summary>How the scan looks that tells who wrote what, up to almost now.</summary>
+    /// <summary>The options of the dry run that finds each generation's writes, including recent ones.</summary>
     public GarbageScanOptions Rehearsal => new()
     {
         MinAge = TimeSpan.FromHours(1),
@@ -24,7 +28,7 @@ internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity iden
         ListMax = 0,
     };
 
-    /// <exception cref="IOException">Not in this mapping, or not yet.</exception>
+    /// <exception cref="IOException">This store does not allow a forced delete, or not yet.</exception>
     public void Check(bool isRebuilt)
     {
         if (isRebuilt)
@@ -42,8 +46,8 @@ internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity iden
         }
     }
 
-    /// <param name="found">By a scan that gave nothing up.</param>
-    /// <exception cref="IOException">A generation is none, or writes on.</exception>
+    /// <param name="found">The report of a scan without a forced delete.</param>
+    /// <exception cref="IOException">The scan is incomplete, or a generation is unknown or still writing.</exception>
     public void Check(GarbageScanReport found)
     {
         if (!found.IsComplete)

@@ -6,10 +6,10 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Makes the mapping anew when all of it is lost, out of what is stored with the blobs. It changes no blob, fills an
-/// empty mapping only, and never puts one name over another, which would queue a blob for deletion. All replicas are
-/// walked, for a name must not be lost again because one replica lacks its blob. Memory is bounded by <see
-/// cref="RebuildOptions.KeysPerPass"/>. One run at a time, and nobody else writes.
+/// Rebuilds a completely lost metadata store from blob metadata. It changes no blob, fills only an empty store, and
+/// never overwrites a key, which would queue a blob for deletion. It scans all replicas, so a key is not lost because
+/// one replica lacks its blob. <see cref="RebuildOptions.KeysPerPass"/> bounds the memory. One run at a time, with no
+/// other writers.
 /// </summary>
 public sealed class MetadataRebuilder
 {
@@ -101,8 +101,8 @@ public sealed class MetadataRebuilder
     }
 
     /// <summary>
-    /// What lends its bytes must not take them along when its name goes. A lender without a name needs nothing: its
-    /// blob is older than the mapping, and no orphan scan deletes it.
+    /// Restores the references of shared parts, so that deleting a source keeps their bytes. A source without a key
+    /// needs none: its blob is older than the store, so no garbage scan deletes it.
     /// </summary>
     private async ValueTask RestoreReferencesAsync(RebuildRun run, CancellationToken token)
     {
@@ -270,7 +270,7 @@ public sealed class MetadataRebuilder
         run.CountObject(blobMetadata.BucketName, made.Entry, made.ETag);
     }
 
-    /// <summary>Only where nothing is: a name put over another one would cost the other's blob.</summary>
+    /// <summary>Commits only if the key is absent, because an overwrite would delete the other blob.</summary>
     private async ValueTask<MetadataError> CommitAsync(
         RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectVersion entry)
     {

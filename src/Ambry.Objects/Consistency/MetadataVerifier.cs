@@ -5,9 +5,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Compares every name with its blob while both are served: versions, parts of uploads under way, and whether the blob
-/// of a copy knows that it has copies. What seems wrong is looked up once more: a name that was changed meanwhile is no
-/// fault. Changes nothing. One run at a time.
+/// Checks every key against its blob, online: versions, parts of uploads in progress, and whether a copy's blob has a
+/// reference set. An apparent fault is looked up again, in case the key changed meanwhile. Read-only. One run at a
+/// time.
 /// </summary>
 public sealed class MetadataVerifier
 {
@@ -34,7 +34,7 @@ public sealed class MetadataVerifier
         _metrics = metrics ?? ObjectsMetrics.None;
     }
 
-    /// <param name="seen">Told of each bucket that is done.</param>
+    /// <param name="seen">Called for each finished bucket.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     public async ValueTask<VerifyReport> RunAsync(
         VerifyOptions options, Action<VerifiedBucket>? seen, CancellationToken token)
@@ -71,7 +71,7 @@ public sealed class MetadataVerifier
             var page = await _metadata.ListVersionsAsync(walk.Bucket, query, token);
             if (page.Error != MetadataError.None)
             {
-                // A bucket that was deleted meanwhile has no names.
+                // A bucket that was deleted meanwhile has no keys.
                 return page.Error == MetadataError.NoSuchBucket;
             }
 
@@ -216,7 +216,7 @@ public sealed class MetadataVerifier
         _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
     }
 
-    /// <summary>What was found in one bucket.</summary>
+    /// <summary>The findings in one bucket.</summary>
     private sealed class BucketWalk(BucketRecord bucket, BlobCheck check, VerifyFaults faults)
     {
         private long _names;

@@ -1,13 +1,13 @@
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Keeps work to a rate: what was spent is waited for afterwards, once it amounts to something, so that an idle while
-/// earns nothing. One task at a time.
+/// A rate limiter that waits after the work, once enough delay has accumulated. Idle time earns no credit. One task at
+/// a time.
 /// </summary>
 /// <param name="perSecond">0 for no limit.</param>
 internal sealed class Pace(TimeProvider time, double perSecond)
 {
-    /// <summary>Shorter waits are less exact than what they are for.</summary>
+    /// <summary>Shorter waits are too imprecise.</summary>
     private static readonly TimeSpan WaitMin = TimeSpan.FromMilliseconds(20);
 
     private long _freeAt = time.GetTimestamp();

@@ -17,7 +17,7 @@ internal enum ETagSource
 /// <param name="Entry">Null when the blob could not be read.</param>
 internal readonly record struct RebuiltEntry(RouterError Error, ObjectVersion? Entry, ETagSource ETag);
 
-/// <summary>Makes the entry of a name out of its blob. Stateless.</summary>
+/// <summary>Rebuilds an object version from its blob. Stateless.</summary>
 internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
 {
     private const int HashBlockBytes = 4 * 1024 * 1024;
@@ -58,7 +58,7 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
             : new RebuiltEntry(error, null, source);
     }
 
-    /// <summary>None for a blob that was written in one go: that is made of chunks, which are no parts.</summary>
+    /// <summary>A blob from a single put has chunks but no parts.</summary>
     private async ValueTask<(RouterError Error, IReadOnlyList<PartSummary> Parts)> PartsOfAsync(
         BlobId blob, string? algorithm, CancellationToken token)
     {
@@ -92,7 +92,7 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
         return (RouterError.None, parts);
     }
 
-    /// <summary>What S3 shows for an object written in one go: the MD5 of its content.</summary>
+    /// <summary>Computes S3's ETag for a single put: the MD5 of the content.</summary>
     private async ValueTask<(RouterError Error, string ETag, ETagSource Source)> ComputeETagAsync(
         BlobId blob, long sizeBytes, CancellationToken token)
     {

@@ -2,25 +2,24 @@ using Ambry.Protocol;
 
 namespace Ambry.Objects.Consistency;
 
-/// <summary>How a rebuild goes about it.</summary>
+/// <summary>The options of a rebuild.</summary>
 public sealed class RebuildOptions
 {
-    /// <summary>Only says what it would do.</summary>
+    /// <summary>Only reports what it would do.</summary>
     public bool IsDryRun { get; set; }
 
-    /// <summary>Blobs looked at a second; 0 for as many as it goes: nobody else has work to do.</summary>
+    /// <summary>Blobs examined per second; 0 for no limit, since nothing else is running.</summary>
     public double BlobsPerSecond { get; set; }
 
     /// <summary>
-    /// Keys of which the newest blob is remembered at once, about 150 bytes each; more keys take more passes over all
-    /// blobs.
+    /// The number of keys tracked per pass, at about 150 bytes each. More keys take more passes over all blobs.
     /// </summary>
     public int KeysPerPass { get; set; } = 1_000_000;
 
     /// <summary>An ETag that was not stored is computed from contents up to this size.</summary>
     public long ETagBytesMax { get; set; } = 64L * 1024 * 1024;
 
-    /// <summary>Blobs that could not be used which are listed; what is beyond is counted.</summary>
+    /// <summary>How many unusable blobs are listed. The rest are only counted.</summary>
     public int ListMax { get; set; } = 1000;
 
     /// <exception cref="ArgumentOutOfRangeException">A value is out of its range.</exception>
@@ -38,23 +37,23 @@ public enum RebuildError
 {
     None,
 
-    /// <summary>The mapping has buckets: it is not lost, and nothing was changed.</summary>
+    /// <summary>The metadata store has buckets: it is not lost, and nothing was changed.</summary>
     NotEmpty,
 
-    /// <summary>The mapping took no change: what was restored before is there, so it is to be emptied first.</summary>
+    /// <summary>The metadata store refused a change. It is partly rebuilt and must be emptied before a retry.</summary>
     MappingUnavailable,
 }
 
 /// <summary>Why a blob did not become an object.</summary>
 public enum UnusedBlob
 {
-    /// <summary>A later blob was written under the same name, which had been replaced or deleted.</summary>
+    /// <summary>A later blob was written under the same key, which had been replaced or deleted.</summary>
     Older,
 
-    /// <summary>The same in a bucket that kept versions: one of them, and not the newest.</summary>
+    /// <summary>A noncurrent version in a versioned bucket.</summary>
     OlderVersion,
 
-    /// <summary>A part: of an object that lists it, or of an upload that was under way.</summary>
+    /// <summary>A part: of an object that lists it, or of an upload that was in progress.</summary>
     Part,
 
     /// <summary>Written into a bucket of the same name that was deleted before the present one was made.</summary>
@@ -63,36 +62,36 @@ public enum UnusedBlob
     /// <summary>Of another account or container.</summary>
     Foreign,
 
-    /// <summary>It does not say what it was written for.</summary>
+    /// <summary>The blob has no blob metadata.</summary>
     Unannotated,
 
-    /// <summary>No replica answers for it now.</summary>
+    /// <summary>No replica can serve the blob now.</summary>
     Unreadable,
 
-    /// <summary>The mapping refused the name.</summary>
+    /// <summary>The metadata store refused the key.</summary>
     Refused,
 }
 
 /// <param name="ETagsComputed">Objects whose ETag was computed from their content.</param>
-/// <param name="ETagsUnknown">Objects with a made-up ETag, for they are too large to compute it.</param>
-/// <param name="Parts">That its objects are made of.</param>
+/// <param name="ETagsUnknown">Objects with a synthetic ETag, because they are too large to compute it.</param>
+/// <param name="Parts">The number of parts in the bucket's objects.</param>
 public sealed record RebuiltBucket(
     string Name, string Owner, long Objects, long Bytes, long ETagsComputed, long ETagsUnknown, long Parts)
 {
     /// <summary>Blobs written for it that did not become objects, and why.</summary>
     public IReadOnlyDictionary<UnusedBlob, long> Unused { get; init; } = new Dictionary<UnusedBlob, long>();
 
-    /// <summary>Of uploads that were under way, and of objects that were replaced.</summary>
+    /// <summary>The parts of unfinished uploads and of replaced objects.</summary>
     public long LooseParts => Math.Max(0, Unused.GetValueOrDefault(UnusedBlob.Part) - Parts);
 }
 
 public readonly record struct UnusedBlobLine(BlobId Id, UnusedBlob Reason, string Bucket);
 
-/// <param name="LostBuckets">Buckets that are not back, as nothing but parts of uploads was written for them.</param>
+/// <param name="LostBuckets">Buckets that were not rebuilt, because only upload parts were written to them.</param>
 /// <param name="Unused">How many blobs did not become objects, and why.</param>
-/// <param name="Listed">Some of those that may be missed: not older ones and not parts.</param>
-/// <param name="SkippedPartitions">Those of which no replica could be walked to its end.</param>
-/// <param name="IsComplete">Every replica that is in the map was walked.</param>
+/// <param name="Listed">A sample of the unused blobs that may matter, excluding older blobs and parts.</param>
+/// <param name="SkippedPartitions">The partitions in which no replica could be scanned to its end.</param>
+/// <param name="IsComplete">Every replica that is in the map was scanned.</param>
 public sealed record RebuildReport(
     RebuildError Error,
     bool IsDryRun,
@@ -103,7 +102,7 @@ public sealed record RebuildReport(
     IReadOnlyList<PartitionId> SkippedPartitions,
     bool IsComplete)
 {
-    /// <summary>What blobs do not say, whatever their number.</summary>
+    /// <summary>The information that no rebuild can recover from blobs.</summary>
     public static IReadOnlyList<string> NotKnown { get; } =
     [
         "Names given by copying: a copy shares the blob of its source, which knows only the first name.",

@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Objects.Consistency;
 
-/// <summary>What one rebuild has found so far. Not thread safe.</summary>
+/// <summary>The findings of one rebuild so far. Not thread safe.</summary>
 internal sealed class RebuildRun(RebuildOptions options, Pace pace)
 {
     private readonly Dictionary<UnusedBlob, long> _unused = [];
@@ -22,26 +22,26 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
 
     public Dictionary<string, BucketRecord> Records { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>In the first pass, which only finds out what buckets there were.</summary>
+    /// <summary>True in the first pass, which only discovers the buckets.</summary>
     public bool IsCounting { get; private set; } = true;
 
     private bool _counts;
     private int _passesBegun;
 
-    /// <summary>What is of no use is counted in one pass alone, for each sees all blobs.</summary>
+    /// <summary>Unused blobs are counted in only one pass, because each pass sees all blobs.</summary>
     public void BeginPass(bool isFirst)
     {
         IsCounting = isFirst;
         _counts = _passesBegun++ == 0;
     }
 
-    /// <summary>In the last pass, which gives loans their holders back, once all names are there.</summary>
+    /// <summary>True in the last pass, which restores the references of shared parts once all keys exist.</summary>
     public bool IsOfSharedParts { get; private set; }
 
-    /// <summary>Whether there is a loan at all.</summary>
+    /// <summary>Whether any shared part was found.</summary>
     public bool HasSharedParts { get; private set; }
 
-    /// <summary>Of the partition that is walked in that pass.</summary>
+    /// <summary>The shared parts of the current partition in the last pass.</summary>
     public List<ReferenceRelease> SharedParts { get; } = [];
 
     public void BeginSharedParts()
@@ -62,7 +62,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
     /// <summary>Replicas of one partition have the same blobs.</summary>
     public void BeginPartition() => _seen.Clear();
 
-    /// <summary>Bounded by what one partition holds: its blobs that are no chunks.</summary>
+    /// <summary>Memory is bounded by one partition's blobs, excluding chunks.</summary>
     public bool IsNew(BlobId blob) => _seen.Add(blob);
 
     public void EndPartition(PartitionId partition, int walked, int replicas)
@@ -74,7 +74,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
         }
     }
 
-    /// <summary>Older blobs are found by the pass that their name belongs to, all others by the first.</summary>
+    /// <summary>Older blobs are found by the pass that their key belongs to, all others by the first.</summary>
     public void CountUnused(BlobId blob, UnusedBlob reason, string bucket)
     {
         bool isOfOnePass = reason is UnusedBlob.Older or UnusedBlob.OlderVersion or UnusedBlob.Refused;

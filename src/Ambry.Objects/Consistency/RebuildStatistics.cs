@@ -1,9 +1,9 @@
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Which buckets there were. A bucket is told from an earlier one of its name by the time of its creation; where blobs
-/// do not say that, by its number, which rises. The newest one of a name counts: a bucket is empty when it is deleted,
-/// so what is left of an earlier one was deleted, or is kept for a copy elsewhere. Not thread safe.
+/// Discovers the buckets. Buckets with the same name are distinguished by creation time or, if the blobs lack that, by
+/// their increasing ids. The newest wins: a bucket is empty when it is deleted, so an earlier bucket's blobs were
+/// deleted or are kept for a copy elsewhere. Not thread safe.
 /// </summary>
 internal sealed class RebuildStatistics
 {
@@ -25,11 +25,11 @@ internal sealed class RebuildStatistics
         facts.Add(root, createdAt);
     }
 
-    /// <summary>Whether an object belongs to the bucket that its name stands for now.</summary>
+    /// <summary>Whether an object belongs to the newest bucket of its bucket name.</summary>
     public bool IsCurrent(ObjectBlobMetadata root) =>
         _buckets.TryGetValue(root.BucketName, out var facts) && facts.IsCurrent(root);
 
-    /// <summary>What is known of the buckets of one name.</summary>
+    /// <summary>The findings for one bucket name.</summary>
     internal sealed class BucketFacts(string name)
     {
         private readonly HashSet<uint> _currentNumbers = [];
@@ -50,7 +50,7 @@ internal sealed class RebuildStatistics
         {
             if (IsNewer(root))
             {
-                // All that was gathered was of an earlier bucket.
+                // Everything gathered so far belongs to an earlier bucket.
                 _newest = root.BucketCreatedAt;
                 _highest = root.BucketId;
                 _currentNumbers.Clear();

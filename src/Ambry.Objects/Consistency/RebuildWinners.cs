@@ -5,8 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// The newest blob of each name, of those names that this pass is about. Names are kept as 128 bits of a hash, so that
-/// long keys take no more room. Not thread safe.
+/// The newest blob of each key in this pass. Keys are stored as 128-bit hashes, so long keys take no extra memory. Not
+/// thread safe.
 /// </summary>
 internal sealed class RebuildWinners(int pass, int passes)
 {
@@ -14,10 +14,10 @@ internal sealed class RebuildWinners(int pass, int passes)
 
     public IEnumerable<BlobId> Blobs => _newest.Values.Select(candidate => candidate.Blob);
 
-    /// <summary>The newest by the time that a name shows, then by creation, then by id: never by the order of finding.
+    /// <summary>
+    /// Keeps the newest blob by the object's modification time, then creation time, then id, regardless of scan order.
     /// </summary>
-    /// <returns>How its bucket was when the blob was written that lost against another one; null when none did.
-    /// </returns>
+    /// <returns>The versioning mode under which the losing blob was written; null if there was no loser.</returns>
     public VersionMode? Add(ObjectBlobMetadata root, DateTimeOffset createdAt, BlobId blob)
     {
         var name = HashOf(root);

@@ -5,18 +5,18 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Finds holders of blobs that no name has, and releases them: what a process left that stopped between the holder and
-/// the name. Such a blob would stay for good, however its other names go. Only ids that say when they were made are
-/// judged, and each is looked for among all names twice. Bounded memory; one run at a time.
+/// Finds and releases references that belong to no key, left by a crash between adding the reference and committing the
+/// key. They would keep their blobs forever. Only timestamped ids are considered, and each is checked against all keys
+/// twice. Bounded memory; one run at a time.
 /// </summary>
 internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider time, ILogger logger)
 {
-    /// <summary>Ids looked for in one walk over all names: some 100 MB.</summary>
+    /// <summary>The ids checked in one scan of all keys: about 100 MB.</summary>
     private const int BatchMax = 1_000_000;
 
     private const int Walks = 2;
 
-    /// <summary>Null when a shard did not answer: then some were not judged, and none of those released.</summary>
+    /// <summary>Returns null if a shard was unavailable. Unchecked references are not released.</summary>
     public async ValueTask<ReferenceTally?> RunAsync(GarbageScanOptions options, CancellationToken token)
     {
         var tally = default(ReferenceTally);
@@ -90,7 +90,7 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
         return new ReferenceTally(batch.Count, released);
     }
 
-    /// <summary>False when a shard did not answer.</summary>
+    /// <summary>Returns false if a shard was unavailable.</summary>
     private async ValueTask<bool> StrikeNamedAsync(Dictionary<Guid, Kept> batch, CancellationToken token)
     {
         for (int shard = 0; shard < metadataStore.ShardCount && batch.Count > 0; shard++)
@@ -120,7 +120,7 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
     private readonly record struct Kept(int Shard, BlobId Blob);
 }
 
-/// <summary>Holders that no name has.</summary>
+/// <summary>Counts the references that belong to no key.</summary>
 /// <param name="Released">None in a dry run.</param>
 public readonly record struct ReferenceTally(long Found, long Released)
 {

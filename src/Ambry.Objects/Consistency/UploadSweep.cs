@@ -4,16 +4,16 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
-/// Aborts uploads that nobody goes on with, so that their parts do not take space for ever: those that were begun, and
-/// got their last part, longer ago than they may. Whoever does go on with one is told that there is no such upload. Any
-/// number may run at once. Single driver: one <see cref="RunOnceAsync"/> at a time.
+/// Aborts abandoned uploads to free their parts: those whose start and last part are both older than the limit. A
+/// client that resumes one gets NoSuchUpload. Any number of instances may run concurrently, each with one
+/// <see cref="RunOnceAsync"/> at a time.
 /// </summary>
 public sealed class UploadSweep(
     IMetadataStore metadataStore, TimeProvider time, TimeSpan abandonedAfter, ILogger<UploadSweep> logger)
 {
     private const int PageItems = 1000;
 
-    /// <summary>Walks all uploads once. Returns how many were aborted.</summary>
+    /// <summary>Scans all uploads once. Returns how many were aborted.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int aborted = 0;
@@ -63,7 +63,7 @@ public sealed class UploadSweep(
         {
             var page = await metadataStore.ListPartsAsync(bucket, upload.Key, upload.Id, after, PageItems, token);
 
-            // What cannot be read now is left for the next time.
+            // An unreadable upload is left for the next run.
             if (page.Error != MetadataError.None || page.Parts.Any(part => part.LastModified > limit))
             {
                 return true;
