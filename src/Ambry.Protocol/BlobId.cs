@@ -5,8 +5,8 @@ using System.Buffers.Text;
 namespace Ambry.Protocol;
 
 /// <summary>
-/// Names a blob for ever. It carries the partition, so that no look-up stands between an id and its replicas.
-/// Immutable; the byte layout is drawn in docs/formats.md, "Blob id".
+/// A blob's permanent id. It contains the partition, so finding the replicas needs no look-up. Immutable; layout:
+/// docs/formats.md, "Blob id".
 /// </summary>
 public readonly record struct BlobId
 {
@@ -26,9 +26,7 @@ public readonly record struct BlobId
         Uuid = uuid;
     }
 
-    /// <summary>
-    /// The data centre that wrote the blob; only its replicas may testify that the blob does not exist.
-    /// </summary>
+    /// <summary>The data centre that wrote the blob; only its replicas may vote "not found".</summary>
     public DataCenterId Origin { get; }
 
     public ushort Account { get; }

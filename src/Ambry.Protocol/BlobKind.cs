@@ -1,6 +1,6 @@
 namespace Ambry.Protocol;
 
-/// <summary>What the content of a blob is; the values are stored in blob ids and never change.</summary>
+/// <summary>The kind of a blob's content; the values are stored in blob ids and never change.</summary>
 public enum BlobKind : byte
 {
     /// <summary>The whole content of a blob that fits in one chunk.</summary>
@@ -12,7 +12,9 @@ public enum BlobKind : byte
     /// <summary>A metadata blob: the list of the chunks of a composite blob.</summary>
     Composite = 3,
 
-    /// <summary>A metadata blob that lists blobs of others, of whose holders it is one: deleting it leaves them.
+    /// <summary>
+    /// A shared part: a metadata blob that lists another object's blobs and holds a reference to them. Deleting it does
+    /// not delete them.
     /// </summary>
     Loan = 4,
 }

@@ -1,12 +1,12 @@
 namespace Ambry.Protocol;
 
-/// <summary>What one stored blob may weigh; larger contents are cut into chunks by the Router.</summary>
+/// <summary>The size limits of one stored blob. The Router splits larger content into chunks.</summary>
 public static class BlobLimits
 {
-    /// <summary>4 MiB, the original's chunk size: one buffer, one record, one round trip.</summary>
+    /// <summary>4 MiB, the chunk size of LinkedIn's Ambry: one buffer, one record, one round trip.</summary>
     public const int MaxContentBytes = 4 * 1024 * 1024;
 
-    /// <summary>What a list of blobs has room for, with chunks of the usual size.</summary>
+    /// <summary>The capacity of a blob list, with chunks of the usual size.</summary>
     public const int MaxListedBlobs = 100_000;
 
     /// <summary>

@@ -5,22 +5,22 @@ using System.Text;
 namespace Ambry.Protocol;
 
 /// <summary>
-/// One secret that processes of a cluster prove themselves with: the cluster's own, or what is derived from it for
-/// gateways, with which nobody passes for a node. It proves by a code over what both sides said, and never travels.
+/// A secret that authenticates cluster processes: the cluster secret, or the gateway secret derived from it, which
+/// cannot authenticate a node. The proof is an HMAC over both sides' handshake messages; the secret is never sent.
 /// Immutable; its text is never logged.
 /// </summary>
 public sealed class ClusterSecret
 {
-    /// <summary>What may be written down by hand: as much as nobody guesses.</summary>
+    /// <summary>The minimum length, so that a hand-written secret cannot be guessed.</summary>
     public const int LengthMin = 32;
 
-    /// <summary>Of a proof.</summary>
+    /// <summary>The length of a proof.</summary>
     public const int ProofLength = HMACSHA256.HashSizeInBytes;
 
-    /// <summary>So many may be taken at once; a rotation needs two.</summary>
+    /// <summary>The most secrets accepted at once. A rotation needs two.</summary>
     public const int CountMax = 8;
 
-    /// <summary>Of a file of secrets.</summary>
+    /// <summary>The size limit of a secrets file.</summary>
     public const int FileBytesMax = 16 * 1024;
 
     private const string GatewayMark = "gateway:";
@@ -33,16 +33,14 @@ public sealed class ClusterSecret
         IsForGateways = isForGateways;
     }
 
-    /// <summary>Whoever proves itself with this is a gateway.</summary>
+    /// <summary>Whether this secret authenticates a peer as a gateway.</summary>
     public bool IsForGateways { get; }
 
-    /// <summary>The text of a new one, 256 bits of chance.</summary>
+    /// <summary>Generates the text of a new secret from 256 random bits.</summary>
     public static string NewText() => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32));
 
-    /// <summary>
-    /// Reads secrets as a file has them: one a line; empty lines, and those that begin with #, do not count.
-    /// </summary>
-    /// <param name="fault">What is wrong, without a word of the text; empty when nothing is.</param>
+    /// <summary>Parses a secrets file: one per line, ignoring empty lines and lines that begin with #.</summary>
+    /// <param name="fault">The error, which never quotes the text; empty on success.</param>
     public static IReadOnlyList<ClusterSecret> Read(string text, out string fault)
     {
         string[] lines = [.. text.Split('\n').Select(line => line.Trim()).Where(line => line is not ("" or ['#', ..]))];
@@ -58,17 +56,17 @@ public sealed class ClusterSecret
         return fault.Length == 0 ? secrets : [];
     }
 
-    /// <summary>What gateways are given instead of this one; it is the same each time.</summary>
+    /// <summary>Derives the gateway secret deterministically.</summary>
     public ClusterSecret ForGateways() =>
         IsForGateways ? this : new ClusterSecret(HMACSHA256.HashData(_key, "ambry gateway 1"u8), isForGateways: true);
 
-    /// <summary>The line of a file that says it, of one for gateways.</summary>
+    /// <summary>Formats the gateway secret as a line of a secrets file.</summary>
     public string ToGatewayText() => GatewayMark + Base64Url.EncodeToString(ForGateways()._key);
 
-    /// <summary>Writes the proof over what was said.</summary>
+    /// <summary>Writes the proof for a handshake transcript.</summary>
     public void Prove(ReadOnlySpan<byte> said, Span<byte> proof) => HMACSHA256.HashData(_key, said, proof);
 
-    /// <summary>Takes as long whatever the proof is.</summary>
+    /// <summary>Verifies a proof in constant time.</summary>
     public bool IsProof(ReadOnlySpan<byte> said, ReadOnlySpan<byte> proof)
     {
         Span<byte> own = stackalloc byte[ProofLength];

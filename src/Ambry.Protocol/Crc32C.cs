@@ -15,7 +15,7 @@ public static class Crc32C
     private const uint One = 1u << 31;
     private const uint Polynomial = 0x82F63B78;
 
-    // Folding starts slowly: measured, the plain loop wins below this.
+    // Folding has a setup cost: the plain loop measured faster below this length.
     private const int FoldingFromBytes = 256;
 
     // Factors[k] multiplies by x^(2^k): enough for lengths of up to 2^60 bytes.

@@ -75,8 +75,8 @@ internal static class Crc32CFolding
     }
 
     /// <summary>
-    /// What the low and the high half of a lane are multiplied by. The low half stands 64 powers higher; a reflected
-    /// product comes out one power too high.
+    /// The multipliers for the low and high half of a lane. The low half stands 64 powers higher; a reflected product
+    /// comes out one power too high.
     /// </summary>
     private static Vector128<ulong> Constants(uint bits) => Vector128.Create(
         (ulong)Crc32C.PowerOfX(bits + 64 - 1) << 32,

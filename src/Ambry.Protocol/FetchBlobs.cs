@@ -1,14 +1,14 @@
 namespace Ambry.Protocol;
 
-/// <summary>Second phase of a pull: send me these blobs of a partition, deleted and expired ones too.</summary>
+/// <summary>The second phase of a pull: requests blobs of a partition, including deleted and expired ones.</summary>
 /// <param name="Ids">1 to <see cref="PeerLimits.MaxBlobsPerFetch"/>, all of <paramref name="Partition"/>.</param>
 public sealed record FetchBlobsRequest(DataNodeId Requester, PartitionId Partition, IReadOnlyList<BlobId> Ids);
 
 /// <summary>
-/// The first of the blobs asked for, in order, as many as fit into <see cref="PeerLimits.MaxFetchBytes"/>, at least
-/// one; the rest is asked for again. Owns their memory. Not thread safe.
+/// The first requested blobs, in order: as many as fit into <see cref="PeerLimits.MaxFetchBytes"/>, and at least one.
+/// The caller requests the rest again. Owns their memory. Not thread safe.
 /// </summary>
-/// <param name="error">Of the whole request; then there are no blobs.</param>
+/// <param name="error">An error of the whole request, in which case there are no blobs.</param>
 public sealed class FetchBlobsResponse(PeerError error, IReadOnlyList<FetchedBlob> blobs, IDisposable? owner)
     : IDisposable
 {
@@ -26,11 +26,9 @@ public sealed class FetchBlobsResponse(PeerError error, IReadOnlyList<FetchedBlo
     }
 }
 
-/// <summary>
-/// One blob as a replica has it, with its content verified by whoever hands it on and by whoever receives it.
-/// </summary>
+/// <summary>One blob as a replica stores it. Both sender and receiver verify its content.</summary>
 /// <param name="Error">None, or why there is no content: NotFound, Deleted, Expired, Corrupt.</param>
-/// <param name="Properties">With the blob's present expiry. Null when there is no content.</param>
+/// <param name="Properties">Includes the current expiry. Null when there is no content.</param>
 public readonly record struct FetchedBlob(
     BlobId Id,
     PeerError Error,

@@ -4,10 +4,10 @@ namespace Ambry.Protocol;
 
 /// <summary>
 /// How far a replica has pulled from a peer: everything up to an LSN of one incarnation of the peer's store. LSNs
-/// survive compaction, so a token stays good as long as the store itself. Immutable; layout: docs/formats.md, "Find
+/// survive compaction, so a token stays valid as long as the store itself. Immutable; layout: docs/formats.md, "Find
 /// token".
 /// </summary>
-/// <param name="Incarnation">Of the peer's store; another one means that the store was replaced.</param>
+/// <param name="Incarnation">The incarnation of the peer's store, which changes when the store is replaced.</param>
 /// <param name="Lsn">The last record that was pulled; 0 for none.</param>
 public readonly record struct FindToken(Guid Incarnation, long Lsn)
 {
@@ -15,7 +15,7 @@ public readonly record struct FindToken(Guid Incarnation, long Lsn)
 
     private const byte Version = 1;
 
-    /// <summary>A token about a peer of which nothing is known yet.</summary>
+    /// <summary>The token for a peer from which nothing was pulled yet.</summary>
     public static FindToken Start => default;
 
     /// <summary>Reads a token from the first <see cref="EncodedLength"/> bytes; false when they are not one.</summary>
@@ -50,9 +50,9 @@ public readonly record struct FindToken(Guid Incarnation, long Lsn)
     }
 
     /// <summary>
-    /// Where to go on in the peer's store as it is now. A replaced store is read from its start; a store that lost its
-    /// unsynced end, so that the token lies beyond it, from the end it has: its LSNs go on from there with other
-    /// records.
+    /// The position at which to resume in the peer's current store. A replaced store is read from its start. If the
+    /// store lost its unsynced tail and the token lies beyond its end, reading resumes at that end, because new records
+    /// reuse the lost LSNs.
     /// </summary>
     public FindToken ResumeAt(Guid incarnation, long lastLsn) =>
         Incarnation != incarnation ? new FindToken(incarnation, 0) : this with { Lsn = Math.Min(Lsn, lastLsn) };

@@ -1,9 +1,9 @@
 namespace Ambry.Protocol;
 
-/// <summary>Where unique ids come from: random in production, seeded under simulation. Thread safe.</summary>
+/// <summary>The source of unique ids: random in production, seeded under simulation. Thread safe.</summary>
 public interface IIdSource
 {
-    /// <summary>128 random bits that nothing else was given.</summary>
+    /// <summary>Returns a unique id of 128 random bits.</summary>
     Guid NextId();
 
     /// <summary>A number in [0, <paramref name="exclusiveMax"/>), for choices and jitter.</summary>

@@ -1,9 +1,8 @@
 namespace Ambry.Protocol;
 
 /// <summary>
-/// The seam between those who want blobs (Router, Replication) and the nodes that hold them. Real over TCP, direct in
-/// one process, simulated in tests. Thread safe. Expected outcomes are values; an exception is a defect or
-/// cancellation.
+/// The transport from the Router and Replication to data nodes. TCP in production, direct in one process, simulated in
+/// tests. Thread safe. Expected outcomes are values; an exception is a defect or cancellation.
 /// </summary>
 public interface IPeerClient
 {
@@ -16,16 +15,14 @@ public interface IPeerClient
     /// <summary>Reads properties, user metadata and a range of content. The caller disposes the response.</summary>
     ValueTask<GetBlobResponse> GetAsync(DataNodeId node, GetBlobRequest request, CancellationToken token);
 
-    /// <summary>Deletes a blob. Deleting a deleted blob answers <see cref="PeerError.Deleted"/>.</summary>
+    /// <summary>Deletes a blob. Deleting a deleted blob returns <see cref="PeerError.Deleted"/>.</summary>
     ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token);
 
     /// <summary>
-    /// Lets a blob live longer. When it lives as long already it answers <see cref="PeerError.AlreadyUpdated"/>.
+    /// Extends a blob's TTL. Returns <see cref="PeerError.AlreadyUpdated"/> if it is already that long.
     /// </summary>
     ValueTask<PeerError> UpdateTtlAsync(DataNodeId node, UpdateTtlRequest request, CancellationToken token);
 
-    /// <summary>
-    /// Takes the deletion of a blob back. A blob that is not deleted answers <see cref="PeerError.NotDeleted"/>.
-    /// </summary>
+    /// <summary>Undeletes a blob. Returns <see cref="PeerError.NotDeleted"/> if it is not deleted.</summary>
     ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token);
 }

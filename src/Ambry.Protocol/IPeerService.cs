@@ -1,8 +1,8 @@
 namespace Ambry.Protocol;
 
 /// <summary>
-/// What one node answers: the other side of <see cref="IPeerClient"/> and <see cref="IReplicationClient"/>. A transport
-/// hands it requests it has checked for form and limits. Thread safe.
+/// A node's server side of <see cref="IPeerClient"/> and <see cref="IReplicationClient"/>. A transport hands it
+/// requests it has checked for form and limits. Thread safe.
 /// </summary>
 public interface IPeerService
 {
@@ -12,8 +12,8 @@ public interface IPeerService
     ValueTask<GetBlobResponse> GetAsync(GetBlobRequest request, CancellationToken token);
 
     /// <summary>
-    /// The same blob as a piece of a file, for a transport that can send it without reading it. The caller disposes the
-    /// content; null when this node or this blob has no such piece: then ask <see cref="GetAsync"/>.
+    /// Opens a blob as a file region, for zero-copy sending. The caller disposes the content. Returns null if the node
+    /// or blob does not support that; use <see cref="GetAsync"/> then.
     /// </summary>
     ValueTask<PeerContent?> TryOpenContentAsync(GetBlobRequest request, CancellationToken token);
 

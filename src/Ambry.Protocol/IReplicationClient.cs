@@ -1,12 +1,12 @@
 namespace Ambry.Protocol;
 
 /// <summary>
-/// What nodes ask each other for beside blobs. Real over TCP, direct in one process, simulated in tests. Thread safe.
-/// Expected outcomes are values; an exception is a defect or cancellation.
+/// The transport for replication and cluster map requests. TCP in production, direct in one process, simulated in
+/// tests. Thread safe. Expected outcomes are values; an exception is a defect or cancellation.
 /// </summary>
 public interface IReplicationClient
 {
-    /// <summary>What a peer has after the given positions.</summary>
+    /// <summary>Returns a peer's records after the given positions.</summary>
     ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         DataNodeId node, ReplicaMetadataRequest request, CancellationToken token);
 
@@ -18,6 +18,6 @@ public interface IReplicationClient
     ValueTask<ClusterMapResponse> GetClusterMapAsync(DataNodeId node, long knownVersion, CancellationToken token);
 }
 
-/// <param name="Version">Of the answering node's map.</param>
-/// <param name="Json">The map in its JSON form; empty when it is not newer than what was known.</param>
+/// <param name="Version">The version of the responding node's map.</param>
+/// <param name="Json">The map in its JSON form; empty when it is not newer than the known version.</param>
 public sealed record ClusterMapResponse(PeerError Error, long Version, ReadOnlyMemory<byte> Json);

@@ -1,8 +1,8 @@
 namespace Ambry.Protocol;
 
 /// <summary>
-/// The program's own logic is wrong. It takes the replica or node that met it out of service; nobody catches it to
-/// carry on.
+/// A bug in the program's logic. It takes the affected replica or node out of service; no code may catch it and
+/// continue.
 /// </summary>
 public sealed class InvariantViolationException(string expression)
     : Exception($"An invariant does not hold: {expression}.");

@@ -3,10 +3,9 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Protocol;
 
 /// <summary>
-/// A blob whose content lies in a file and stays there until this is disposed. Properties, user metadata and checksums
-/// were verified; the content was not: whoever receives it compares it with <see cref="BlockChecksums"/> before it
-/// counts. What is leased is whole blocks around the requested range, because that is what checksums cover. Not thread
-/// safe.
+/// A lease on a blob's content in a file, valid until disposed. Properties, user metadata and checksums are verified,
+/// but the content is not: the receiver must check it against <see cref="BlockChecksums"/> before use. The lease covers
+/// the whole blocks around the requested range, because checksums are per block. Not thread safe.
 /// </summary>
 /// <param name="lease">Disposed with this.</param>
 public sealed class PeerContent(IDisposable lease) : IDisposable
@@ -18,7 +17,7 @@ public sealed class PeerContent(IDisposable lease) : IDisposable
 
     public required ReadOnlyMemory<byte> UserMetadata { get; init; }
 
-    /// <summary>To be used only at given offsets, and not the caller's to close.</summary>
+    /// <summary>Use only with explicit offsets. The caller must not close it.</summary>
     public required SafeFileHandle File { get; init; }
 
     /// <summary>Where in the file the leased bytes start.</summary>
@@ -36,6 +35,6 @@ public sealed class PeerContent(IDisposable lease) : IDisposable
     /// <summary>CRC-32C of each leased block, the last one possibly short, 4 bytes each, little-endian.</summary>
     public required ReadOnlyMemory<byte> BlockChecksums { get; init; }
 
-    /// <summary>Lets the file go.</summary>
+    /// <summary>Releases the lease on the file.</summary>
     public void Dispose() => lease.Dispose();
 }

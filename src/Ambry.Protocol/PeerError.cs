@@ -1,6 +1,6 @@
 namespace Ambry.Protocol;
 
-/// <summary>What one replica answers; the values travel on the wire and never change.</summary>
+/// <summary>A replica's result code; the values travel on the wire and never change.</summary>
 public enum PeerError : byte
 {
     None = 0,
@@ -26,7 +26,7 @@ public enum PeerError : byte
     /// <summary>The disk failed or is full.</summary>
     DiskUnavailable = 9,
 
-    /// <summary>The peer has more work than it admits; try another, or later.</summary>
+    /// <summary>The peer is overloaded; try another, or retry later.</summary>
     Busy = 10,
 
     /// <summary>The peer did not answer in time, or the connection broke. The outcome is unknown.</summary>
@@ -38,29 +38,27 @@ public enum PeerError : byte
     /// <summary>A defect: the cause is in the peer's log.</summary>
     Internal = 13,
 
-    /// <summary>The blob lives as long as asked for already, or longer.</summary>
+    /// <summary>The blob's TTL is already at least as long as requested.</summary>
     AlreadyUpdated = 14,
 
-    /// <summary>The blob expires too soon to be kept, or would expire sooner than it does.</summary>
+    /// <summary>The blob is too close to expiry, or the update would shorten its TTL.</summary>
     TtlUpdateRefused = 15,
 
     /// <summary>Only a deleted blob can be undeleted.</summary>
     NotDeleted = 16,
 
-    /// <summary>The blob was deleted longer ago than deleted blobs are kept.</summary>
+    /// <summary>The deleted blob is past its retention period.</summary>
     UndeleteRefused = 17,
 
-    /// <summary>A replicated change belongs to an earlier life of the blob than the one it has here.</summary>
+    /// <summary>A replicated change has an older life version than the local blob.</summary>
     LifeVersionConflict = 18,
 
-    /// <summary>
-    /// This replica has no live blob, but is not level with its peers yet: that says nothing about the blob.
-    /// </summary>
+    /// <summary>This replica has no live blob, but is not in sync yet and cannot vote "not found".</summary>
     NotLevel = 19,
 
     /// <summary>
-    /// Not now: the operator forbade this kind of request for the partition, the replica is leaving, or the device did
-    /// not read the blob.
+    /// The operator disabled this kind of request for the partition, the replica is leaving, or the device did not read
+    /// the blob.
     /// </summary>
     TemporarilyDisabled = 20,
 }

@@ -1,7 +1,7 @@
 namespace Ambry.Protocol;
 
 /// <summary>
-/// How a certificate says roles: each is a URI among its alternative names, beside the hosts. Stateless.
+/// Encodes roles in a certificate: each is a URI among the subject alternative names, beside the hosts. Stateless.
 /// </summary>
 public static class PeerRoleNames
 {
@@ -9,16 +9,16 @@ public static class PeerRoleNames
 
     private static readonly PeerRoles[] Single = [PeerRoles.Gateway, PeerRoles.Data, PeerRoles.Metadata];
 
-    /// <summary>The words that roles are given by.</summary>
+    /// <summary>The role names.</summary>
     public static IReadOnlyList<string> Words { get; } = [.. Single.Select(WordOf)];
 
-    /// <summary>None for a word that is no role.</summary>
+    /// <summary>Returns None for an unknown role name.</summary>
     public static PeerRoles Parse(string word) => Single.FirstOrDefault(role => WordOf(role) == word);
 
     public static IEnumerable<string> ToUris(PeerRoles roles) =>
         Single.Where(role => roles.HasFlag(role)).Select(role => Prefix + WordOf(role));
 
-    /// <summary>Null when no URI speaks of roles. One that is not known here permits nothing.</summary>
+    /// <summary>Returns null if there is no role URI. An unknown role permits nothing.</summary>
     public static PeerRoles? FromUris(IEnumerable<string> uris)
     {
         string[] said = [.. uris.Where(uri => uri.StartsWith(Prefix, StringComparison.Ordinal))];

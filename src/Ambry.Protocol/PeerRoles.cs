@@ -1,16 +1,16 @@
 namespace Ambry.Protocol;
 
-/// <summary>What a process of a cluster is to the others: it decides what it may ask them for.</summary>
+/// <summary>The roles of a cluster process, which determine the requests it may send.</summary>
 [Flags]
 public enum PeerRoles
 {
-    /// <summary>Nothing may be asked for.</summary>
+    /// <summary>No request is permitted.</summary>
     None = 0,
 
     Gateway = 1,
     Data = 2,
     Metadata = 4,
 
-    /// <summary>Also of those that prove that they belong, and not what they are.</summary>
+    /// <summary>Also given to peers that prove cluster membership but no specific role.</summary>
     All = Gateway | Data | Metadata,
 }

@@ -4,17 +4,16 @@ using System.Text;
 namespace Ambry.Protocol;
 
 /// <summary>
-/// Text that somebody else chose, such as a key or a user's name, as it may stand in a line of a terminal, a log or a
-/// report: what would end the line, steer the terminal or turn the direction of reading shows as \uXXXX. Immutable.
+/// Untrusted text, such as a key or user name, made safe for a line of a terminal, log or report. Line breaks, terminal
+/// controls and bidirectional marks appear as \uXXXX. Immutable.
 /// </summary>
 /// <remarks>
-/// Whatever takes a line from anywhere takes this type. Any string becomes one by itself, so that nobody has to
-/// remember to. What was made plain once stays as it is. The escapes are JSON's: a JSON document means the same
-/// afterwards.
+/// Every method that accepts an arbitrary line takes this type. Strings convert implicitly, so callers cannot forget to
+/// escape. Escaping is idempotent and uses JSON's syntax, so a JSON document keeps its meaning.
 /// </remarks>
 public readonly record struct PlainText
 {
-    // Control characters (C0, DEL, C1), Unicode's ends of lines and paragraphs, and its marks of direction.
+    // Control characters (C0, DEL, C1), Unicode line and paragraph separators, and bidirectional marks.
     private static readonly char[] Marks =
     [
         .. Range('\u0000', '\u001f'), .. Range('\u007f', '\u009f'), '\u061c', '\u200e', '\u200f',
@@ -30,13 +29,13 @@ public readonly record struct PlainText
 
     public static implicit operator PlainText(string? text) => new(text);
 
-    /// <summary>Bytes that are UTF-8 as a rule, such as a key of an object.</summary>
+    /// <summary>Converts bytes that are usually UTF-8, such as an object key.</summary>
     public static PlainText Of(ReadOnlySpan<byte> utf8) => new(Encoding.UTF8.GetString(utf8));
 
-    /// <summary>A text of several lines that were put together here: its line feeds stay.</summary>
+    /// <summary>Escapes multi-line text that this program assembled, keeping its line feeds.</summary>
     public static string OfLines(string text) => Escape(text, SpecialInLines);
 
-    /// <summary>The text, safe.</summary>
+    /// <summary>Returns the escaped text.</summary>
     public override string ToString() => Escape(_original ?? "", Special);
 
     private static string Escape(string text, SearchValues<char> special)

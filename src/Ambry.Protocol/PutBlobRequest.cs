@@ -1,6 +1,6 @@
 namespace Ambry.Protocol;
 
-/// <summary>One blob on its way to one replica.</summary>
+/// <summary>Asks one replica to store a blob.</summary>
 /// <param name="UserMetadata">Opaque to the core; at most <see cref="BlobLimits.MaxUserMetadataBytes"/>.</param>
 /// <param name="Content">At most <see cref="BlobLimits.MaxContentBytes"/>.</param>
 public sealed record PutBlobRequest(

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Ambry.Protocol;
 
 /// <summary>
-/// Ids from the operating system's random generator, which is asked for the bytes of several at once: each call costs
-/// a lock and a system call, and every request takes an id or two. Thread safe: a thread has its own supply.
+/// Ids from the operating system's random generator, fetched in batches: each call costs a lock and a system call, and
+/// every request takes an id or two. Thread safe: each thread has its own buffer.
 /// </summary>
 public sealed class RandomIdSource : IIdSource
 {
@@ -31,7 +31,7 @@ public sealed class RandomIdSource : IIdSource
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];
         Take(bytes);
 
-        // The high half of a product is even to one in four thousand million.
+        // The high half of the product is uniform to within one part in four billion.
         return (int)Math.BigMul(BinaryPrimitives.ReadUInt64LittleEndian(bytes), (ulong)exclusiveMax, out _);
     }
 
@@ -48,7 +48,7 @@ public sealed class RandomIdSource : IIdSource
         Span<byte> taken = supply.AsSpan(_left, bytes.Length);
         taken.CopyTo(bytes);
 
-        // Nobody finds in memory what was given out: some ids are hard to guess on purpose.
+        // Erase the used bytes, because some ids must be unguessable.
         taken.Clear();
     }
 }

@@ -1,8 +1,8 @@
 namespace Ambry.Protocol;
 
 /// <summary>
-/// The caller cancelled a request to a peer that was still waiting for its turn, or whose bytes were on their way: no
-/// fault of the peer, which must not count against it.
+/// The caller cancelled a request that was waiting for a permit or whose bytes were in flight. This must not count as a
+/// failure of the peer.
 /// </summary>
 public sealed class RequestWithdrawnException(CancellationToken token)
     : OperationCanceledException("The request was withdrawn before the peer had it.", token);

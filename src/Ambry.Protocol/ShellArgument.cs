@@ -4,7 +4,7 @@ using System.Text;
 namespace Ambry.Protocol;
 
 /// <summary>
-/// A value as one word of a line that is printed to be pasted into a shell, whatever is in it. Immutable.
+/// Quotes any value as one argument of a command line that is printed for pasting into a shell. Immutable.
 /// </summary>
 public readonly record struct ShellArgument
 {
@@ -18,8 +18,8 @@ public readonly record struct ShellArgument
     public static implicit operator ShellArgument(string? value) => new(value);
 
     /// <summary>
-    /// As it is where that is safe, else in quotes; with characters that a terminal would obey in bash's $'…', which
-    /// ksh, zsh and POSIX.1-2024 have too.
+    /// Returns the value verbatim if that is safe, else quoted. Terminal control characters use bash's $'…', which ksh,
+    /// zsh and POSIX.1-2024 also support.
     /// </summary>
     public override string ToString()
     {

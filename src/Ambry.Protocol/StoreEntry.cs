@@ -1,6 +1,6 @@
 namespace Ambry.Protocol;
 
-/// <summary>What a record of the store does; the values are stored and never change.</summary>
+/// <summary>The operation of a store record; the values are stored and never change.</summary>
 public enum StoreRecordKind : byte
 {
     Put = 1,
@@ -9,13 +9,11 @@ public enum StoreRecordKind : byte
     Undelete = 4,
 }
 
-/// <summary>
-/// One record as replication sees it: what happened to which blob, and at which place in the store's order.
-/// </summary>
-/// <param name="Lsn">Place in this replica's order; the replication token of everything up to here.</param>
+/// <summary>A record as replication sees it: the operation, the blob and the position in the store's order.</summary>
+/// <param name="Lsn">The position in this replica's order; the replication token of everything up to here.</param>
 /// <param name="OperationTime">When the blob was created, changed or deleted.</param>
-/// <param name="ExpiresAt">When the blob expires from this record on; null for never. A delete says nothing of that
-/// (null), or the expiry that an undelete gives back: then the last moment there is stands for never.</param>
+/// <param name="ExpiresAt">The blob's expiry as of this record; null for never. A delete has either null (unspecified)
+/// or the expiry that an undelete restores, where the maximum time means never.</param>
 /// <param name="SizeBytes">Bytes of content of a put; 0 for others.</param>
 /// <param name="ContentCrc">CRC-32C of the content of a put; 0 for others.</param>
 public readonly record struct StoreEntry(

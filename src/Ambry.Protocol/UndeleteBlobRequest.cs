@@ -1,5 +1,5 @@
 namespace Ambry.Protocol;
 
-/// <summary>Asks one replica to take back the deletion of a blob.</summary>
-/// <param name="UndeletedAt">When the router decided; the same on every replica.</param>
+/// <summary>Asks one replica to undelete a blob.</summary>
+/// <param name="UndeletedAt">The router's timestamp; the same on every replica.</param>
 public sealed record UndeleteBlobRequest(BlobId Id, DateTimeOffset UndeletedAt);
