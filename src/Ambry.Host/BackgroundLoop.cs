@@ -3,13 +3,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host;
 
 /// <summary>
-/// Drives one worker's RunOnce over and over, at the <see cref="LoopInterval"/> it was given, and after a growing pause
-/// when it fails. A worker's failure is logged and never ends the loop. Dispose, or the token of its owner, stops it;
-/// Dispose waits for the present run.
+/// Calls a worker's RunOnce repeatedly at the given <see cref="LoopInterval"/>, with backoff after failures. A failure
+/// is logged and never ends the loop. Dispose or the owner's token stops it; Dispose waits for the current run.
 /// </summary>
 internal sealed class BackgroundLoop : IAsyncDisposable
 {
-    /// <summary>Long enough not to fill the log, short enough that a healed disk is noticed.</summary>
+    /// <summary>Long enough not to flood the log, short enough to notice a recovered disk.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource _stop;
@@ -20,10 +19,9 @@ internal sealed class BackgroundLoop : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Task _loop;
 
-    /// <param name="runOnce">Answers how much it did; 0 means that there was nothing to do.</param>
-    /// <param name="stopping">
-    /// Stops loops together: one may wait for what another one is doing, so they cannot be stopped one after the other.
-    /// </param>
+    /// <param name="runOnce">Returns the amount of work done; 0 when idle.</param>
+    /// <param name="stopping">Stops all loops together. One loop may wait on another, so they cannot be stopped
+    /// sequentially.</param>
     public BackgroundLoop(
         string name,
         Func<CancellationToken, ValueTask<int>> runOnce,

@@ -7,7 +7,7 @@ namespace Ambry.Host;
 /// <summary>The verbs of the `ambry` executable. Without a verb it is `ambry dev`.</summary>
 internal static class CommandLine
 {
-    /// <summary>Exit code for words that could not be understood; 1 is for everything that went wrong later.</summary>
+    /// <summary>The exit code for usage errors; all later failures exit with 1.</summary>
     public const int UsageError = 2;
 
     private static readonly string[] RootArguments = ["dev", "server", "--help", "-h", "-?", "/?", "--version"];
@@ -20,7 +20,7 @@ internal static class CommandLine
         };
         bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));
 
-        // What begins with @ names no file with more arguments: it is what it is, such as a path.
+        // Disable response files: an argument that begins with @, such as a path, is literal.
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
         var parsed = root.Parse(implied ? ["dev", .. args] : args, configuration);
         if (UsageErrors.Find(parsed) is { } error)
@@ -31,7 +31,7 @@ internal static class CommandLine
 
         return await parsed.InvokeAsync(new InvocationConfiguration
         {
-            // Signals are the drain's business, see DevServer.
+            // The drain logic handles signals, see DevServer.
             ProcessTerminationTimeout = null,
         });
     }

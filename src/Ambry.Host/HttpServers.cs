@@ -59,14 +59,13 @@ internal static class HttpServers
         builder.Logging.SetMinimumLevel(level);
         builder.Logging.AddFilter(AuditLog.Category, AuditLog.Level);
 
-        // The framework reports a bad request of a client as it sees fit; ours is the Gateway's to report.
+        // The Gateway logs bad requests itself, so suppress the framework's messages.
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 
-        // Else it makes a scope and an activity for every request, which nobody reads: requests are the Gateway's to
-        // report.
+        // Otherwise the framework creates an unused scope and activity per request. The Gateway logs requests.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
 
-        // A start that fails is told in one line by StartAsync's caller.
+        // StartAsync's caller reports a failed start in one line.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>();
 
@@ -96,8 +95,8 @@ internal static class HttpServers
     }
 
     /// <summary>
-    /// Takes no new connections and lets requests under way finish. False when the limit passed before: then their
-    /// connections were cut.
+    /// Stops accepting connections and lets in-flight requests finish. Returns false if the limit passed first and
+    /// their connections were aborted.
     /// </summary>
     public static async Task<bool> DrainAsync(WebApplication app, TimeSpan limit)
     {

@@ -8,7 +8,7 @@ namespace Ambry.Host;
 /// </summary>
 internal sealed record ListenAddress(string Host, int Port)
 {
-    /// <summary>Whether TLS is spoken there.</summary>
+    /// <summary>Whether the listener uses TLS.</summary>
     public bool IsSecure { get; init; }
 
     /// <summary>The address as a URL prefix.</summary>
@@ -23,7 +23,7 @@ internal sealed record ListenAddress(string Host, int Port)
     public bool IsLoopback =>
         Host == "localhost" || (IPAddress.TryParse(Host.Trim('[', ']'), out IPAddress? ip) && IPAddress.IsLoopback(ip));
 
-    /// <summary>The address as sockets want it.</summary>
+    /// <summary>The address as a socket endpoint.</summary>
     public IPEndPoint ToEndPoint() => new(
         Host switch
         {

@@ -12,15 +12,15 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host;
 
 /// <summary>
-/// What a listener proves itself with, read from PEM files. They may be replaced while the process runs: who connects
-/// later gets the new certificate, and files that do not fit each other leave the old one in place. Thread safe.
+/// A listener's certificate, read from PEM files that may be replaced at run time. New connections get the new
+/// certificate; mismatched files leave the old one active. Thread safe.
 /// </summary>
 internal sealed class ListenerCertificate
 {
-    /// <summary>More than any chain has.</summary>
+    /// <summary>Larger than any certificate chain.</summary>
     private const long FileBytesMax = 1024 * 1024;
 
-    /// <summary>Certificates are renewed weeks before their end: one that is so near it was forgotten.</summary>
+    /// <summary>Certificates are renewed weeks before they expire, so one this close to expiry was forgotten.</summary>
     private static readonly TimeSpan LifeMin = TimeSpan.FromDays(7);
 
     private readonly TlsFiles _files;
@@ -34,21 +34,21 @@ internal sealed class ListenerCertificate
         _loaded = loaded;
     }
 
-    /// <summary>When the present one is good no longer; UTC.</summary>
+    /// <summary>When the current certificate expires, in UTC.</summary>
     public DateTime End => EndOf(_loaded.Current);
 
-    /// <exception cref="StartupException">The files cannot be read, or are not what they should be.</exception>
+    /// <exception cref="StartupException">The files are unreadable or invalid.</exception>
     public static async Task<ListenerCertificate> LoadAsync(
         TlsFiles files, TimeProvider time, CancellationToken token) =>
         new(files, time, await RenewedFiles<Loaded>.LoadAsync(
             (known, stop) => ReadAsync(files, known, stop), time, token));
 
-    /// <summary>Null without files: the listener speaks no TLS.</summary>
-    /// <exception cref="StartupException">The files cannot be read, or are not what they should be.</exception>
+    /// <summary>Null without files: the listener does not use TLS.</summary>
+    /// <exception cref="StartupException">The files are unreadable or invalid.</exception>
     public static async Task<ListenerCertificate?> TryLoadAsync(TlsFiles? files, CancellationToken token) =>
         files is null ? null : await LoadAsync(files, TimeProvider.System, token);
 
-    /// <summary>Makes a listener speak TLS, and in it HTTP/2 with whom wants it.</summary>
+    /// <summary>Enables TLS on a listener, with HTTP/2 for clients that negotiate it.</summary>
     public void Secure(ListenOptions listen)
     {
         var logger = listen.ApplicationServices.GetRequiredService<ILoggerFactory>().CreateLogger("Ambry.Host.Tls");
@@ -79,7 +79,7 @@ internal sealed class ListenerCertificate
 
     private static DateTime EndOf(Loaded loaded) => loaded.Context.TargetCertificate.NotAfter.ToUniversalTime();
 
-    /// <summary>The known one when the files are still the same.</summary>
+    /// <summary>Returns the known certificate when the files are unchanged.</summary>
     private static async Task<Loaded> ReadAsync(TlsFiles files, Loaded? known, CancellationToken token)
     {
         byte[] certificate = await ConfigurationFile.ReadAsync(files.Certificate, FileBytesMax, token);
@@ -88,7 +88,7 @@ internal sealed class ListenerCertificate
         return known?.Digest == digest ? known : new Loaded(digest, Parse(files, certificate, key));
     }
 
-    /// <summary>The first certificate is the listener's own; those that follow lead to its authority.</summary>
+    /// <summary>The first certificate is the listener's own; the rest form the chain to its authority.</summary>
     private static SslStreamCertificateContext Parse(TlsFiles files, byte[] certificate, byte[] key)
     {
         try
@@ -107,10 +107,10 @@ internal sealed class ListenerCertificate
         }
     }
 
-    /// <summary>A replaced one is left to the collector: handshakes may still be using it.</summary>
-    /// <param name="Digest">Of both files.</param>
+    /// <summary>A replaced instance is left to the garbage collector: handshakes may still be using it.</summary>
+    /// <param name="Digest">The digest of both files.</param>
     private sealed record Loaded(string Digest, SslStreamCertificateContext Context);
 }
 
-/// <summary>PEM files of a listener: its certificate, with the chain to its authority behind it, and its key.</summary>
+/// <summary>PEM files of a listener: its certificate followed by the chain, and its key.</summary>
 internal sealed record TlsFiles(string Certificate, string Key);

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host;
 
-/// <content>Messages about who may ask, ids 8600 to 8699.</content>
+/// <content>Access control messages, ids 8600 to 8699.</content>
 internal static partial class Log
 {
-    /// <summary>What an operator changed, or read that holds secrets; in a category of its own.</summary>
+    /// <summary>The audit line for an operator's change or read of secrets, in its own category.</summary>
     /// <param name="who">The name of the token.</param>
     /// <param name="request">Method and target.</param>
-    /// <param name="what">More than the target says, or nothing.</param>
+    /// <param name="what">Optional extra detail.</param>
     [LoggerMessage(8600, LogLevel.Information, "{Who} at {Address}: {Request} answered {Status}{What}")]
     public static partial void OperatorActed(
         ILogger logger, string who, string address, string request, int status, string what);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host;
 
-/// <summary>About how nodes prove themselves to each other; event ids 8060 to 8079.</summary>
+/// <summary>Peer authentication messages; event ids 8060 to 8079.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

@@ -13,9 +13,9 @@ internal readonly record struct LoopInterval
 
     public bool PausesAfterWork { get; }
 
-    /// <summary>Goes on at once while there is work: for queues, which a run makes shorter.</summary>
+    /// <summary>Continues immediately while there is work. For queues, which each run shortens.</summary>
     public static LoopInterval WhenIdle(TimeSpan pause) => new(pause, pausesAfterWork: false);
 
-    /// <summary>Pauses whatever was done: for periodic work, which traffic makes anew while it runs.</summary>
+    /// <summary>Pauses after every run. For periodic work that traffic keeps generating.</summary>
     public static LoopInterval AfterEveryRun(TimeSpan pause) => new(pause, pausesAfterWork: true);
 }

@@ -5,14 +5,14 @@ using Microsoft.Extensions.Logging.Console;
 namespace Ambry.Host;
 
 /// <summary>
-/// The console's logs, with every entry one line of plain text, whoever wrote it and whatever a client put into it.
+/// Console logging that makes every entry one line of plain text, regardless of its source and any client input in it.
 /// Thread safe.
 /// </summary>
 internal sealed class PlainLoggers(ConsoleLoggerProvider console) : ILoggerProvider
 {
     public ILogger CreateLogger(string categoryName) => new PlainLogger(console.CreateLogger(categoryName));
 
-    /// <summary>The console is its maker's to close.</summary>
+    /// <summary>The console provider's creator disposes it.</summary>
     public void Dispose()
     {
     }

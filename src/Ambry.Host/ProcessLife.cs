@@ -4,18 +4,18 @@ using Ambry.Protocol;
 namespace Ambry.Host;
 
 /// <summary>
-/// How a process of `ambry` lives and ends: SIGTERM or SIGINT drains and ends with 0; whatever goes wrong ends as one
-/// line on stderr and 1. The details are in the log of a run that says them.
+/// The lifecycle of an `ambry` process. SIGTERM or SIGINT drains it and exits with 0. Any failure prints one line on
+/// stderr and exits with 1; a verbose run logs the details.
 /// </summary>
 internal static class ProcessLife
 {
     private const int Failed = 1;
 
-    /// <summary>Serves until a signal comes.</summary>
-    /// <param name="serve">False when the drain had to cut requests off.</param>
+    /// <summary>Serves until a signal arrives.</summary>
+    /// <param name="serve">Returns false when the drain had to abort requests.</param>
     /// <param name="seeWhere">How to get the details of a failure, as a sentence.</param>
-    /// <param name="isSecondTermPatient">Whether a second SIGTERM waits for the drain as the first one does: service
-    /// managers repeat theirs. A second SIGINT comes from a person, and ends the process at once.</param>
+    /// <param name="isSecondTermPatient">Whether a second SIGTERM also waits for the drain; service managers repeat the
+    /// signal. A second SIGINT comes from a person and ends the process immediately.</param>
     public static async Task<int> RunAsync(
         Func<CancellationToken, Task<bool>> serve,
         TimeSpan drainLimit,
@@ -46,7 +46,7 @@ internal static class ProcessLife
         }
         catch (Exception fault)
         {
-            // The process ends with it: there is nobody above who could say it better.
+            // This is the top-level handler: report the failure and exit.
             await SayAsync($"{fault.GetType().Name}: {fault.Message} {seeWhere}");
         }
 
@@ -66,7 +66,7 @@ internal static class ProcessLife
         return Console.Error.WriteLineAsync($"ambry: {plain}");
     }
 
-    /// <summary>The first signal drains; one that is not patient falls through and ends the process.</summary>
+    /// <summary>The first signal starts the drain. A repeated one ends the process unless it is set to wait.</summary>
     private static PosixSignalRegistration OnSignal(
         PosixSignal signal, CancellationTokenSource stop, bool isSecondPatient) =>
         PosixSignalRegistration.Create(signal, context =>

@@ -18,8 +18,7 @@ internal static class Quantity
         ("s", TimeSpan.FromSeconds(1)),
     ];
 
-    /// <summary>A number of bytes: digits, and a unit from K to T, which stand for powers of 1,024, as KiB
-    /// does.</summary>
+    /// <summary>Parses a size: digits and a unit from K to T, in powers of 1,024.</summary>
     public static bool TryParseBytes(string text, out long bytes)
     {
         bytes = 0;
@@ -52,7 +51,7 @@ internal static class Quantity
         return false;
     }
 
-    /// <summary>In the largest unit of which it is a whole number, so that it can be read back.</summary>
+    /// <summary>Uses the largest unit that divides the value exactly, so that the text round-trips.</summary>
     public static string Format(long bytes)
     {
         (string suffix, long factor) = Sizes.First(

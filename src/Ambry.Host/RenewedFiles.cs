@@ -1,16 +1,14 @@
 namespace Ambry.Host;
 
 /// <summary>
-/// What was read from files that may be replaced while the process runs. Whoever needs it looks at them again, ten
-/// seconds after the last look; files that cannot be used leave in place what there was. Thread safe: the current value
-/// is swapped whole, and <c>_nextLook</c> lets one caller at a time look.
+/// A value loaded from files that may be replaced at run time. An access rereads them if the last check was at least
+/// ten seconds ago; unusable files leave the old value active. Thread safe: the value is replaced atomically, and
+/// <c>_nextLook</c> lets one caller at a time check.
 /// </summary>
 internal sealed class RenewedFiles<T>
     where T : class
 {
-    /// <summary>
-    /// Secrets are renewed long before the old ones end; reading small files this often costs nothing.
-    /// </summary>
+    /// <summary>Secrets are renewed long before they expire, and reading small files this often is cheap.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(10);
 
     private readonly Func<T?, CancellationToken, Task<T>> _read;
@@ -28,18 +26,16 @@ internal sealed class RenewedFiles<T>
 
     public T Current => _current;
 
-    /// <param name="read">
-    /// Answers the known value while the files are the same, and throws <see cref="StartupException"/> when they cannot
-    /// be used.
-    /// </param>
-    /// <exception cref="StartupException">They cannot be used now.</exception>
+    /// <param name="read">Returns the known value while the files are unchanged, and throws
+    /// <see cref="StartupException"/> when they are unusable.</param>
+    /// <exception cref="StartupException">The files are unusable.</exception>
     public static async Task<RenewedFiles<T>> LoadAsync(
         Func<T?, CancellationToken, Task<T>> read, TimeProvider time, CancellationToken token) =>
         new(read, time, await read(null, token));
 
-    /// <summary>The value as the files have it now, or had it a few seconds ago.</summary>
-    /// <param name="taken">Told of a new one.</param>
-    /// <param name="kept">Told why the old one stays.</param>
+    /// <summary>Returns the files' value, which may be a few seconds stale.</summary>
+    /// <param name="taken">Called with a newly loaded value.</param>
+    /// <param name="kept">Called with the reason when a reload fails.</param>
     public async ValueTask<T> FindAsync(Action<T> taken, Action<string> kept, CancellationToken token)
     {
         long due = Interlocked.Read(ref _nextLook);
@@ -59,7 +55,7 @@ internal sealed class RenewedFiles<T>
         }
         catch (StartupException fault)
         {
-            // Perhaps one of several files is replaced and another about to be.
+            // Possibly only some of the files have been replaced so far.
             kept(fault.Message);
         }
 

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Ambry.Host;
 
 /// <summary>
-/// `ambry restore`: makes the mapping of a data folder out of a backup, while no process has that folder. The blobs in
-/// it are left as they are.
+/// `ambry restore`: restores a data folder's metadata store from a backup, while no process uses the folder. Blobs are
+/// not changed.
 /// </summary>
 internal static class RestoreCommand
 {
@@ -78,7 +78,7 @@ internal static class RestoreCommand
 
     private static async Task<string> RestoreAsync(ParseResult parsed, CancellationToken token)
     {
-        // Before anything is made: a wrong name must not leave a folder.
+        // Open the backup first: a wrong file name must not leave a new folder behind.
         using Stream source = File.OpenRead(Path.GetFullPath(parsed.GetValue(BackupFile)!));
         string data = Path.GetFullPath(parsed.GetValue(Data)!);
         string? keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null;
@@ -110,7 +110,7 @@ internal static class RestoreCommand
             + "Let no clients in before 'ambryctl mapping verify' has ended.";
     }
 
-    /// <summary>An access key that does not open would be refused, and nobody would know why.</summary>
+    /// <summary>An access key that cannot be unsealed would later be rejected with no visible cause.</summary>
     private static void RequireKey(Setting setting, KeyRing? ring)
     {
         if (setting.Name.StartsWith(CredentialRecord.Prefix, StringComparison.Ordinal)

@@ -7,9 +7,9 @@ using Ambry.Disks;
 namespace Ambry.Host;
 
 /// <summary>
-/// The root account's key pair: from the environment, else from the data folder, else made anew and kept there,
-/// readable by the owner alone. Pairs that it replaces may be given with it and are taken too, so that clients can go
-/// over one after the other.
+/// The root account's key pair: from the environment, else from the data folder, else generated and stored there,
+/// readable only by the owner. Former pairs may be listed too and stay valid, so that clients can migrate one at a
+/// time.
 /// </summary>
 internal sealed record RootCredentials(string AccessKey, string SecretKey, bool FromEnvironment)
 {
@@ -21,17 +21,17 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
 
     public const int AccessKeyLengthMin = 3;
 
-    /// <summary>What earlier versions took; <see cref="Credentials.NewCredential"/> asks for more.</summary>
+    /// <summary>The minimum of earlier versions; <see cref="Credentials.NewCredential"/> requires more.</summary>
     public const int SecretKeyLengthMin = 8;
 
     private const int MaxFileBytes = 64 * 1024;
     private const string AccessAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private const string SecretAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-    /// <summary>Secrets that are taken too, by access key.</summary>
+    /// <summary>Former secrets that are still accepted, by access key.</summary>
     public IReadOnlyDictionary<string, string> Former { get; init; } = FrozenDictionary<string, string>.Empty;
 
-    /// <summary>Whether this start made them: nobody has seen them yet.</summary>
+    /// <summary>Whether this start generated the pair, so that it has not been shown yet.</summary>
     public bool IsNew { get; init; }
 
     /// <summary>Whether a text search would miss the secret in the file: UTF-16, escapes, a second match.</summary>
@@ -86,7 +86,7 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
         }
     }
 
-    /// <exception cref="StartupException">They are no key pairs.</exception>
+    /// <exception cref="StartupException">The bytes do not hold valid key pairs.</exception>
     public static RootCredentials Parse(string folder, byte[] bytes)
     {
         try

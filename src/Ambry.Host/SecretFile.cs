@@ -6,12 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host;
 
 /// <summary>
-/// Secrets of an operator's file, one a line. All lines count, so that a new secret can stand beside the old one until
-/// everybody has it. The file may be replaced while the process runs. Thread safe.
+/// A file with one secret per line, which may be replaced at run time. All lines are accepted, so that old and new
+/// secrets can overlap during a rotation. Thread safe.
 /// </summary>
 internal sealed class SecretFile : ISecretSource
 {
-    /// <summary>Several of the longest secrets that there are.</summary>
+    /// <summary>Fits several secrets of maximum length.</summary>
     private const long FileBytesMax = 64 * 1024;
 
     private readonly string _path;
@@ -23,17 +23,17 @@ internal sealed class SecretFile : ISecretSource
         _lines = lines;
     }
 
-    /// <summary>At least one. Another list when they changed.</summary>
+    /// <summary>Never empty. A change produces a new list instance.</summary>
     public IReadOnlyList<string> Current => _lines.Current;
 
-    /// <param name="faultOf">What is wrong with a secret; null when it may be one.</param>
-    /// <exception cref="StartupException">The file cannot be read, or holds something else.</exception>
+    /// <param name="faultOf">Returns a secret's validation error; null when it is valid.</param>
+    /// <exception cref="StartupException">The file is unreadable or invalid.</exception>
     public static async Task<SecretFile> LoadAsync(
         string path, Func<string, string?> faultOf, TimeProvider time, CancellationToken token) =>
         new(path, await RenewedFiles<IReadOnlyList<string>>.LoadAsync(
             (known, stop) => ReadAsync(path, faultOf, known, stop), time, token));
 
-    /// <summary>The secrets as the file has them now, or had them a few seconds ago.</summary>
+    /// <summary>Returns the file's secrets, which may be a few seconds stale.</summary>
     public ValueTask<IReadOnlyList<string>> FindAsync(ILogger logger, CancellationToken token) => _lines.FindAsync(
         taken => Log.SecretFileTaken(logger, taken.Count, _path), fault => Log.SecretFileKept(logger, fault), token);
 

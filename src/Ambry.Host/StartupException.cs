@@ -1,6 +1,6 @@
 namespace Ambry.Host;
 
-/// <summary>The process cannot start, for a reason that an operator can mend: one line, no stack.</summary>
+/// <summary>A startup failure that an operator can fix. Printed as one line, without a stack trace.</summary>
 internal sealed class StartupException : Exception
 {
     public StartupException(string message)

@@ -4,21 +4,19 @@ using Microsoft.AspNetCore.Connections;
 namespace Ambry.Host;
 
 /// <summary>
-/// Memory between a listener's sockets and its requests. The server receives into one block at a time, and its own have
-/// 4 KiB: 33,000 system calls for an upload of 64 MiB. Here they are large until <see cref="LargeMax"/> are in use,
-/// which bounds what many slow clients can hold, and small from then on. Measured: a quarter less processor time for a
-/// GET of 1 MiB, as much for a PUT of 64 MiB. Thread safe; state guarded by <c>_gate</c>.
+/// Socket buffers for a listener. The server receives into one block at a time, and its default 4 KiB blocks take
+/// 33,000 system calls for a 64 MiB upload. This pool provides large blocks until <see cref="LargeMax"/> are in use,
+/// then small ones, which bounds the memory of many slow clients. Measured: a quarter less CPU time for both a 1 MiB
+/// GET and a 64 MiB PUT. Thread safe; state guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class TransportPool : MemoryPool<byte>
 {
     internal const int LargeBytes = 64 * 1024;
 
-    /// <summary>The server's own size: what a connection costs at least that has sent something.</summary>
+    /// <summary>The server's default block size, and the minimum cost of a connection that has sent data.</summary>
     internal const int SmallBytes = 4 * 1024;
 
-    /// <summary>
-    /// 16 MiB, for each core that serves sockets: what 32 readers of large objects have under way on two cores.
-    /// </summary>
+    /// <summary>16 MiB per core that serves sockets: the in-flight data of 32 large downloads on two cores.</summary>
     internal const int LargeMax = 256;
 
     private readonly Lock _gate = new();
@@ -44,7 +42,7 @@ internal sealed class TransportPool : MemoryPool<byte>
     {
         lock (_gate)
         {
-            // The one that came back last: parts of it may still be in a core's cache.
+            // Reuse the most recently returned block: it may still be in a CPU cache.
             Block? block = _free.TryPop(out Block? last) ? last
                 : _made < LargeMax ? new Block(this)
                 : null;
@@ -62,10 +60,10 @@ internal sealed class TransportPool : MemoryPool<byte>
         }
     }
 
-    /// <summary>Lent to one owner after the other.</summary>
+    /// <summary>Rented to one owner at a time.</summary>
     private sealed class Block(TransportPool pool) : IMemoryOwner<byte>
     {
-        // Pinned, so that the heap never moves what system calls use.
+        // Pinned, so that the garbage collector never moves a buffer that system calls use.
         private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(LargeBytes, pinned: true);
         private int _isLent;
 

@@ -6,15 +6,15 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 namespace Ambry.Host;
 
 /// <summary>
-/// Bounds what the kernel takes for a client beyond what is on its way to it. Linux lets that grow to megabytes for
-/// each connection: hundreds of slow clients who come at once would have all their content read for them first. How
-/// much may be on its way, and so the speed over long lines, stays the kernel's affair. Stateless.
+/// Limits the unsent bytes that the kernel buffers per connection. Linux allows megabytes, so hundreds of slow clients
+/// arriving together would have all their content read up front. The kernel still controls the bytes in flight, and
+/// thus throughput on high-latency links. Stateless.
 /// </summary>
 internal static class UnsentBytes
 {
     private const int Tcp = 6;
 
-    /// <summary>TCP_NOTSENT_LOWAT, of linux/tcp.h; connections take it over from the socket that listens.</summary>
+    /// <summary>TCP_NOTSENT_LOWAT from linux/tcp.h; connections inherit it from the listening socket.</summary>
     private const int NotSentLowWatermark = 25;
 
     private const int Max = 256 * 1024;

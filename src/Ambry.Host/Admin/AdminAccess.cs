@@ -6,21 +6,21 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// Who may ask what of the operators' listener: whoever shows a token, what that may; and, where the listener is for
-/// this machine alone and nobody said which token to show, whoever names this machine as the host. Thread safe.
+/// Authorizes admin requests by the right of their token. On a loopback-only listener without configured tokens, admits
+/// any request whose Host names this machine. Thread safe.
 /// </summary>
 /// <param name="opensToThisMachine">Whether local callers need no token.</param>
 internal sealed class AdminAccess(bool opensToThisMachine)
 {
-    /// <summary>Whoever is on this machine, where the listener asks nobody there for a token.</summary>
+    /// <summary>The principal of local callers when no token is required.</summary>
     public static readonly Principal Local = ToOperator("local", OperatorRight.Operate);
 
     private const string Bearer = "Bearer ";
 
     private volatile AdminTokens? _tokens;
 
-    /// <param name="tokens">None: then those on this machine need none, if only they can connect.</param>
-    /// <exception cref="StartupException">A file of tokens cannot be used.</exception>
+    /// <param name="tokens">When empty, a loopback-only listener requires no token.</param>
+    /// <exception cref="StartupException">A token file is unusable.</exception>
     public static async Task<AdminAccess> OpenAsync(
         ListenAddress admin, IReadOnlyList<AdminTokenSetting> tokens, CancellationToken token)
     {
@@ -29,13 +29,13 @@ internal sealed class AdminAccess(bool opensToThisMachine)
         return access;
     }
 
-    /// <summary>Takes tokens from now on.</summary>
+    /// <summary>Starts accepting the given tokens.</summary>
     public void Use(AdminTokens tokens) => _tokens = tokens;
 
     public static Principal ToOperator(string name, OperatorRight right) =>
         new(PrincipalKind.Operator, "", name) { Right = right };
 
-    /// <summary>Who sent a request, and why it does not get what the route answers; null when it does.</summary>
+    /// <summary>Returns the caller and the reason for denying it the route; the reason is null when allowed.</summary>
     public async ValueTask<(Principal Caller, Refusal? Fault)> DecideAsync(
         HttpContext context, AdminRoute route, ILogger logger)
     {
@@ -50,7 +50,7 @@ internal sealed class AdminAccess(bool opensToThisMachine)
             : (caller, null);
     }
 
-    /// <summary>Who asks, and what is wrong with the proof; null for an operator.</summary>
+    /// <summary>Returns the caller and its authentication error, which is null for an operator.</summary>
     private async ValueTask<(Principal Caller, Refusal? Fault)> IdentifyAsync(HttpContext context, ILogger logger)
     {
         string shown = context.Request.Headers.Authorization.ToString();
@@ -72,8 +72,8 @@ internal sealed class AdminAccess(bool opensToThisMachine)
     }
 
     /// <summary>
-    /// No page has business here. One that changes something sends an Origin; one that only loads an address of this
-    /// machine is told by its browser to come from elsewhere, and could still keep the node busy.
+    /// Detects requests from web pages, which are never allowed. A mutating request carries an Origin. The browser
+    /// marks a plain load as cross-site; such loads could still keep the node busy.
     /// </summary>
     private static bool IsFromPage(HttpRequest request, AdminRoute route) =>
         (request.Headers.Origin.Count > 0 && !HttpMethods.IsGet(route.Method))

@@ -4,8 +4,7 @@ using Ambry.Access;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// What each route of the operators' listener does, as <see cref="OperatorActions"/> names it. A test walks all routes:
-/// a new one needs its row here.
+/// Maps each admin route to its action in <see cref="OperatorActions"/>. A test checks that every route has a row.
 /// </summary>
 internal static class AdminActions
 {
@@ -52,7 +51,7 @@ internal static class AdminActions
         ["POST /gaps/{}/give-up"] = "ambry:GiveUpBlob",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>A route without a row is an action of its own, which takes every right.</summary>
+    /// <summary>A route without a row gets its own action, which requires the highest right.</summary>
     public static string Of(string method, string template)
     {
         string route = $"{method} {template}";

@@ -7,10 +7,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Host.Admin;
 
-/// <summary>One request of an operator. Not thread safe.</summary>
-/// <param name="context">The request itself.</param>
-/// <param name="names">What stood for the {} of the route.</param>
-/// <param name="token">Cancelled when the operator goes away or the route's limit passes.</param>
+/// <summary>One admin request. Not thread safe.</summary>
+/// <param name="context">The HTTP request.</param>
+/// <param name="names">The values of the route's {} placeholders.</param>
+/// <param name="token">Cancelled when the caller disconnects or the route times out.</param>
 internal sealed class AdminCall(HttpContext context, string[] names, CancellationToken token)
 {
     public HttpContext Context { get; } = context;
@@ -19,19 +19,19 @@ internal sealed class AdminCall(HttpContext context, string[] names, Cancellatio
 
     public CancellationToken Token { get; } = token;
 
-    /// <summary>Who asks.</summary>
+    /// <summary>The authenticated caller.</summary>
     public Principal Caller { get; init; } = Principal.Anonymous;
 
-    /// <summary>What the audit line adds to the target of the request; never a secret.</summary>
+    /// <summary>Extra detail for the audit line; never a secret.</summary>
     public string? Note { get; set; }
 
-    /// <summary>The n-th name of the path as a partition; null when it is not one.</summary>
+    /// <summary>Parses the n-th placeholder value as a partition; null when invalid.</summary>
     public PartitionId? TryPartition(int index) =>
         uint.TryParse(Names[index], NumberStyles.None, CultureInfo.InvariantCulture, out uint id)
             ? new PartitionId(id)
             : null;
 
-    /// <summary>A whole number of the query; false when it is there and is not one.</summary>
+    /// <summary>Parses an integer query parameter; false when it is present but invalid.</summary>
     public bool TryNumber(string name, long absent, out long value)
     {
         value = absent;
@@ -45,7 +45,7 @@ internal sealed class AdminCall(HttpContext context, string[] names, Cancellatio
 
     public Task BadRequestAsync(PlainText line) => LineAsync(StatusCodes.Status400BadRequest, line);
 
-    /// <summary>Answers an indented object.</summary>
+    /// <summary>Responds with an indented JSON object.</summary>
     public Task JsonAsync(int status, Action<Utf8JsonWriter> write)
     {
         using var buffer = new MemoryStream();

@@ -4,26 +4,26 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// One answer of the operators' listener. Immutable. A GET answers HEAD too; anything else is refused to web pages.
+/// One route of the admin listener. A GET route also serves HEAD; other methods are denied to web pages. Immutable.
 /// </summary>
-/// <param name="Template">A path; {} stands for any one name.</param>
+/// <param name="Template">A path; {} matches any one segment.</param>
 internal sealed record AdminRoute(string Method, string Template, Func<AdminCall, Task> Answer)
 {
     private readonly string[] _names = Template.Split('/');
 
-    /// <summary>The longest body that it reads.</summary>
+    /// <summary>The maximum request body size.</summary>
     public long BodyBytesMax { get; init; }
 
-    /// <summary>Longer than any answer takes when the node is well, shorter than people wait.</summary>
+    /// <summary>The timeout: longer than a healthy node needs, shorter than people wait.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>What it does.</summary>
+    /// <summary>The action to authorize.</summary>
     public Ask Ask { get; } = new(AdminActions.Of(Method, Template), Resource.Store);
 
-    /// <summary>What an operator needs for it.</summary>
+    /// <summary>The right that the route requires.</summary>
     public OperatorRight Right => OperatorActions.RightFor(Ask.Action);
 
-    /// <summary>Whether the path is one of the template, and what its names were.</summary>
+    /// <summary>Matches a path against the template and extracts the placeholder values.</summary>
     public bool Matches(string path, out string[] names)
     {
         names = [];

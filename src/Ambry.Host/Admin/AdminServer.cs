@@ -11,15 +11,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Admin;
 
-/// <summary>
-/// The operators' listener: finds the route of a request, asks whether the caller may have it, and keeps to its limits.
-/// Thread safe.
-/// </summary>
+/// <summary>The admin listener: routes a request, authorizes it and enforces the route's limits. Thread safe.</summary>
 internal sealed class AdminServer
 {
     /// <summary>
-    /// A few people and scrapers, and as many places again for strangers, which the probes of health are: a flood here
-    /// must not cost what S3 clients need. The newcomer always gets in, so that silent ones never keep a probe out.
+    /// Slots for a few people and scrapers, and as many again for unauthenticated connections such as health probes: a
+    /// flood here must not starve S3 clients. A new connection is always admitted, so idle ones never block a probe.
     /// </summary>
     private static readonly ConnectionLimits Places = new("admin", 200, 100)
     {
@@ -45,7 +42,9 @@ internal sealed class AdminServer
         _logger = logs.CreateLogger("Ambry.Host.Admin");
     }
 
-    /// <summary>Its services, as logging, can be used before <see cref="Serve"/> says what it answers.</summary>
+    /// <summary>
+    /// Creates the app. Its services, such as logging, work before <see cref="Serve"/> sets the routes.
+    /// </summary>
     /// <param name="certificate">Null for a listener without TLS.</param>
     public static WebApplication Create(
         ListenAddress address, LogLevel level, ListenerCertificate? certificate = null) =>
@@ -171,7 +170,7 @@ internal sealed class AdminServer
         }
     }
 
-    /// <summary>What has begun cannot be taken back: then it ends visibly short.</summary>
+    /// <summary>Reports a failure. A response that has started is aborted, so that its truncation is visible.</summary>
     private static Task FailAsync(HttpContext context, int status, string line)
     {
         if (!context.Response.HasStarted)

@@ -1,6 +1,6 @@
 namespace Ambry.Host.Admin;
 
-/// <summary>What operators have to show, and where none will do. Stateless.</summary>
+/// <summary>The rules for admin tokens, and for when none is needed. Stateless.</summary>
 internal static class AdminToken
 {
     public const string Variable = "AMBRY_ADMIN_TOKEN";
@@ -8,7 +8,7 @@ internal static class AdminToken
     private const int LengthMin = 16;
 
     /// <summary>Why a process may not start with this token, or without one; null when it may.</summary>
-    /// <param name="admin">Null when the address is at fault itself.</param>
+    /// <param name="admin">Null when the address itself is invalid.</param>
     public static string? FaultOf(string? token, ListenAddress? admin) => token switch
     {
         null when admin is { IsLoopback: false } =>
@@ -17,7 +17,7 @@ internal static class AdminToken
         _ => FaultOf(token),
     };
 
-    /// <summary>What is wrong with a token; null when it may be one.</summary>
+    /// <summary>Returns a token's validation error; null when it is valid.</summary>
     public static string? FaultOf(string token) =>
         token.Length < LengthMin ? $"must have {LengthMin} characters or more" : null;
 

@@ -6,8 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// The tokens that operators may show, with what each may do. Those in files are read again when the files change.
-/// Thread safe.
+/// The accepted admin tokens and their rights. Token files are reloaded when they change. Thread safe.
 /// </summary>
 internal sealed class AdminTokens
 {
@@ -18,7 +17,7 @@ internal sealed class AdminTokens
         _sources = sources;
     }
 
-    /// <exception cref="StartupException">A file cannot be read, or holds something else.</exception>
+    /// <exception cref="StartupException">A file is unreadable or invalid.</exception>
     public static async Task<AdminTokens> LoadAsync(
         IEnumerable<AdminTokenSetting> settings, TimeProvider time, CancellationToken token)
     {
@@ -36,7 +35,7 @@ internal sealed class AdminTokens
         return new AdminTokens(sources);
     }
 
-    /// <summary>Whose token that is; null for nobody's. Takes as long for a wrong one as for a right one.</summary>
+    /// <summary>Finds the token's principal in constant time; null for an unknown token.</summary>
     public async ValueTask<Principal?> FindAsync(string shown, ILogger logger, CancellationToken token)
     {
         byte[] digest = SHA256.HashData(Encoding.UTF8.GetBytes(shown));

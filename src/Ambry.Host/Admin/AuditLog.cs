@@ -3,14 +3,13 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// A line for everything that an operator changes, or reads that holds secrets: who, from where, what, and how it
-/// ended. Thread safe.
+/// Logs every operator change and every read of secrets, with caller, address, request and result. Thread safe.
 /// </summary>
 internal sealed class AuditLog(ILoggerFactory logs)
 {
     public const string Category = "Ambry.Audit";
 
-    /// <summary>It is written however quiet the rest of the log is.</summary>
+    /// <summary>Audit lines are written regardless of the configured log level.</summary>
     public const LogLevel Level = LogLevel.Information;
 
     private readonly ILogger _logger = logs.CreateLogger(Category);

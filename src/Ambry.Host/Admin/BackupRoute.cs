@@ -4,15 +4,15 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /mapping/backup answers the whole mapping as a file, while clients go on; one at a time. What cannot be brought
-/// to its end is cut off, and a file that is cut off is refused by whoever restores it.
+/// GET /mapping/backup streams an online backup of the metadata store, one at a time. A failed backup aborts the
+/// response, and restore rejects a truncated file.
 /// </summary>
 internal static class BackupRoute
 {
-    /// <summary>A reader that stops reading is cut off much sooner, by the server.</summary>
+    /// <summary>The server disconnects a stalled client much sooner.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromHours(24);
 
-    /// <param name="store">Null until the mapping answers, and where there is none.</param>
+    /// <param name="store">Returns null until the metadata store is available, or if there is none.</param>
     public static AdminRoute Create(Func<ShardedMetadataStore?> store)
     {
         int running = 0;

@@ -7,13 +7,13 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// POST /buckets/{name}/cors/uploads lets pages of further origins upload into a bucket: {"origins": ["https://…"]}.
+/// POST /buckets/{name}/cors/uploads allows browser uploads from more origins: {"origins": ["https://…"]}.
 /// </summary>
 internal static class BucketRoutes
 {
     private const int BodyBytesMax = 16 * 1024;
 
-    /// <param name="store">Null until the mapping answers, and where there is none.</param>
+    /// <param name="store">Returns null until the metadata store is available, or if there is none.</param>
     public static AdminRoute Create(Func<IMetadataStore?> store) =>
         new("POST", "/buckets/{}/cors/uploads", call => AllowUploadsAsync(call, store()))
         {
@@ -84,7 +84,7 @@ internal static class BucketRoutes
         });
     }
 
-    /// <summary>Null when the body is something else.</summary>
+    /// <summary>Null when the body is invalid.</summary>
     private static async Task<string[]?> ReadOriginsAsync(AdminCall call)
     {
         if (await call.TryReadBodyAsync() is not { Length: > 0 } body)
@@ -102,7 +102,7 @@ internal static class BucketRoutes
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException or KeyNotFoundException)
         {
-            // Text, another document, or a document without that field.
+            // Not JSON, the wrong shape, or a missing field.
             return null;
         }
     }

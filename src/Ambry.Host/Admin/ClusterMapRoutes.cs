@@ -5,17 +5,17 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /cluster/map answers the map in force, with its version as the ETag. PUT /cluster/map takes a newer one over;
-/// If-Match says which version it was made from, so that two operators do not undo each other's edits.
+/// GET /cluster/map returns the current map, with its version as the ETag. PUT /cluster/map installs a newer map;
+/// If-Match names its base version, so that two operators do not overwrite each other's edits.
 /// </summary>
 internal static class ClusterMapRoutes
 {
     private const string Path = "/cluster/map";
 
-    /// <summary>Opening the stores of a large change takes its time.</summary>
+    /// <summary>Opening the stores of a large change is slow.</summary>
     private static readonly TimeSpan PutLimit = TimeSpan.FromMinutes(5);
 
-    /// <param name="shared">Null where edits are made in each node: without a replicated mapping.</param>
+    /// <param name="shared">Returns null without a replicated metadata store; each node then gets the edit.</param>
     public static IEnumerable<AdminRoute> Create(Func<ClusterMapStore?> mapStore, Func<SharedClusterMap?> shared)
     {
         yield return new AdminRoute("GET", Path, With(GetAsync));

@@ -4,14 +4,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Host.Admin;
 
-/// <summary>POST /compact runs a round of compaction while the caller waits, and answers what that did.</summary>
+/// <summary>POST /compact runs a compaction round synchronously and returns its result.</summary>
 internal static class CompactRoute
 {
-    /// <param name="tryCompact">Null as its answer means that it cannot be done now.</param>
+    /// <param name="tryCompact">Returns null when compaction cannot run now.</param>
     public static AdminRoute Create(Func<CancellationToken, Task<CompactionRound?>> tryCompact) =>
         new("POST", "/compact", call => AnswerAsync(call, tryCompact))
         {
-            // A round over full disks at the configured rate takes hours; the caller may go away before.
+            // A round over full disks at the configured rate takes hours; the caller may disconnect earlier.
             Limit = Timeout.InfiniteTimeSpan,
         };
 

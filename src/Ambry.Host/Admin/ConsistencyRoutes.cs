@@ -5,8 +5,8 @@ using Ambry.Objects.Consistency;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// POST /mapping/verify?bucket=…&amp;content=true, POST /mapping/orphans?delete=true&amp;minAge=2d&amp;giveUp=ID,ID
-/// and POST /mapping/rebuild begin jobs that compare names with blobs.
+/// POST /mapping/verify?bucket=…&amp;content=true, POST /mapping/orphans?delete=true&amp;minAge=2d&amp;giveUp=ID,ID and
+/// POST /mapping/rebuild start jobs that compare keys with blobs.
 /// </summary>
 internal static class ConsistencyRoutes
 {

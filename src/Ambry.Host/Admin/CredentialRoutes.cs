@@ -5,14 +5,14 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /credentials lists the access keys beside the root key, POST /credentials makes one and answers its secret,
-/// once; POST /credentials/{key}/enable and …/disable, and DELETE /credentials/{key} change one. POST
-/// /credentials/seal seals the secrets of all with the first key of this process's ring.
+/// GET /credentials lists the access keys except the root key. POST /credentials creates a key and returns its secret,
+/// only once. POST /credentials/{key}/enable, …/disable and DELETE /credentials/{key} change a key. POST
+/// /credentials/seal seals all secrets with the first key of this process's key ring.
 /// </summary>
 internal static class CredentialRoutes
 {
-    /// <param name="settings">Null where there is no mapping, or not yet.</param>
-    /// <param name="seal">Asked once the mapping is there.</param>
+    /// <param name="settings">Returns null until the metadata store is available, or if there is none.</param>
+    /// <param name="seal">Called only once the metadata store is available.</param>
     public static IEnumerable<AdminRoute> Create(
         Func<ISystemSettings?> settings, Func<SecretSeal> seal, TimeProvider time)
     {
@@ -31,7 +31,7 @@ internal static class CredentialRoutes
             WithMetadata(settings, (call, open) => answer(call, new CredentialService(open, seal(), time)));
     }
 
-    /// <summary>Answers out of the mapping, or that it is not there or does not answer.</summary>
+    /// <summary>Runs a handler with the metadata store, or reports that the store is absent or unavailable.</summary>
     public static Func<AdminCall, Task> WithMetadata<T>(Func<T?> metadataStore, Func<AdminCall, T, Task> answer)
         where T : class => async call =>
     {
@@ -52,7 +52,7 @@ internal static class CredentialRoutes
         }
     };
 
-    /// <summary>Tells why a change was not made.</summary>
+    /// <summary>Responds with the reason why a change failed.</summary>
     public static Task RefuseAsync(AdminCall call, ServiceResult answer) => call.LineAsync(
         answer.IsTemporary ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status409Conflict, answer.Fault!);
 

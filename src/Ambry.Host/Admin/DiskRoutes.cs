@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /disks/check?path=PATH answers 200 when a disk could be mounted there, else 409 and why not: asked before a disk
-/// is added to the map.
+/// GET /disks/check?path=PATH returns 200 when the path is usable as a mount path, else 409 with the reason. Called
+/// before a disk is added to the map.
 /// </summary>
 internal static class DiskRoutes
 {
@@ -20,7 +20,7 @@ internal static class DiskRoutes
             return call.BadRequestAsync("which one? ?path=PATH");
         }
 
-        // One that is not absolute is a folder of the process, made when it is missing.
+        // A relative path is a folder of the process and is created when missing.
         return !Path.IsPathRooted(path) || Directory.Exists(path)
             ? call.LineAsync(StatusCodes.Status200OK, "there")
             : call.LineAsync(StatusCodes.Status409Conflict, $"{path} is no folder on this node: mount the disk first");

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// POST /gaps/{blob}/give-up says that a blob which this node's replica is missing is lost: nothing waits for it any
-/// longer. /cluster/status lists the gaps.
+/// POST /gaps/{blob}/give-up declares a blob that this node's replica is missing lost, so that nothing waits for it.
+/// /cluster/status lists the gaps.
 /// </summary>
 internal static class GapRoutes
 {

@@ -4,14 +4,14 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /health/live answers 200 while the process can answer at all; GET /health/ready 200 while it takes reads and
-/// writes, GET /health/read while it takes reads; else 503. Operators are told why in a line, others in a word: reasons
-/// name disks and nodes.
+/// Health checks, which return 200 or 503: GET /health/live (the process responds), /health/ready (it accepts reads and
+/// writes) and /health/read (it accepts reads). Operators get a one-line reason. Other callers get one word, because
+/// reasons name disks and nodes.
 /// </summary>
 internal static class HealthRoutes
 {
-    /// <param name="degraded">Why the process should not be sent requests although it is ready; null if not.</param>
-    /// <param name="refusesWrites">Why it should be sent reads alone; null if not.</param>
+    /// <param name="degraded">Returns why a started process should get no requests, or null.</param>
+    /// <param name="refusesWrites">Returns why it should get only reads, or null.</param>
     public static IEnumerable<AdminRoute> Create(
         ReadinessState readiness, Func<string?> degraded, Func<string?> refusesWrites)
     {
@@ -21,7 +21,7 @@ internal static class HealthRoutes
         yield return new AdminRoute("GET", "/health/read", call => AnswerAsync(call, readiness.Reason, degraded()));
     }
 
-    /// <param name="phase">A word that says nothing of this process but its age.</param>
+    /// <param name="phase">The lifecycle phase, one word that reveals nothing else.</param>
     private static Task AnswerAsync(AdminCall call, string? phase, string? reason)
     {
         if ((phase ?? reason) is not { } told)

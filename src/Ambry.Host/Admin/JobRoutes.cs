@@ -5,13 +5,13 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /jobs answers the job that runs, else the last one with its result, and GET /jobs?wait=5s answers when that one
-/// ends, or after so long; DELETE /jobs/{id} stops it. What begins a job answers 202 with it, or 409 while another one
-/// runs.
+/// GET /jobs returns the running job, else the last one with its result. GET /jobs?wait=5s waits up to that long for
+/// the job to end. DELETE /jobs/{id} cancels it. A route that starts a job returns 202 with the job, or 409 while
+/// another one runs.
 /// </summary>
 internal static class JobRoutes
 {
-    /// <summary>Shorter than what the route may take.</summary>
+    /// <summary>Shorter than the route's timeout.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     /// <param name="jobs">Null until the process is open.</param>
@@ -25,8 +25,8 @@ internal static class JobRoutes
             : call.NotFoundAsync("no such job runs"));
     }
 
-    /// <summary>A route that begins a job.</summary>
-    /// <param name="work">Null when it cannot be done here; then the second says why.</param>
+    /// <summary>Creates a route that starts a job.</summary>
+    /// <param name="work">Returns the work, or null and the reason why it cannot run here.</param>
     public static AdminRoute Starting(
         string path, string kind, Func<AdminJobs?> jobs, Func<AdminCall, (JobWork? Work, string Refusal)> work) =>
         new("POST", path, call =>
@@ -58,7 +58,7 @@ internal static class JobRoutes
                 return;
             }
 
-            // What it answers tells which of the two it was.
+            // The response shows whether the job ended or the wait timed out.
             await job.Ended.WaitAsync(wait, time, call.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             call.Token.ThrowIfCancellationRequested();
         }

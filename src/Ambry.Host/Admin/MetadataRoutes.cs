@@ -7,15 +7,15 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /mapping/status answers how members and shards are. POST /mapping/members/{node}/add and …/remove, and
-/// /mapping/balance, begin jobs.
+/// GET /mapping/status returns the state of Raft members and shards. POST /mapping/members/{node}/add, …/remove and
+/// /mapping/balance start jobs.
 /// </summary>
 internal static class MetadataRoutes
 {
     private const string NotReplicated = "the metadata store of this process has no members: it is not replicated";
 
-    /// <param name="store">Null until the mapping answers, and where there is none.</param>
-    /// <param name="jobs">Null until the process is open.</param>
+    /// <param name="store">Returns null until the metadata store is available, or if there is none.</param>
+    /// <param name="jobs">Returns null until the process is open.</param>
     public static IEnumerable<AdminRoute> Create(Func<ShardedMetadataStore?> store, Func<AdminJobs?> jobs)
     {
         IMetadataAdmin? Admin() => store() as IMetadataAdmin;

@@ -2,7 +2,7 @@ using Ambry.Host.Metrics;
 
 namespace Ambry.Host.Admin;
 
-/// <summary>GET /metrics answers what this process measures, for Prometheus.</summary>
+/// <summary>GET /metrics returns this process's metrics in Prometheus format.</summary>
 internal static class MetricsRoute
 {
     /// <param name="unreadyCause">Returns null while the process is ready.</param>

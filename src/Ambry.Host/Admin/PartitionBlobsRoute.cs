@@ -6,9 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /partitions/{partition}/blobs?after=LSN&amp;max=N answers the records of a replica as JSON lines, with
-/// content=verify having read and checked what they store. The last line says where to go on; an answer without it was
-/// cut short.
+/// GET /partitions/{partition}/blobs?after=LSN&amp;max=N returns a replica's records as JSON lines; content=verify also
+/// reads and checks their content. The last line gives the next position; a response without it is truncated.
 /// </summary>
 internal static class PartitionBlobsRoute
 {
@@ -54,7 +53,7 @@ internal static class PartitionBlobsRoute
         await call.BytesAsync(StatusCodes.Status200OK, "application/x-ndjson", lines.ToArray());
     }
 
-    /// <summary>A put that was deleted or has expired since has no content that anybody could ask for.</summary>
+    /// <summary>A put that has since been deleted or has expired has no readable content.</summary>
     private static string? ToWord(PeerError? content) => content switch
     {
         null or PeerError.Deleted or PeerError.Expired => null,

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// POST /replication/pause stops pulling from the data centre ?dc=N, or from everywhere; /replication/resume goes on.
-/// Both last until the process ends.
+/// POST /replication/pause stops pulling from the data centre ?dc=N, or from all; /replication/resume resumes it.
+/// Neither survives a restart.
 /// </summary>
 internal static class ReplicationRoutes
 {

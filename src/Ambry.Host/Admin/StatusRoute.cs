@@ -9,7 +9,7 @@ using ReplicaStatus = Ambry.ClusterMap.Status.ReplicaStatus;
 
 namespace Ambry.Host.Admin;
 
-/// <summary>GET /cluster/status answers how this node and its replicas are.</summary>
+/// <summary>GET /cluster/status returns the state of this node and its replicas.</summary>
 internal static class StatusRoute
 {
     /// <param name="node">Null until it is open.</param>

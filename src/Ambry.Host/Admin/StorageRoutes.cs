@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Host.Admin;
 
-/// <summary>What operators ask of the data node in this process; 404 where there is none.</summary>
+/// <summary>The admin routes of this process's data node; 404 if it has none.</summary>
 internal static class StorageRoutes
 {
-    /// <param name="storage">Null until it is open, and without the role data.</param>
+    /// <param name="storage">Returns null until the node is open, or without the data role.</param>
     public static IEnumerable<AdminRoute> Create(Func<StorageNode?> storage) =>
     [
         DiskRoutes.Create(storage),
@@ -18,13 +18,13 @@ internal static class StorageRoutes
         GapRoutes.Create(storage),
     ];
 
-    /// <summary>An answer that the data node gives.</summary>
+    /// <summary>Wraps a handler that needs the data node.</summary>
     public static Func<AdminCall, Task> On(Func<StorageNode?> storage, Func<AdminCall, StorageNode, Task> answer) =>
         call => storage() is { } node
             ? answer(call, node)
             : call.NotFoundAsync("no data node here: it is starting, or this process has another role");
 
-    /// <summary>What became of an operator's wish for one partition.</summary>
+    /// <summary>Responds with the result of an admin request for one partition.</summary>
     public static Task AnswerAsync(AdminCall call, PeerError error) => error switch
     {
         PeerError.None => call.LineAsync(StatusCodes.Status200OK, "done"),

@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Ambry.Host.Admin;
 
-/// <summary>The body of an operator's request: an object of texts, each of which may be missing. Immutable.</summary>
+/// <summary>An admin request body: a JSON object of optional string fields. Immutable.</summary>
 internal sealed class TextFields
 {
-    /// <summary>The longest body: far more than all texts that any request has.</summary>
+    /// <summary>The maximum body size, far more than any request needs.</summary>
     public const int BodyBytesMax = 8 * 1024;
 
     private readonly Dictionary<string, string> _values;
@@ -18,8 +18,8 @@ internal sealed class TextFields
     /// <summary>Null when absent or empty.</summary>
     public string? this[string name] => _values.TryGetValue(name, out string? value) && value.Length > 0 ? value : null;
 
-    /// <summary>Null, after a line that says what the body has to be, when it is something else.</summary>
-    /// <param name="names">What it may say.</param>
+    /// <summary>For an invalid body, responds with the expected format and returns null.</summary>
+    /// <param name="names">The allowed fields.</param>
     public static async Task<TextFields?> ReadAsync(AdminCall call, params string[] names)
     {
         if (await call.TryReadBodyAsync() is { } body && TryParse(body, names) is { } fields)
@@ -57,7 +57,7 @@ internal sealed class TextFields
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
-            // The answer says what it has to be.
+            // The response describes the expected format.
             return null;
         }
     }

@@ -6,13 +6,13 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Admin;
 
 /// <summary>
-/// GET /users lists the owners beside the root owner, with their keys and buckets; POST /users makes one with an access
-/// key, whose secret is answered once; DELETE /users/{id}?bucketsTo={id} removes one.
+/// GET /users lists the non-root owners with their access keys and buckets. POST /users creates one with an access key,
+/// whose secret is returned only once. DELETE /users/{id}?bucketsTo={id} removes one.
 /// </summary>
 internal static class UserRoutes
 {
-    /// <param name="metadataStore">Null where there is none, or not yet.</param>
-    /// <param name="seal">Asked once the mapping is there.</param>
+    /// <param name="metadataStore">Returns null until the store is available, or if there is none.</param>
+    /// <param name="seal">Called only once the metadata store is available.</param>
     public static IEnumerable<AdminRoute> Create(
         Func<ShardedMetadataStore?> metadataStore, Func<SecretSeal> seal, TimeProvider time)
     {

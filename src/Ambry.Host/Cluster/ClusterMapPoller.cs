@@ -4,19 +4,18 @@ using Ambry.Protocol;
 namespace Ambry.Host.Cluster;
 
 /// <summary>
-/// Asks one random data node for a newer cluster map each time it is run: so nodes that were down, and gateways, learn
-/// of changes. Now and then it asks for the map that it has, to find out that another node has a different one. One
-/// driver.
+/// Each run polls one random data node for a newer cluster map, so that gateways and restarted nodes learn of changes.
+/// Periodically also fetches the current version, to detect a node with a divergent map. One caller at a time.
 /// </summary>
 internal sealed class ClusterMapPoller(
     ClusterMapStore mapStore, IReplicationClient peers, DataNodeId? self, IIdSource ids)
 {
-    /// <summary>A map is some kilobytes to megabytes: comparing it each second would be a load.</summary>
+    /// <summary>A map is kilobytes to megabytes, too large to compare every second.</summary>
     private const int RunsBetweenComparisons = 30;
 
     private int _runs;
 
-    /// <summary>Answers 1 when a newer map was taken over.</summary>
+    /// <summary>Returns 1 when a newer map was installed.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         await mapStore.FollowAsync(token);

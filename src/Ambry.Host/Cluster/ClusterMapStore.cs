@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Cluster;
 
 /// <summary>
-/// The cluster map of this process: kept in its data folder, replaced by newer ones only, each validated whole and
-/// durable before anybody works by it. Thread safe; changes go one after the other.
+/// This process's cluster map, stored in its data folder. Only a newer map replaces it, after being fully validated and
+/// made durable. Thread safe; changes are serialised.
 /// </summary>
 internal sealed class ClusterMapStore : IDisposable
 {
     public const string FileName = "cluster-map.json";
 
-    /// <summary>As much as a layout may be long.</summary>
+    /// <summary>The maximum size of a layout.</summary>
     public const int JsonBytesMax = 64 * 1024 * 1024;
 
     private readonly SemaphoreSlim _gate = new(1, 1);
@@ -35,14 +35,14 @@ internal sealed class ClusterMapStore : IDisposable
 
     public LiveClusterMap Live { get; }
 
-    /// <summary>What an operator has to know; null when all is well.</summary>
+    /// <summary>The problem to report to operators; null when there is none.</summary>
     public string? Fault => _splitFault ?? _followFault;
 
-    /// <summary>The map in force, as it travels.</summary>
+    /// <summary>The current map in its wire format.</summary>
     public ReadOnlyMemory<byte> Json => _json;
 
-    /// <summary>Opens the newer of the kept map and the one that the operator handed over, and keeps it.</summary>
-    /// <exception cref="StartupException">There is neither, or one does not hold.</exception>
+    /// <summary>Opens and stores the newer of the stored map and the operator's map.</summary>
+    /// <exception cref="StartupException">Neither exists, or one is invalid.</exception>
     public static async Task<ClusterMapStore> OpenAsync(
         IDisk disk, string? firstFile, DataCenterId dataCenter, ILogger logger, CancellationToken token)
     {
@@ -74,17 +74,17 @@ internal sealed class ClusterMapStore : IDisposable
     }
 
     /// <summary>
-    /// From now on <paramref name="follow"/> is told of every new map, one after the other. What it throws is tried
-    /// again by <see cref="FollowAsync"/>.
+    /// Registers <paramref name="follow"/> to be called for each new map, in order. If it throws,
+    /// <see cref="FollowAsync"/> retries it.
     /// </summary>
     public void Use(Func<ClusterView, CancellationToken, ValueTask> follow) => _follow = follow;
 
-    /// <summary>Takes a map over if it is newer.</summary>
-    /// <param name="source">Where it comes from, for the log.</param>
-    /// <param name="editedFrom">The version that an operator's edit began with: nothing may have changed since. Null
-    /// for a map that another node has in force.</param>
-    /// <param name="agree">Asked before a newer map is taken over; an answer of it is the answer, and the map is not
-    /// taken over.</param>
+    /// <summary>Installs a map if it is newer.</summary>
+    /// <param name="source">The map's origin, for the log.</param>
+    /// <param name="editedFrom">The base version of an operator's edit, which must not be outdated. Null for another
+    /// node's current map.</param>
+    /// <param name="agree">Called before a newer map is installed. A non-null result rejects the map and is
+    /// returned.</param>
     public async ValueTask<MapAnswer> OfferAsync(
         ReadOnlyMemory<byte> json,
         string source,
@@ -110,7 +110,7 @@ internal sealed class ClusterMapStore : IDisposable
                 return new MapAnswer(verdict, version, offered, []);
             }
 
-            // A node that missed earlier pushes may skip them: what the edit began with was made from its own.
+            // A node that missed earlier pushes may skip them: the edit's base descends from this node's map.
             if (offered < version || editedFrom < version)
             {
                 return new MapAnswer(MapResult.Outdated, version, offered, []);
@@ -130,7 +130,7 @@ internal sealed class ClusterMapStore : IDisposable
         }
     }
 
-    /// <summary>Tries again what followed the map in force half-way only.</summary>
+    /// <summary>Retries applying the current map after a partial failure.</summary>
     public async ValueTask FollowAsync(CancellationToken token)
     {
         if (_followFault is null)
@@ -188,7 +188,7 @@ internal sealed class ClusterMapStore : IDisposable
     private static bool HasDataCenter(ClusterLayout layout, DataCenterId id) =>
         layout.HardwareLayout.Datacenters.Any(d => d.Id == id.Value);
 
-    /// <summary>Whether a map of the version in force says something else than the one in force.</summary>
+    /// <summary>Whether a map has the current version but different content.</summary>
     private bool NoteSplit(ClusterLayout other)
     {
         if (other.ToJson().AsSpan().SequenceEqual(_json))
@@ -211,7 +211,7 @@ internal sealed class ClusterMapStore : IDisposable
         byte[] json = next.Layout.ToJson();
         await _disk.WriteAtomicAsync(FileName, json, token);
 
-        // In force from here on, whoever goes away: half of a change is worse than a slow one.
+        // The map is committed, so ignore cancellation: a half-applied change is worse than a slow one.
         _json = json;
         Live.TryAdvance(next);
         _splitFault = null;

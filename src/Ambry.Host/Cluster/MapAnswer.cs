@@ -1,28 +1,28 @@
 namespace Ambry.Host.Cluster;
 
-/// <summary>What became of a cluster map that somebody offered.</summary>
+/// <summary>The result of offering a cluster map.</summary>
 internal enum MapResult
 {
-    /// <summary>It is kept and in force.</summary>
+    /// <summary>The map is stored and now current.</summary>
     Taken,
 
-    /// <summary>It is the one that is in force.</summary>
+    /// <summary>The map is already current.</summary>
     Known,
 
-    /// <summary>It is older than the one in force, or was made from an older one.</summary>
+    /// <summary>The map or its base version is older than the current one.</summary>
     Outdated,
 
-    /// <summary>It has the version of the one in force and says something else.</summary>
+    /// <summary>The map has the current version but different content.</summary>
     Split,
 
-    /// <summary>It breaks a rule, or is another cluster's.</summary>
+    /// <summary>The map fails validation or belongs to another cluster.</summary>
     Invalid,
 
-    /// <summary>The mapping, which has to agree, cannot be asked.</summary>
+    /// <summary>The metadata store, which must commit the map, is unavailable.</summary>
     Unavailable,
 }
 
-/// <param name="Version">Of the map in force now.</param>
-/// <param name="Offered">Of the map that was offered; 0 when it could not be read.</param>
-/// <param name="Faults">Why it is invalid, or cannot be decided.</param>
+/// <param name="Version">The current map's version.</param>
+/// <param name="Offered">The offered map's version; 0 when it could not be parsed.</param>
+/// <param name="Faults">Why the map is invalid or could not be decided.</param>
 internal sealed record MapAnswer(MapResult Verdict, long Version, long Offered, IReadOnlyList<string> Faults);

@@ -6,19 +6,19 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Cluster;
 
 /// <summary>
-/// The cluster map as a setting of the mapping, where there is only one of a version: edits are made there, compared
-/// with what they began with, and every process takes over what it finds. The copy that each process keeps is what it
-/// starts with, and what the setting is made from when it is missing or older. Thread safe.
+/// Keeps the cluster map as a setting in the metadata store, so that each version is unique. Edits use compare-and-swap
+/// against their base version, and every process installs the stored map. A process starts with its local copy, and
+/// publishes that copy when the setting is missing or older. Thread safe.
 /// </summary>
 internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore mapStore, ILogger logger)
 {
     public const string SettingName = ISystemSettings.ClusterMap;
 
-    /// <summary>Longer ones are kept compressed: a map has many repetitions, and a setting a bound.</summary>
+    /// <summary>Larger maps are compressed: maps are repetitive, and settings have a size limit.</summary>
     private const int PlainBytesMax = 64 * 1024;
 
-    /// <summary>Takes the setting over, or makes it from the own map when that is newer.</summary>
-    /// <exception cref="IOException">The setting cannot be had just now.</exception>
+    /// <summary>Installs the map from the setting, or publishes the local map if that is newer.</summary>
+    /// <exception cref="IOException">The setting is temporarily unavailable.</exception>
     public async ValueTask RefreshAsync(CancellationToken token)
     {
         Setting? setting = await settings.FindAsync(SettingName, token);
@@ -41,7 +41,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         }
     }
 
-    /// <summary>Makes an operator's edit the map of all, unless another one came first.</summary>
+    /// <summary>Commits an operator's edit for the whole cluster, unless a concurrent edit won.</summary>
     public async ValueTask<MapAnswer> OfferAsync(ReadOnlyMemory<byte> json, long editedFrom, CancellationToken token)
     {
         try
@@ -55,7 +55,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         }
     }
 
-    /// <summary>Null when there is no value that this release reads.</summary>
+    /// <summary>Null when the value has no format that this release can read.</summary>
     internal static byte[]? TryDecode(ReadOnlyMemory<byte> value)
     {
         if (value.Span is [(byte)'{', ..])
@@ -82,7 +82,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         }
         catch (InvalidDataException)
         {
-            // Neither one form nor the other.
+            // Neither plain nor compressed.
             return null;
         }
     }
@@ -103,7 +103,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         return packed.ToArray();
     }
 
-    /// <summary>Null when the map is the setting from now on; else why not.</summary>
+    /// <summary>Writes the map to the setting. Returns null on success, else the reason for the failure.</summary>
     private async ValueTask<MapAnswer?> AgreeAsync(ClusterLayout next, long editedFrom, CancellationToken token)
     {
         Setting? setting = await settings.FindAsync(SettingName, token);
@@ -113,7 +113,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         {
             if (present.Version == next.Version && kept.AsSpan().SequenceEqual(json))
             {
-                // This process has not heard of it yet.
+                // The map is already committed; this process has not received it yet.
                 return null;
             }
 
@@ -145,7 +145,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
                 Log.MapPublished(logger, version);
                 break;
             case MetadataError.PreconditionFailed:
-                // Somebody was faster, and the change comes round.
+                // Another process wrote first; its change will arrive here.
                 break;
             case MetadataError.TooLarge:
                 Log.MapRefused(logger, "This process", "it is too long for a setting");

@@ -4,7 +4,7 @@ using Ambry.Host.Admin;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>Reads the operators' tokens as they stand in a configuration file. Pure.</summary>
+/// <summary>Parses the admin tokens of a configuration file. Pure.</summary>
 internal static class AdminTokensReader
 {
     public const string Form = "{\"name\", \"may\": \"metrics\", \"read\" or \"operate\", \"token\" or \"file\"}";
@@ -16,15 +16,15 @@ internal static class AdminTokensReader
         ("metrics", OperatorRight.Metrics), ("read", OperatorRight.Read), ("operate", OperatorRight.Operate),
     ];
 
-    /// <summary>The form of each alone; what is wrong between them is found by <see cref="FaultsOf"/>.</summary>
+    /// <summary>Checks only each token's format; <see cref="FaultsOf"/> finds conflicts between them.</summary>
     public static bool TryRead(JsonElement element, out IReadOnlyList<AdminTokenSetting>? value, out string fault)
     {
         fault = $"must be a list of {Form}";
         return SettingsKeys.TryList(element, TryReadOne, out value);
     }
 
-    /// <summary>What is wrong with the tokens together, and with what each holds.</summary>
-    /// <param name="hasFirst">Whether there is an adminToken too, which may do everything.</param>
+    /// <summary>Validates the tokens' values and finds conflicts between them.</summary>
+    /// <param name="hasFirst">Whether adminToken, which has all rights, is also set.</param>
     public static IEnumerable<string> FaultsOf(IReadOnlyList<AdminTokenSetting> tokens, bool hasFirst)
     {
         foreach (var same in tokens.GroupBy(token => token.Name, StringComparer.Ordinal).Where(g => g.Count() > 1))

@@ -1,9 +1,9 @@
 namespace Ambry.Host.Configuration;
 
-/// <summary>Where a process finds the secret that it proves itself to other nodes with. Immutable.</summary>
-/// <param name="Text">Of the environment; it comes before the file.</param>
-/// <param name="File">Null only with a text.</param>
-/// <param name="IsRequired">Whether nobody is spoken to who does not have it.</param>
+/// <summary>The source of the secret that authenticates a process to other nodes. Immutable.</summary>
+/// <param name="Text">From the environment; takes precedence over the file.</param>
+/// <param name="File">Null only when the text is set.</param>
+/// <param name="IsRequired">Whether peers without the secret are rejected.</param>
 internal sealed record ClusterSecretSettings(string? Text, string? File, bool IsRequired)
 {
     public const string Variable = "AMBRY_CLUSTER_SECRET";

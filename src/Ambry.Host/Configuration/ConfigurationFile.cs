@@ -1,7 +1,7 @@
 #pragma warning disable RS0030 // Files that an operator wrote, often readable alone: the disk seam opens for writing.
 namespace Ambry.Host.Configuration;
 
-/// <summary>Reads what an operator hands to a process: its configuration, and the first cluster map.</summary>
+/// <summary>Reads operator-supplied files: the configuration and the initial cluster map.</summary>
 internal static class ConfigurationFile
 {
     /// <exception cref="StartupException">The file is missing, unreadable or too long.</exception>

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>Writes docs/configuration.md out of the keys. Pure.</summary>
+/// <summary>Generates docs/configuration.md from the keys. Pure.</summary>
 internal static class ConfigurationPage
 {
     private const string Introduction = """

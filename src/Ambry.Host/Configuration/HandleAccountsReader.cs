@@ -5,7 +5,7 @@ using Ambry.Host.Handles;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>Reads accounts of the handle API as they stand in a configuration file. Pure.</summary>
+/// <summary>Parses the handle API accounts of a configuration file. Pure.</summary>
 internal static class HandleAccountsReader
 {
     private static readonly JsonSerializerOptions Strict = new()
@@ -19,7 +19,7 @@ internal static class HandleAccountsReader
         ReadCommentHandling = JsonCommentHandling.Skip,
     };
 
-    /// <summary>Their form alone; what is wrong between them is found by <see cref="HandleOptionsRules"/>.</summary>
+    /// <summary>Checks only the format; <see cref="HandleOptionsRules"/> finds conflicts between accounts.</summary>
     public static bool TryRead(JsonElement element, out IReadOnlyList<HandleAccount>? value, out string fault)
     {
         value = null;

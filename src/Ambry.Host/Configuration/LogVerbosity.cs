@@ -1,6 +1,6 @@
 namespace Ambry.Host.Configuration;
 
-/// <summary>The least that a log says.</summary>
+/// <summary>The minimum log level.</summary>
 internal enum LogVerbosity
 {
     Debug,

@@ -3,11 +3,11 @@ using Ambry.Protocol;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>Where the mapping of a process is. Immutable.</summary>
-/// <param name="Members">The first members for a member, those to ask first for a client.</param>
-/// <param name="BucketWidth">Shards that a new bucket spans; 0 for all.</param>
-/// <param name="CacheBytes">Memory for names that were read lately.</param>
-/// <param name="ElectionTimeout">After so long without a leader's word members elect another one.</param>
+/// <summary>The metadata store settings of a process. Immutable.</summary>
+/// <param name="Members">The initial Raft members for a member; the seed nodes for a client.</param>
+/// <param name="BucketWidth">The shard count of a new bucket; 0 for all shards.</param>
+/// <param name="CacheBytes">The size of the cache of recently read keys.</param>
+/// <param name="ElectionTimeout">The time without leader contact after which members start an election.</param>
 internal sealed record MetadataSettings(
     MetadataPlace Place,
     IReadOnlyList<DataNodeId> Members,
@@ -16,22 +16,22 @@ internal sealed record MetadataSettings(
     long CacheBytes,
     TimeSpan ElectionTimeout)
 {
-    /// <summary>What an owner may have, as this process sees to it.</summary>
+    /// <summary>The per-owner limits that this process enforces.</summary>
     public BucketLimits Limits { get; init; } = new();
 }
 
-/// <summary>What a process has of the mapping.</summary>
+/// <summary>A process's role in the metadata store.</summary>
 internal enum MetadataPlace
 {
-    /// <summary>Nothing: it neither holds nor asks it.</summary>
+    /// <summary>The process neither stores nor queries metadata.</summary>
     None,
 
-    /// <summary>All of it, in its own folder, without other members.</summary>
+    /// <summary>The process holds the whole store in its own folder, unreplicated.</summary>
     Local,
 
-    /// <summary>It is one of the members that hold it together.</summary>
+    /// <summary>The process is a Raft member of the replicated store.</summary>
     Member,
 
-    /// <summary>It asks the members.</summary>
+    /// <summary>The process queries the Raft members.</summary>
     Client,
 }

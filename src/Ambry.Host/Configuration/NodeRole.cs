@@ -1,14 +1,14 @@
 namespace Ambry.Host.Configuration;
 
-/// <summary>What a process does; one may do several.</summary>
+/// <summary>A role of a process; a process may have several.</summary>
 internal enum NodeRole
 {
-    /// <summary>Holds replicas on disks and answers peers.</summary>
+    /// <summary>Stores replicas on disks and serves peers.</summary>
     Data,
 
-    /// <summary>Answers S3 clients, or those of the handle API, out of the data nodes.</summary>
+    /// <summary>Serves S3 or handle API clients from the data nodes.</summary>
     Gateway,
 
-    /// <summary>Holds the mapping from names to blobs.</summary>
+    /// <summary>Holds the metadata store, which maps keys to blobs.</summary>
     Metadata,
 }

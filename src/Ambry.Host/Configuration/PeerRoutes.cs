@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>Routes between nodes as they stand in a configuration file. Pure.</summary>
+/// <summary>Parses the routes between nodes in a configuration file. Pure.</summary>
 internal static class PeerRoutes
 {
     /// <summary>False unless the element is an object of exactly the two addresses.</summary>

@@ -8,13 +8,12 @@ using Ambry.Replication;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>What `ambry server` was asked for, checked. Immutable; names secrets, so it is never logged.</summary>
+/// <summary>The validated options of `ambry server`. Immutable; contains secrets, so it is never logged.</summary>
 internal sealed class ServerOptions
 {
     public required IReadOnlyList<NodeRole> Roles { get; init; }
 
-    /// <summary>This node's name in the cluster map and among the members of the mapping; null when it has
-    /// none.</summary>
+    /// <summary>This node's id in the cluster map and among the Raft members; null when it has none.</summary>
     public DataNodeId? Node { get; init; }
 
     /// <summary>Where peers connect; null without a <see cref="Node"/>.</summary>
@@ -31,7 +30,7 @@ internal sealed class ServerOptions
     /// <summary>Null when operators connect without TLS.</summary>
     public TlsFiles? AdminTls { get; init; }
 
-    /// <summary>Empty on the loopback, when whoever is on this machine is an operator.</summary>
+    /// <summary>Empty on a loopback listener that treats every local caller as an operator.</summary>
     public required IReadOnlyList<AdminTokenSetting> AdminTokens { get; init; }
 
     /// <summary>The file with the key ring; null when none is named.</summary>
@@ -43,7 +42,7 @@ internal sealed class ServerOptions
     /// <summary>Null when this process does not serve the handle API.</summary>
     public HandleOptions? Handle { get; init; }
 
-    /// <summary>Null when this process proves itself by <see cref="PeerTls"/> alone, or not at all.</summary>
+    /// <summary>Null when this process authenticates only by <see cref="PeerTls"/>, or not at all.</summary>
     public ClusterSecretSettings? ClusterSecret { get; init; }
 
     /// <summary>Null when connections between nodes are plain.</summary>
@@ -69,14 +68,14 @@ internal sealed class ServerOptions
 
     public required LogVerbosity LogLevel { get; init; }
 
-    /// <summary>Whether peers are answered that prove nothing.</summary>
+    /// <summary>Whether unauthenticated peers are served.</summary>
     public bool TakesStrangers =>
         PeerListen is not null && PeerTls is null && ClusterSecret is not { IsRequired: true };
 
     public bool Has(NodeRole role) => Roles.Contains(role);
 }
 
-/// <summary>The S3 front of a process.</summary>
+/// <summary>The S3 listener settings of a process.</summary>
 /// <param name="Tls">Null when clients connect without TLS.</param>
 internal sealed record S3Options(
     ListenAddress Listen,
@@ -89,13 +88,13 @@ internal sealed record S3Options(
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
 
-    /// <summary>Of URLs signed with version 2; zero takes none.</summary>
+    /// <summary>The maximum lifetime of version 2 URLs; zero rejects them all.</summary>
     public required TimeSpan OldUrlLifeMax { get; init; }
 }
 
 /// <summary>PEM files of mutual TLS between nodes.</summary>
 internal sealed record PeerTlsFiles(string Certificate, string Key, string Authority)
 {
-    /// <summary>Serial numbers that are taken from nobody; null without such a list.</summary>
+    /// <summary>The list of revoked certificate serial numbers; null for none.</summary>
     public string? Refused { get; init; }
 }

@@ -9,8 +9,8 @@ using Ambry.Replication;
 namespace Ambry.Host.Configuration;
 
 /// <summary>
-/// From the text of a configuration file to options, with everything that is wrong listed at once: what each key may
-/// hold, and what keys mean together. Pure.
+/// Parses a configuration file into options. Validates each key and their combinations, and reports all errors at once.
+/// Pure.
 /// </summary>
 internal sealed class ServerOptionsReader
 {
@@ -31,7 +31,7 @@ internal sealed class ServerOptionsReader
         _environment = environment;
     }
 
-    /// <param name="folder">What relative paths are relative to: where the file lies.</param>
+    /// <param name="folder">The file's folder, the base of relative paths.</param>
     public static ServerOptionsResult Read(
         ReadOnlyMemory<byte> utf8Json, string folder, Func<string, string?> environment)
     {
@@ -121,7 +121,7 @@ internal sealed class ServerOptionsReader
             _file.Require(ServerSettings.NodeHost, why) ?? "", _file.Require(ServerSettings.NodePort, why));
     }
 
-    /// <summary>An address is listened at as it is; behind a name there may be any.</summary>
+    /// <summary>Binds an IP address as given. A host name may resolve to any address.</summary>
     private static ListenAddress ToListen(DataNodeId node) =>
         new(IPAddress.TryParse(node.Host, out _) || node.Host == "localhost" ? node.Host : "*", node.Port);
 
@@ -218,7 +218,7 @@ internal sealed class ServerOptionsReader
 
     private ClusterSecretSettings? ReadClusterSecret()
     {
-        // One line of a unit's file may name several.
+        // One line of a systemd unit file may list several secrets.
         string? text = _environment(ClusterSecretSettings.Variable) is { Length: > 0 } words
             ? string.Join('\n', words.Split((char[])[' ', ',', '\n'], StringSplitOptions.RemoveEmptyEntries))
             : null;
@@ -323,6 +323,6 @@ internal sealed class ServerOptionsReader
     private string? ToPath(string? path) => path is null ? null : Path.GetFullPath(path, _folder);
 }
 
-/// <param name="Options">Null when there are faults.</param>
-/// <param name="Faults">Each with its key.</param>
+/// <param name="Options">Null when there are errors.</param>
+/// <param name="Faults">The errors, each with its key.</param>
 internal sealed record ServerOptionsResult(ServerOptions? Options, IReadOnlyList<string> Faults);

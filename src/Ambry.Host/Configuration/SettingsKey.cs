@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Ambry.Host.Configuration;
 
 /// <summary>
-/// One key of a configuration file: its place, what it may hold, and what it means. The file is read by these and
-/// docs/configuration.md is written from them, so that neither knows a key that the other does not. Immutable.
+/// One configuration key: its path, allowed values and meaning. Both the parser and docs/configuration.md use these
+/// definitions, so they cannot diverge. Immutable.
 /// </summary>
 internal abstract class SettingsKey
 {
@@ -13,14 +13,14 @@ internal abstract class SettingsKey
 
     public required string Type { get; init; }
 
-    /// <summary>As it would stand in the file; null when the key may be left out and then means nothing.</summary>
+    /// <summary>The default in the file's syntax; null for an optional key without a default.</summary>
     public string? Default { get; init; }
 
     public required string Range { get; init; }
 
     public required string Meaning { get; init; }
 
-    /// <summary>Reads a value; null, with the fault, when it is not one.</summary>
+    /// <summary>Parses a value; returns null and the error when it is invalid.</summary>
     public abstract object? Read(JsonElement element, out string fault);
 }
 
@@ -28,7 +28,7 @@ internal abstract class SettingsKey
 internal sealed class SettingsKey<T> : SettingsKey
     where T : notnull
 {
-    /// <summary>What a file that does not have the key gets.</summary>
+    /// <summary>The value when the key is absent.</summary>
     public T? Absent { get; init; }
 
     public required SettingsParser<T> Parse { get; init; }
@@ -37,5 +37,5 @@ internal sealed class SettingsKey<T> : SettingsKey
         Parse(element, out T? value, out fault) ? value : null;
 }
 
-/// <summary>False, and what the value has to be, when it is something else.</summary>
+/// <summary>Returns false and the expected format for an invalid value.</summary>
 internal delegate bool SettingsParser<T>(JsonElement element, out T? value, out string fault);

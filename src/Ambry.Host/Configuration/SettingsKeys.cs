@@ -4,7 +4,7 @@ using Ambry.ClusterMap;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>Makes keys of the kinds that configuration files have. Pure.</summary>
+/// <summary>Creates configuration keys for each value type. Pure.</summary>
 internal static class SettingsKeys
 {
     private const int TextLengthMax = 4096;
@@ -168,7 +168,7 @@ internal static class SettingsKeys
         return value.Length is > 0 and <= TextLengthMax;
     }
 
-    /// <summary>A list of which every item is one; the list itself may be empty.</summary>
+    /// <summary>Parses a possibly empty list whose items must all be valid.</summary>
     public static bool TryList<T>(JsonElement element, TryRead<T> tryRead, out IReadOnlyList<T>? items)
     {
         items = null;
@@ -239,5 +239,5 @@ internal static class SettingsKeys
     private static string Quote(string text) => $"\"{text}\"";
 }
 
-/// <summary>False when the element is something else.</summary>
+/// <summary>False when the element is invalid.</summary>
 internal delegate bool TryRead<T>(JsonElement element, out T value);

@@ -5,15 +5,15 @@ using Ambry.Protocol;
 namespace Ambry.Host.Configuration;
 
 /// <summary>
-/// The values of a configuration file and everything that is wrong with it, found in one pass: values out of range,
-/// keys given twice, and keys that nobody knows, because a misspelt word must not pass as a default. Not thread safe.
+/// Collects a configuration file's values and all its errors in one pass: values out of range, duplicate keys and
+/// unknown keys. A misspelt key must not silently fall back to a default. Not thread safe.
 /// </summary>
 internal sealed class SettingsReader
 {
     private readonly Dictionary<string, object> _values = new(StringComparer.Ordinal);
     private readonly List<string> _faults = [];
 
-    // Then nothing can be said about keys.
+    // Set when the file cannot be parsed; key errors are then not reported.
     private string? _unreadable;
 
     private readonly HashSet<string> _present = new(StringComparer.Ordinal);
@@ -24,7 +24,7 @@ internal sealed class SettingsReader
     {
     }
 
-    /// <summary>Each with the key that it is about.</summary>
+    /// <summary>The errors, each with its key.</summary>
     public IReadOnlyList<string> Faults => _unreadable is null ? _faults : [_unreadable];
 
     public static SettingsReader Read(ReadOnlyMemory<byte> utf8Json, IReadOnlyList<SettingsKey> known)
@@ -43,7 +43,7 @@ internal sealed class SettingsReader
         return reader;
     }
 
-    /// <summary>Whether the file has the key, or a member of it, right or wrong.</summary>
+    /// <summary>Whether the file has the key or one of its members, valid or not.</summary>
     public bool Has(string name) => _present.Any(key => IsWithin(key, name));
 
     /// <summary>
@@ -55,11 +55,11 @@ internal sealed class SettingsReader
     /// <summary>The value that the file gives to a key; null when it gives none.</summary>
     public object? Find(SettingsKey key) => _values.GetValueOrDefault(key.Name);
 
-    /// <summary>The value, or what an absent key means.</summary>
+    /// <summary>The value, or the default for an absent key.</summary>
     public T? Get<T>(SettingsKey<T> key)
         where T : notnull => _values.TryGetValue(key.Name, out object? value) ? (T)value : key.Absent;
 
-    /// <summary>The value of a key that has to be there; a fault, and its type's default, when it is not.</summary>
+    /// <summary>The value of a required key. If absent, records an error and returns the type's default.</summary>
     public T? Require<T>(SettingsKey<T> key, string why)
         where T : notnull
     {
@@ -150,7 +150,7 @@ internal sealed class SettingsReader
     {
         if (element.ValueKind == JsonValueKind.Null)
         {
-            // The same as leaving it out, so that a template may show every key.
+            // Null counts as absent, so that a template can list every key.
             _present.Remove(key.Name);
         }
         else if (key.Read(element, out string fault) is { } value)

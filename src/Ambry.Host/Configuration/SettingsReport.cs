@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>What a configuration file was understood to say, without its secrets. Pure.</summary>
+/// <summary>Reports the effective configuration, without secrets. Pure.</summary>
 internal static class SettingsReport
 {
     private static readonly SettingsKey[] Secrets =
@@ -43,6 +43,6 @@ internal static class SettingsReport
         _ => value.ToString() ?? "",
     };
 
-    // As the file has words: "leaderBased".
+    // Converts to the file's camel case: "leaderBased".
     private static string Lower(string word) => char.ToLowerInvariant(word[0]) + word[1..];
 }

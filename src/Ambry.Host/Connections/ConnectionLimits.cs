@@ -1,23 +1,21 @@
 namespace Ambry.Host.Connections;
 
-/// <summary>How many connections a listener holds, and how long strangers may keep one. Immutable.</summary>
-/// <param name="Listener">Its name in metrics: one of a few.</param>
-/// <param name="Max">All of them together.</param>
-/// <param name="TrustedMax">Of those on which somebody has shown who they are. What is left is there for strangers, as
-/// probes of health are.</param>
+/// <summary>A listener's connection limits and its timeouts for unauthenticated connections. Immutable.</summary>
+/// <param name="Listener">The metric label, from a small fixed set.</param>
+/// <param name="Max">The limit for all connections.</param>
+/// <param name="TrustedMax">The limit for authenticated connections. The rest is left for unauthenticated ones, such as
+/// health probes.</param>
 internal sealed record ConnectionLimits(string Listener, int Max, int TrustedMax)
 {
-    /// <summary>
-    /// How soon the first byte of a request has to come, a handshake included: slow lines take seconds for both.
-    /// </summary>
+    /// <summary>The timeout for a request's first byte, including the handshake. Slow links need seconds.</summary>
     public TimeSpan BeginLimit { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// How old a stranger's connection has to be before another client of the same address gets its place. When
-    /// thousands of clients come at once, as after a restart, those who came first have to be able to finish.
+    /// The minimum age of an unauthenticated connection before one from the same address may evict it. When thousands
+    /// of clients connect at once, as after a restart, the first ones must be able to finish.
     /// </summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>All places are for whoever comes, as clients behind one proxy do.</summary>
+    /// <summary>Reserves no slots: any client may use any, as clients behind one proxy need.</summary>
     public static ConnectionLimits Of(string listener, int max) => new(listener, max, max);
 }

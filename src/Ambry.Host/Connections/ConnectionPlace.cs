@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 namespace Ambry.Host.Connections;
 
 /// <summary>
-/// One connection's place. <see cref="ConnectionPlaces"/> guards what it knows of it; the rest is thread safe.
+/// One connection slot. <see cref="ConnectionPlaces"/> guards its bookkeeping; the rest is thread safe.
 /// </summary>
 internal sealed class ConnectionPlace : IClientConnection
 {
@@ -25,10 +25,10 @@ internal sealed class ConnectionPlace : IClientConnection
 
     public IPAddress Address { get; }
 
-    /// <summary>When it came.</summary>
+    /// <summary>The timestamp at which the connection arrived.</summary>
     public long Since { get; }
 
-    /// <summary>In the list of strangers while it is one.</summary>
+    /// <summary>The slot's node in the list of unauthenticated connections.</summary>
     public LinkedListNode<ConnectionPlace> Node { get; }
 
     public bool IsTrusted
@@ -46,7 +46,7 @@ internal sealed class ConnectionPlace : IClientConnection
         }
     }
 
-    /// <summary>Closes it when nothing was said for so long.</summary>
+    /// <summary>Closes the connection if it stays silent for the given time.</summary>
     public void WaitFor(TimeSpan limit, TimeProvider time, Action passed) => _patience = time.CreateTimer(
         _ =>
         {

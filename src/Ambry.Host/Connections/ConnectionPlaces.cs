@@ -6,22 +6,22 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Ambry.Host.Connections;
 
 /// <summary>
-/// The places of a listener's connections. They are for those who have shown who they are: a stranger has seconds to
-/// begin, and when all places are taken the newcomer gets that of a stranger: of the address that has most of them,
-/// else of whoever came first. There is no fixed number for one address, because a proxy brings all clients from one.
-/// Thread safe: <c>_gate</c> guards all state, that of the places too.
+/// A listener's connection slots. Authenticated connections have priority; others must start a request within seconds.
+/// When all slots are taken, a new connection evicts an unauthenticated one: from the address that has the most, else
+/// the oldest. There is no per-address limit, because all clients of a proxy share one address. Thread safe:
+/// <c>_gate</c> guards all state, including that of the slots.
 /// </summary>
 internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider time, ListenerMetrics metrics)
 {
     private readonly Lock _gate = new();
 
-    /// <summary>In the order in which they came.</summary>
+    /// <summary>Unauthenticated connections, oldest first.</summary>
     private readonly LinkedList<ConnectionPlace> _strangers = new();
 
     private readonly Dictionary<IPAddress, int> _strangersOf = [];
     private int _trusted;
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of occupied slots.</summary>
     public int Count
     {
         get
@@ -33,7 +33,9 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         }
     }
 
-    /// <summary>Holds a place while the connection lives; outside of TLS, so that a handshake needs one too.</summary>
+    /// <summary>
+    /// Holds a slot for the connection's lifetime. Runs outside TLS, so that a handshake needs a slot too.
+    /// </summary>
     public async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         if (TryEnter(connection) is not { } place)
@@ -55,20 +57,20 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         }
     }
 
-    /// <summary>Waits for the first byte of a request; within TLS.</summary>
+    /// <summary>Waits for the first byte of a request. Runs inside TLS.</summary>
     public static async Task BeginAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         try
         {
             PipeReader input = connection.Transport.Input;
 
-            // A server that stops does not wait for those who have not begun.
+            // Shutdown does not wait for connections that have not started a request.
             CancellationToken stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()
                 ?.ConnectionClosedRequested ?? CancellationToken.None;
             await using var stop = stopping.Register(input.CancelPendingRead);
             ReadResult first = await input.ReadAsync(connection.ConnectionClosed);
 
-            // Nothing is consumed: whoever reads next gets it again.
+            // Consume nothing, so that the next reader gets the same bytes.
             input.AdvanceTo(first.Buffer.Start);
             if (first.Buffer.IsEmpty)
             {
@@ -77,7 +79,7 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
-            // The client went away, or was sent away, without a word.
+            // The connection was closed, by either side, before its first byte.
             return;
         }
 
@@ -85,7 +87,7 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         await next(connection);
     }
 
-    /// <summary>When there are as many trusted ones as may be, it stays a stranger's.</summary>
+    /// <summary>At the limit of trusted connections, the slot stays unauthenticated.</summary>
     public void Trust(ConnectionPlace place)
     {
         lock (_gate)
@@ -131,7 +133,7 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         return place;
     }
 
-    /// <summary>Null when the newcomer has to go.</summary>
+    /// <summary>Finds a slot to evict; null when the new connection must be rejected.</summary>
     private ConnectionPlace? FindDispensableLocked(IPAddress newcomer)
     {
         if (_strangers.First is not { } oldest)
@@ -185,7 +187,7 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         }
     }
 
-    /// <summary>Whoever has one address of IPv6 has all of its network of 64 bits.</summary>
+    /// <summary>Groups IPv6 addresses by /64, because a client with one address controls the whole prefix.</summary>
     private static IPAddress OriginOf(EndPoint? remote)
     {
         if (remote is not IPEndPoint { Address: var address })

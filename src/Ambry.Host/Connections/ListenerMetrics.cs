@@ -4,7 +4,7 @@ using Ambry.Gateway;
 
 namespace Ambry.Host.Connections;
 
-/// <summary>What listeners refuse, and when their certificates end. Tags come from closed sets. Thread safe.</summary>
+/// <summary>Metrics for listener rejections and certificate expiry. Tags come from closed sets. Thread safe.</summary>
 internal sealed class ListenerMetrics
 {
     public const string MeterName = "Ambry.Listeners";
@@ -34,7 +34,7 @@ internal sealed class ListenerMetrics
         new KeyValuePair<string, object?>("listener", listener),
         new KeyValuePair<string, object?>("reason", ToWord(reason)));
 
-    /// <summary>Tells from now on when a listener's certificate ends.</summary>
+    /// <summary>Registers a gauge for a listener's certificate expiry.</summary>
     public void Watch(string listener, Func<DateTime> end) => _meter.CreateObservableGauge(
         "ambry.listeners.certificate.end",
         () => new Measurement<double>(
@@ -46,15 +46,15 @@ internal sealed class ListenerMetrics
         where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
 }
 
-/// <summary>Why a stranger's connection was closed.</summary>
+/// <summary>Why an unauthenticated connection was closed.</summary>
 internal enum ConnectionEnd
 {
-    /// <summary>It said nothing for too long.</summary>
+    /// <summary>It sent nothing before the timeout.</summary>
     Silent,
 
-    /// <summary>Somebody else got its place.</summary>
+    /// <summary>A new connection evicted it.</summary>
     Displaced,
 
-    /// <summary>It found no place.</summary>
+    /// <summary>No slot was available.</summary>
     Full,
 }

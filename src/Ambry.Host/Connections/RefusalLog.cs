@@ -8,13 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Connections;
 
 /// <summary>
-/// Tells of refused requests: the first of an address at once, those that follow as one line a minute, so that whoever
-/// guesses does not fill the log. All are counted. Thread safe: <c>_gate</c> guards the counts.
+/// Logs rejected requests: the first per address immediately, the rest as one line per minute, so that guessing
+/// credentials cannot flood the log. All are counted. Thread safe: <c>_gate</c> guards the counts.
 /// </summary>
 internal sealed class RefusalLog(string listener, ListenerMetrics metrics, TimeProvider time, ILogger logger)
     : IDisposable
 {
-    /// <summary>Those of more addresses are told of together.</summary>
+    /// <summary>Addresses beyond this count are logged together.</summary>
     private const int OriginsMax = 1000;
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
@@ -23,7 +23,7 @@ internal sealed class RefusalLog(string listener, ListenerMetrics metrics, TimeP
     private readonly Dictionary<(string Origin, Refusal Reason), long> _more = [];
     private ITimer? _tick;
 
-    /// <summary>That of an app, which tells the rest when the app stops.</summary>
+    /// <summary>Creates an app's log, which writes its pending counts when the app stops.</summary>
     public static RefusalLog Create(string listener, WebApplication app, ILoggerFactory logs)
     {
         var metrics = new ListenerMetrics(app.Services.GetRequiredService<IMeterFactory>());
@@ -66,7 +66,9 @@ internal sealed class RefusalLog(string listener, ListenerMetrics metrics, TimeP
         TellMore();
     }
 
-    /// <summary>An address that was quiet for a window is forgotten: its next refusal is told at once.</summary>
+    /// <summary>
+    /// Drops addresses that were quiet for a window, so that their next rejection is logged immediately.
+    /// </summary>
     private void TellMore()
     {
         KeyValuePair<(string Origin, Refusal Reason), long>[] ended;

@@ -4,8 +4,8 @@ using Ambry.Metadata;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// Which user has which number: each is the name of a setting, so that two users who are added at once cannot get the
-/// same. Users of before have no such setting and are found by their records. Stateless over the settings; thread safe.
+/// Reserves account numbers for users. Each number names a setting, so concurrently added users cannot get the same
+/// one. Users from earlier releases have no such setting and are found by their records. Stateless; thread safe.
 /// </summary>
 internal sealed class AccountNumbers(ISystemSettings settings)
 {
@@ -13,7 +13,7 @@ internal sealed class AccountNumbers(ISystemSettings settings)
     private const int Length = 12;
 
     /// <summary>
-    /// All numbers by which a user is named: clients may mean its account id or its id, and that may look like one.
+    /// All numbers that identify a user: the account id, and the user id if it looks like an account id.
     /// </summary>
     public static IEnumerable<string> Of(UserRecord user) =>
         user.Id != user.AccountId && user.Id.Length == Length && user.Id.All(char.IsAsciiDigit)
@@ -21,8 +21,8 @@ internal sealed class AccountNumbers(ISystemSettings settings)
             : [user.AccountId];
 
     /// <summary>
-    /// PreconditionFailed when another user has the number. One that was taken for a user who never came is free; who
-    /// was about to come sees that by <see cref="IsOwnAsync"/>.
+    /// Reserves a number; PreconditionFailed when another user has it. A reservation without a user record can be taken
+    /// over, which a concurrent creation detects with <see cref="IsOwnAsync"/>.
     /// </summary>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask<MetadataError> TakeAsync(string number, string userId, CancellationToken token)
@@ -43,7 +43,7 @@ internal sealed class AccountNumbers(ISystemSettings settings)
     public async ValueTask<bool> IsOwnAsync(string number, string userId, CancellationToken token) =>
         await settings.FindAsync(Prefix + number, token) is { } present && OwnerOf(present) == userId;
 
-    /// <summary>Leaves alone what is another user's.</summary>
+    /// <summary>Releases a number unless it belongs to another user.</summary>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask FreeAsync(string number, string userId, CancellationToken token)
     {

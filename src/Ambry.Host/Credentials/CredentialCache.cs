@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// The access keys that S3 clients may use, and whom they act for: the root keys of this process, and the keys and
-/// users of the settings as they were last read. A change costs what changed, however many there are. Thread safe.
+/// Caches S3 access keys and their owners: this process's root keys, and the keys and users last read from the
+/// settings. The cost of a refresh depends only on the number of changes. Thread safe.
 /// </summary>
 internal sealed class CredentialCache : ICredentialStore
 {
@@ -21,7 +21,7 @@ internal sealed class CredentialCache : ICredentialStore
     private readonly ConcurrentDictionary<string, S3Credential> _credentials = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, S3Owner> _owners = new(StringComparer.Ordinal);
 
-    // Whoever reads last writes last: else a key could come back that was disabled meanwhile.
+    // Serialises refreshes. Otherwise a stale read could restore a key that was just disabled.
     private readonly SemaphoreSlim _refreshing = new(1);
 
     // By access key, disabled ones and those of unknown users too; guarded by _refreshing.
@@ -47,16 +47,16 @@ internal sealed class CredentialCache : ICredentialStore
     /// <inheritdoc/>
     public S3Owner? FindOwner(string id) => _owners.GetValueOrDefault(id);
 
-    /// <summary>Takes over other root keys: all at once, and no other from then on.</summary>
+    /// <summary>Replaces all root keys atomically.</summary>
     public void UseRoot(RootCredentials root) => _roots = root.Former
         .Where(pair => pair.Key != root.AccessKey)
         .Append(KeyValuePair.Create(root.AccessKey, root.SecretKey))
         .Select(pair => Open(pair.Key, pair.Value, _ownerId, _displayName))
         .ToFrozenDictionary(key => key.AccessKey, StringComparer.Ordinal);
 
-    /// <summary>Takes over what the settings hold now.</summary>
-    /// <param name="names">Of keys and users; null for all.</param>
-    /// <exception cref="IOException">They cannot be read just now.</exception>
+    /// <summary>Reloads keys and users from the settings.</summary>
+    /// <param name="names">The setting names of keys and users; null for all.</param>
+    /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask RefreshAsync(
         ISystemSettings settings, IReadOnlyCollection<string>? names, CancellationToken token)
     {
@@ -83,7 +83,7 @@ internal sealed class CredentialCache : ICredentialStore
         return found;
     }
 
-    /// <summary>With null for what is known here and there no more.</summary>
+    /// <summary>Cached names that are no longer in the settings map to null.</summary>
     private async ValueTask<Dictionary<string, Setting?>> ReadAllAsync(
         ISystemSettings settings, CancellationToken token)
     {
@@ -172,7 +172,7 @@ internal sealed class CredentialCache : ICredentialStore
         }
     }
 
-    /// <summary>Null for a key whose user is gone, or whose secret does not open here.</summary>
+    /// <summary>Null for a key whose user was deleted, or whose secret this process cannot unseal.</summary>
     private S3Credential? TryOpen(CredentialRecord record)
     {
         if (_seal.TryOpen(record) is not { } secret)

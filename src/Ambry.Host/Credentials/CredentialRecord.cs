@@ -3,9 +3,10 @@ using System.Text.Json;
 
 namespace Ambry.Host.Credentials;
 
-/// <summary>An access key as the mapping's settings hold it, as JSON. Immutable; the secret never shows in
-/// text.</summary>
-/// <param name="SecretKey">Empty while it is sealed.</param>
+/// <summary>
+/// An access key, stored as JSON in the metadata store's settings. Immutable; the secret is never printed.
+/// </summary>
+/// <param name="SecretKey">Empty while the secret is sealed.</param>
 internal sealed record CredentialRecord(
     string AccessKey, string SecretKey, bool IsEnabled, DateTimeOffset CreatedAt, string Note)
 {
@@ -14,18 +15,20 @@ internal sealed record CredentialRecord(
     private const string RootSecretName = "secretKey";
 
     /// <summary>
-    /// Another name than the root owner's: a gateway that does not know users finds no secret, and does not take the
-    /// key for one of the root owner.
+    /// Differs from the root owner's field name, so that a gateway without user support finds no secret instead of
+    /// treating the key as the root owner's.
     /// </summary>
     private const string UserSecretName = "userSecretKey";
 
-    /// <summary>Another name again: gateways that know no sealed secrets pass the key over.</summary>
+    /// <summary>A third field name, so that gateways without support for sealed secrets skip the key.</summary>
     private const string SealedSecretName = "sealedSecretKey";
 
-    /// <summary>The secret as <see cref="KeyRing"/> sealed it; null for one that stands there as it is.</summary>
+    /// <summary>The secret as sealed by <see cref="KeyRing"/>; null when it is stored in plaintext.</summary>
     public string? SealedSecret { get; init; }
 
-    /// <summary>What a sealed secret is bound to: it opens for no other key and no other user.</summary>
+    /// <summary>
+    /// The context that a sealed secret is bound to, so that it cannot be unsealed for another key or user.
+    /// </summary>
     public string Place => $"{SettingName} {UserId}";
 
     /// <summary>The id of the user whose key it is; null for the root owner.</summary>
@@ -64,7 +67,7 @@ internal sealed record CredentialRecord(
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Null when the value is none: a newer release may write others.</summary>
+    /// <summary>Null for an unrecognised value, which a newer release may have written.</summary>
     public static CredentialRecord? TryParse(string settingName, ReadOnlyMemory<byte> value)
     {
         try
@@ -93,7 +96,7 @@ internal sealed record CredentialRecord(
         catch (Exception fault) when (
             fault is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            // Whoever asks says that it is none.
+            // The caller reports the invalid record.
             return null;
         }
     }

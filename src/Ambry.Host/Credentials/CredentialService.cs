@@ -3,19 +3,19 @@ using Ambry.Metadata;
 
 namespace Ambry.Host.Credentials;
 
-/// <summary>What operators do with access keys. Stateless over the settings; thread safe.</summary>
+/// <summary>Admin operations on access keys. All state is in the settings; thread safe.</summary>
 internal sealed class CredentialService(ISystemSettings settings, SecretSeal seal, TimeProvider time)
 {
-    /// <summary>Somebody else changing the same key at once is a rare thing.</summary>
+    /// <summary>Concurrent changes to the same key are rare.</summary>
     private const int AttemptsMax = 5;
 
     private const string AccessAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private const string SecretAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
     /// <summary>
-    /// Makes a key that nobody has, and answers it with its secret; null, with the reason, when it could not be kept.
+    /// Creates a unique access key and returns it with its secret; null and the reason when it could not be stored.
     /// </summary>
-    /// <param name="wanted">Without a fault.</param>
+    /// <param name="wanted">Must be valid.</param>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask<(CredentialRecord? Record, ServiceResult Answer)> CreateAsync(
         NewCredential wanted, CancellationToken token)

@@ -5,8 +5,8 @@ using System.Text;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// The keys that seal secrets before they leave a process for the mapping: the first one seals, all of them open.
-/// Immutable, thread safe; no key shows in text. Layout of what is sealed: docs/formats.md, "Sealed secrets".
+/// The keys that seal (encrypt) secrets before they are sent to the metadata store. The first key seals; all keys
+/// unseal. Immutable, thread safe; keys are never printed. Layout: docs/formats.md, "Sealed secrets".
 /// </summary>
 internal sealed class KeyRing
 {
@@ -14,26 +14,26 @@ internal sealed class KeyRing
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
 
-    /// <summary>Names a key where it sealed something; tells nothing of it.</summary>
+    /// <summary>The id identifies the key in a sealed value without revealing it.</summary>
     private const int IdBytes = 4;
 
-    /// <summary>More keys than anybody rotates at once.</summary>
+    /// <summary>More keys than any rotation needs.</summary>
     private const int KeysMax = 16;
 
     private readonly FrozenDictionary<string, byte[]> _keys;
 
     private KeyRing(string firstId, FrozenDictionary<string, byte[]> keys) => (FirstId, _keys) = (firstId, keys);
 
-    /// <summary>Of the key that seals.</summary>
+    /// <summary>The id of the sealing key.</summary>
     public string FirstId { get; }
 
     public IEnumerable<string> Ids => _keys.Keys;
 
-    /// <summary>A line for the file of a new ring.</summary>
+    /// <summary>Generates a key as a line for a key ring file.</summary>
     public static string NewKey() => RandomNumberGenerator.GetHexString(2 * KeyBytes, lowercase: true);
 
-    /// <summary>Keys of 64 hexadecimal digits, apart by blanks, commas or lines; behind a # stands a comment.</summary>
-    /// <exception cref="FormatException">It is none; the message tells no key.</exception>
+    /// <summary>Parses keys of 64 hex digits, separated by spaces, commas or lines; # starts a comment.</summary>
+    /// <exception cref="FormatException">The text is invalid; the message contains no key.</exception>
     public static KeyRing Parse(string text)
     {
         string[] words = [.. text.Split('\n')
@@ -53,18 +53,18 @@ internal sealed class KeyRing
         return new KeyRing(keys[0].Id, keys.ToFrozenDictionary(key => key.Id, key => key.Key, StringComparer.Ordinal));
     }
 
-    /// <summary>The id of the key that sealed something.</summary>
+    /// <summary>The id of the key that sealed a value.</summary>
     public static string IdOf(string sealedText) => sealedText.Split(':')[0];
 
     public bool Has(string id) => _keys.ContainsKey(id);
 
-    /// <param name="place">Where it will stand: it opens nowhere else.</param>
+    /// <param name="place">The storage location; unsealing requires the same value.</param>
     public string Seal(string keyId, string secret, string place)
     {
         byte[] text = Encoding.UTF8.GetBytes(secret);
         byte[] box = new byte[NonceBytes + text.Length + TagBytes];
 
-        // Random ones repeat after 2^48 secrets or so; a mapping has ten thousand.
+        // Random nonces collide after about 2^48 secrets; a metadata store has ten thousand.
         RandomNumberGenerator.Fill(box.AsSpan(0, NonceBytes));
         using var cipher = new AesGcm(_keys[keyId], TagBytes);
         cipher.Encrypt(
@@ -76,7 +76,7 @@ internal sealed class KeyRing
         return $"{keyId}:{Convert.ToBase64String(box)}";
     }
 
-    /// <summary>Null when the key is not here, or it was not sealed for this place.</summary>
+    /// <summary>Null when the key is not in the ring, or the value was sealed for another location.</summary>
     public string? TryOpen(string sealedText, string place)
     {
         string id = IdOf(sealedText);
@@ -105,7 +105,7 @@ internal sealed class KeyRing
         }
         catch (Exception fault) when (fault is FormatException or CryptographicException)
         {
-            // Whoever asks says that it does not open.
+            // The caller reports that unsealing failed.
             return null;
         }
     }

@@ -6,21 +6,20 @@ using Ambry.Host.Configuration;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// Where a process has its key ring from: the environment, else the file that its configuration names, else a file of
-/// its data folder. Immutable.
+/// Loads the key ring from the environment, else the configured file, else a file in the data folder. Immutable.
 /// </summary>
-/// <param name="configured">Null when none is named.</param>
+/// <param name="configured">Null when no file is configured.</param>
 internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string, string?> environment)
 {
     public const string Variable = "AMBRY_KEY_RING";
 
-    /// <summary>In the data folder; for the owner alone.</summary>
+    /// <summary>In the data folder; readable only by the owner.</summary>
     public const string FileName = "keys";
 
     private const int FileBytesMax = 64 * 1024;
 
-    /// <summary>Null when there is none anywhere.</summary>
-    /// <exception cref="StartupException">What is there is no key ring, or cannot be read.</exception>
+    /// <summary>Null when no source has a key ring.</summary>
+    /// <exception cref="StartupException">The key ring is invalid or unreadable.</exception>
     public async ValueTask<KeyRing?> ReadAsync(CancellationToken token)
     {
         if (environment(Variable) is { Length: > 0 } given)
@@ -39,8 +38,8 @@ internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string
             : null;
     }
 
-    /// <summary>The ring that is there, or a new one in the data folder.</summary>
-    /// <exception cref="StartupException">What is there is no key ring, or cannot be read.</exception>
+    /// <summary>Reads the key ring, or creates one in the data folder.</summary>
+    /// <exception cref="StartupException">The key ring is invalid or unreadable.</exception>
     public async ValueTask<KeyRing> ReadOrMakeAsync(CancellationToken token)
     {
         if (await ReadAsync(token) is { } ring)

@@ -1,21 +1,21 @@
 namespace Ambry.Host.Credentials;
 
-/// <summary>What an operator asks of a new access key. Immutable; the secret never shows in text.</summary>
-/// <param name="AccessKey">Null, with the secret, for one made at random.</param>
+/// <summary>A request to create an access key. Immutable; the secret is never printed.</summary>
+/// <param name="AccessKey">Null, together with the secret, to generate a random pair.</param>
 internal sealed record NewCredential(string? AccessKey, string? SecretKey)
 {
     /// <summary>
-    /// Of a new secret: whoever has one presigned URL can try them out, and a person's choice is no random one. Older
-    /// ones may be shorter.
+    /// The minimum for new secrets: one presigned URL allows offline guessing, and human-chosen secrets are not random.
+    /// Existing secrets may be shorter.
     /// </summary>
     public const int SecretKeyLengthMin = 16;
 
-    /// <summary>The shortest that <see cref="RootCredentials"/> take too.</summary>
+    /// <summary>The same minimum as for <see cref="RootCredentials"/>.</summary>
     private const int AccessKeyLengthMin = 3;
 
     private const int KeyLengthMax = 128;
 
-    /// <summary>Of a key's note.</summary>
+    /// <summary>The maximum length of a key's note.</summary>
     private const int NoteLengthMax = 256;
 
     /// <summary>The id of the user whose key it will be; null for the root owner.</summary>
@@ -23,7 +23,7 @@ internal sealed record NewCredential(string? AccessKey, string? SecretKey)
 
     public string Note { get; init; } = "";
 
-    /// <summary>What cannot be kept, in one line; null when all can.</summary>
+    /// <summary>A one-line validation error; null when the request is valid.</summary>
     public string? Fault
     {
         get
@@ -50,7 +50,7 @@ internal sealed record NewCredential(string? AccessKey, string? SecretKey)
 
     public override string ToString() => $"{nameof(NewCredential)} {AccessKey}";
 
-    /// <summary>Whether a text can be an access key or a user's id: both are names of settings and of paths.</summary>
+    /// <summary>Whether a string is a valid access key or user id. Both appear in setting names and paths.</summary>
     internal static bool IsKey(string text, int lengthMin) =>
         text.Length >= lengthMin && text.Length <= KeyLengthMax
         && text.All(c => char.IsAsciiLetterOrDigit(c) || "-_.+=@".Contains(c, StringComparison.Ordinal))

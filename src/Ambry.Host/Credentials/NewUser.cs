@@ -1,14 +1,14 @@
 namespace Ambry.Host.Credentials;
 
-/// <summary>What an operator asks of a new user. Immutable.</summary>
-/// <param name="Id">Null for one made at random, in AWS's form.</param>
-/// <param name="AccountId">Null for one made at random.</param>
+/// <summary>A request to create a user. Immutable.</summary>
+/// <param name="Id">Null to generate a random id in AWS's format.</param>
+/// <param name="AccountId">Null to generate a random account id.</param>
 internal sealed record NewUser(string? Id, string? AccountId, string Name, string Email)
 {
     private const int TextLengthMax = 256;
     private const int AccountIdLength = 12;
 
-    /// <summary>What cannot be kept, in one line; null when all can.</summary>
+    /// <summary>A one-line validation error; null when the request is valid.</summary>
     public string? Fault
     {
         get

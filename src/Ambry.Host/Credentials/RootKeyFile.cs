@@ -4,17 +4,17 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// Has a process take over the root keys that somebody writes into <see cref="RootCredentials.FileName"/> while it
-/// runs. What does not hold leaves the known ones in force. One driver.
+/// Reloads the root keys when <see cref="RootCredentials.FileName"/> changes at run time. An invalid file leaves the
+/// current keys active. One caller at a time.
 /// </summary>
 internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogger logger)
 {
-    /// <summary>As often as certificates are looked for.</summary>
+    /// <summary>The same interval as for reloading certificates.</summary>
     public static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
     private byte[]? _known;
 
-    /// <summary>Looks once; 1 when there was something new.</summary>
+    /// <summary>Checks the file once; returns 1 when it has changed.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         byte[] now;
@@ -26,7 +26,7 @@ internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogg
                 return 0;
             }
 
-            // Before it is judged, so that a bad one is told of once.
+            // Record the content before validating it, so that an invalid file is logged only once.
             bool isFirst = _known is null;
             _known = now;
             RootCredentials root = RootCredentials.Parse(disk.Name, now);

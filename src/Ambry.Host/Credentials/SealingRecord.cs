@@ -3,19 +3,17 @@ using Ambry.Metadata;
 
 namespace Ambry.Host.Credentials;
 
-/// <summary>
-/// Says in the mapping's settings that secrets of access keys are sealed, and with which key. Immutable.
-/// </summary>
-/// <param name="IsClean">Whether what was written before they were is gone from the files too.</param>
+/// <summary>The setting that records that access key secrets are sealed, and with which key. Immutable.</summary>
+/// <param name="IsClean">Whether earlier plaintext secrets have also been purged from the files.</param>
 internal sealed record SealingRecord(string KeyId, bool IsClean)
 {
     public const string SettingName = "sealing";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
-    /// <summary>Null when they are not.</summary>
-    /// <exception cref="IOException">The settings cannot be read just now, or hold what this release does not know.
-    /// </exception>
+    /// <summary>Null when secrets are not sealed.</summary>
+    /// <exception cref="IOException">The settings cannot be read just now, or the record's format is
+    /// unknown.</exception>
     public static async ValueTask<SealingRecord?> FindAsync(ISystemSettings settings, CancellationToken token)
     {
         if (await settings.FindAsync(SettingName, token) is not { } setting)
@@ -31,7 +29,7 @@ internal sealed record SealingRecord(string KeyId, bool IsClean)
         }
         catch (JsonException fault)
         {
-            // To take it for none would write secrets as they are.
+            // Treating the record as absent would write secrets in plaintext.
             throw new IOException($"The setting {SettingName} cannot be read: {fault.Message}", fault);
         }
     }

@@ -5,26 +5,26 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// What a process does with secrets while it runs: it takes over key files that were changed, and, where it has the
-/// mapping alone, seals what an earlier release wrote and removes it from the files. One driver.
+/// Reloads changed key files. With an unreplicated metadata store, also seals the secrets that an earlier release wrote
+/// and purges their plaintext from the files. One caller at a time.
 /// </summary>
 internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, ILogger logger)
 {
-    /// <summary>As often as certificates are looked for.</summary>
+    /// <summary>The same interval as for reloading certificates.</summary>
     public static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
     private string? _toldOf;
 
-    /// <summary>Null where root keys come from the environment, or no S3 client does.</summary>
+    /// <summary>Null when root keys come from the environment, or the process serves no S3.</summary>
     public RootKeyFile? RootKeys { get; init; }
 
     /// <summary>Null where no S3 client is served.</summary>
     public CredentialCache? Accounts { get; init; }
 
-    /// <summary>Null until the mapping is open.</summary>
+    /// <summary>Returns null until the metadata store is open.</summary>
     public required Func<ISystemSettings?> Settings { get; init; }
 
-    /// <summary>The mapping that this process has alone; null until it is open, and elsewhere.</summary>
+    /// <summary>Returns the unreplicated metadata store; null until it is open, or if there is none.</summary>
     public required Func<LocalMetadataStore?> Alone { get; init; }
 
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -53,7 +53,7 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
 
     private async ValueTask FollowRingAsync(CancellationToken token)
     {
-        // One that is gone is not taken away: what it sealed would not open any more.
+        // Keep the ring if its file is gone: the secrets that it sealed would become unreadable.
         if (await ringFile.ReadAsync(token) is not { } ring || ring.ToString() == seal.Ring?.ToString())
         {
             return;

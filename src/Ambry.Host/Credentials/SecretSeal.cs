@@ -3,19 +3,18 @@ using Ambry.Metadata;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// How this process keeps the secrets of access keys: sealed with its key ring before they enter the mapping, so that
-/// logs, files and backups hold nothing that can be used. Thread safe.
+/// Seals access key secrets with the key ring before they enter the metadata store, so that logs, files and backups
+/// hold no usable secret. Thread safe.
 /// </summary>
 /// <remarks>
-/// Who has a mapping alone seals from the start. In a cluster every process has to be able to open what one of them
-/// sealed, so all of them write secrets as they are until an operator has said that they can: see <see
-/// cref="SealingRecord"/>.
+/// A process with an unreplicated metadata store always seals. In a cluster every process must be able to unseal, so
+/// secrets are written in plaintext until an operator confirms that; see <see cref="SealingRecord"/>.
 /// </remarks>
 internal sealed class SecretSeal(KeyRing? ring, bool isAlone)
 {
     private volatile KeyRing? _ring = ring;
 
-    /// <summary>Opens and seals nothing.</summary>
+    /// <summary>Neither seals nor unseals.</summary>
     public static SecretSeal None { get; } = new(ring: null, isAlone: false);
 
     /// <summary>Null in a process that has none.</summary>
@@ -25,15 +24,15 @@ internal sealed class SecretSeal(KeyRing? ring, bool isAlone)
         set => _ring = value;
     }
 
-    /// <summary>Whether nobody else opens what this process seals.</summary>
+    /// <summary>Whether only this process reads the secrets that it seals.</summary>
     public bool IsAlone => isAlone;
 
-    /// <summary>The secret of a record; null when this process cannot open it.</summary>
+    /// <summary>The secret of a record; null when this process cannot unseal it.</summary>
     public string? TryOpen(CredentialRecord record) =>
         record.SealedSecret is { } box ? _ring?.TryOpen(box, record.Place) : record.SecretKey;
 
     /// <summary>
-    /// A new record as it may be written; null, with the reason, when this process must not write it.
+    /// Prepares a new record for storage; returns null and the reason when this process must not write it.
     /// </summary>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask<(CredentialRecord? Stored, string? Fault)> CloseAsync(
@@ -45,7 +44,7 @@ internal sealed class SecretSeal(KeyRing? ring, bool isAlone)
             return (Seal(record, ring, ring.FirstId), null);
         }
 
-        // Not the first key of the ring: others may not have it before the operator says that they do.
+        // Use the recorded key, not the ring's first: other processes may lack that until the operator confirms it.
         if (await SealingRecord.FindAsync(settings, token) is not { } sealing)
         {
             return (record, null);
@@ -56,7 +55,7 @@ internal sealed class SecretSeal(KeyRing? ring, bool isAlone)
             : (null, $"secrets are sealed with key {sealing.KeyId}, which this process does not have: see keyRing");
     }
 
-    /// <param name="record">With its secret.</param>
+    /// <param name="record">Must contain the plaintext secret.</param>
     public static CredentialRecord Seal(CredentialRecord record, KeyRing ring, string keyId) => record with
     {
         SecretKey = "",

@@ -3,12 +3,13 @@ using Ambry.Metadata;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// Seals the secrets that are in the mapping as they are, or with an older key, with the first key of this process's
-/// ring. May be stopped at any moment and repeated. One caller at a time.
+/// Seals stored secrets that are in plaintext or under an older key with the ring's first key. Can be interrupted at
+/// any point and repeated. One caller at a time.
 /// </summary>
 internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
 {
-    /// <summary>Keys that somebody changes meanwhile are taken up again; more rounds mean that something is wrong.
+    /// <summary>
+    /// Concurrently changed keys are retried in the next round; needing more rounds indicates a fault.
     /// </summary>
     private const int RoundsMax = 5;
 
@@ -18,7 +19,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
         await SealingRecord.FindAsync(settings, token) is { IsClean: true } record
         && record.KeyId == seal.Ring?.FirstId;
 
-    /// <summary>Seals all of them, and every new one from now on.</summary>
+    /// <summary>Seals all existing secrets and enables sealing for new ones.</summary>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask<SealReport> RunAsync(CancellationToken token)
     {
@@ -27,7 +28,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
             return SealReport.Refused("this process has no key ring: see keyRing in its configuration");
         }
 
-        // First: what others write from now on is sealed too, so that a round finds the last ones.
+        // Write the record first, so that other processes seal new secrets and the rounds terminate.
         if (await SealingRecord.FindAsync(settings, token) is not { } present || present.KeyId != ring.FirstId)
         {
             SettingResult kept = await new SealingRecord(ring.FirstId, IsClean: false).PutAsync(settings, token);
@@ -51,7 +52,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
         return SealReport.Refused("the metadata store does not take every change just now; try again");
     }
 
-    /// <summary>Says that nothing of what was written before is left in files.</summary>
+    /// <summary>Records that no earlier copies of the secrets remain in the files.</summary>
     public async ValueTask<bool> TryEndAsync(string keyId, CancellationToken token) =>
         (await new SealingRecord(keyId, IsClean: true).PutAsync(settings, token)).Error == MetadataError.None;
 
@@ -84,9 +85,9 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
     }
 }
 
-/// <summary>What was sealed.</summary>
-/// <param name="Unreadable">Access keys whose secrets this process's ring does not open; they stay as they are.</param>
-/// <param name="Fault">Why it did not come to an end; null when it did.</param>
+/// <summary>The result of a sealing run.</summary>
+/// <param name="Unreadable">Access keys whose secrets this key ring cannot unseal; they are left unchanged.</param>
+/// <param name="Fault">Why the run did not finish; null when it did.</param>
 internal sealed record SealReport(string KeyId, int Sealed, IReadOnlyList<string> Unreadable, string? Fault)
 {
     public static SealReport Refused(string fault) => new("", 0, [], fault);

@@ -2,14 +2,14 @@ using Ambry.Metadata;
 
 namespace Ambry.Host.Credentials;
 
-/// <summary>How an operator's change of users and keys ended.</summary>
-/// <param name="Fault">Why not, in one line; null for a success.</param>
-/// <param name="IsTemporary">Whether the same may succeed later.</param>
+/// <summary>The result of an admin change to users or access keys.</summary>
+/// <param name="Fault">A one-line error; null on success.</param>
+/// <param name="IsTemporary">Whether a retry may succeed.</param>
 internal readonly record struct ServiceResult(string? Fault, bool IsTemporary = false)
 {
     public static ServiceResult Done => default;
 
-    /// <param name="taken">What is said when the condition of the change did not hold.</param>
+    /// <param name="taken">The error message for a failed precondition.</param>
     public static ServiceResult Of(
         MetadataError error, string taken = "it was changed by someone else meanwhile") => error switch
         {

@@ -3,9 +3,8 @@ using System.Text.Json;
 
 namespace Ambry.Host.Credentials;
 
-/// <summary>An owner of buckets beside the root owner, as the mapping's settings hold it, as JSON.
-/// Immutable.</summary>
-/// <param name="Id">The canonical id: buckets remember it.</param>
+/// <summary>A non-root bucket owner, stored as JSON in the metadata store's settings. Immutable.</summary>
+/// <param name="Id">The canonical id, which buckets record.</param>
 /// <param name="AccountId">12 digits.</param>
 internal sealed record UserRecord(string Id, string Name, string Email, string AccountId, DateTimeOffset CreatedAt)
 {
@@ -29,7 +28,7 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Null when the value is none: a newer release may write others.</summary>
+    /// <summary>Null for an unrecognised value, which a newer release may have written.</summary>
     public static UserRecord? TryParse(string settingName, ReadOnlyMemory<byte> value)
     {
         try
@@ -49,7 +48,7 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
         catch (Exception fault) when (
             fault is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            // Whoever asks says that it is none.
+            // The caller reports the invalid record.
             return null;
         }
     }

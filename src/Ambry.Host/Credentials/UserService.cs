@@ -5,24 +5,22 @@ using Ambry.Metadata;
 
 namespace Ambry.Host.Credentials;
 
-/// <summary>
-/// What operators do with the owners beside the root owner. Stateless over the settings and the buckets; thread safe.
-/// </summary>
+/// <summary>Admin operations on non-root owners. All state is in the settings and the buckets; thread safe.</summary>
 internal sealed class UserService(
     ISystemSettings settings, IMetadataStore metadataStore, SecretSeal seal, TimeProvider time)
 {
-    /// <summary>How operators name the root owner, who is in no setting.</summary>
+    /// <summary>The name that operators use for the root owner, which has no setting.</summary>
     public const string RootName = "root";
 
     private readonly CredentialService _credentials = new(settings, seal, time);
     private readonly AccountNumbers _numbers = new(settings);
 
     /// <summary>
-    /// Makes a user with its first access key. When only the user could be kept, the reason says so and the key can be
-    /// made later.
+    /// Creates a user with its first access key. If only the user was stored, the error states that, and the key can be
+    /// created later.
     /// </summary>
-    /// <param name="wanted">Without a fault.</param>
-    /// <param name="key">Without a fault; whose it is does not matter.</param>
+    /// <param name="wanted">Must be valid.</param>
+    /// <param name="key">Must be valid; its user id is ignored.</param>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask<(UserRecord? User, CredentialRecord? Key, ServiceResult Answer)> AddAsync(
         NewUser wanted, NewCredential key, CancellationToken token)
@@ -52,8 +50,8 @@ internal sealed class UserService(
             : (user, made, answer);
     }
 
-    /// <summary>All users with what they own, by id.</summary>
-    /// <exception cref="IOException">The mapping cannot be read just now.</exception>
+    /// <summary>Lists all users by id, with their access keys and buckets.</summary>
+    /// <exception cref="IOException">The metadata store is temporarily unavailable.</exception>
     public async ValueTask<IReadOnlyList<UserHoldings>> ListAsync(CancellationToken token)
     {
         ILookup<string, string> buckets = (await metadataStore.ListBucketsAsync(token))
@@ -65,11 +63,11 @@ internal sealed class UserService(
     }
 
     /// <summary>
-    /// Removes a user: first its keys, then what is its, itself last, so that one that was stopped half-way can be
-    /// repeated.
+    /// Removes a user: its access keys first, then its other holdings, and its record last, so that an interrupted
+    /// removal can be repeated.
     /// </summary>
-    /// <param name="heir">Who gets its buckets; null refuses to remove who has any.</param>
-    /// <exception cref="IOException">The mapping cannot be read just now.</exception>
+    /// <param name="heir">The new owner of its buckets; if null, a user with buckets is not removed.</param>
+    /// <exception cref="IOException">The metadata store is temporarily unavailable.</exception>
     public async ValueTask<ServiceResult> RemoveAsync(string id, string? heir, CancellationToken token)
     {
         IReadOnlyList<UserHoldings> users = await ListAsync(token);
@@ -112,8 +110,8 @@ internal sealed class UserService(
     }
 
     /// <summary>
-    /// Takes the numbers, then makes the record, then looks whether the numbers are still its: whoever wanted the
-    /// same at the same time may have taken them for nobody's.
+    /// Reserves the numbers, writes the record, then checks the reservations again: a concurrent creation may have
+    /// taken them over as abandoned.
     /// </summary>
     private async ValueTask<ServiceResult> KeepAsync(UserRecord user, CancellationToken token)
     {
@@ -153,7 +151,7 @@ internal sealed class UserService(
         }
     }
 
-    /// <summary>Looks again: until its keys were gone, the user could make buckets.</summary>
+    /// <summary>Lists the buckets again: the user could create more until its access keys were deleted.</summary>
     private async ValueTask<ServiceResult> BequeathAsync(string id, string? heir, CancellationToken token)
     {
         List<BucketRecord> buckets =
@@ -215,6 +213,6 @@ internal sealed class UserService(
     }
 }
 
-/// <summary>A user with what is its.</summary>
+/// <summary>A user with its access keys and buckets.</summary>
 internal sealed record UserHoldings(
     UserRecord User, IReadOnlyList<string> AccessKeys, IReadOnlyList<string> Buckets);

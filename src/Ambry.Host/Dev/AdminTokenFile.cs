@@ -7,8 +7,8 @@ using Ambry.Host.Admin;
 namespace Ambry.Host.Dev;
 
 /// <summary>
-/// The operators' token that `ambry dev` makes when it was given none: kept beside the root keys, readable by the owner
-/// alone. Stateless.
+/// The admin token that `ambry dev` generates when none is given. Stored next to the root keys, readable only by the
+/// owner. Stateless.
 /// </summary>
 internal static class AdminTokenFile
 {
@@ -18,8 +18,8 @@ internal static class AdminTokenFile
     private const int Length = 40;
     private const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-    /// <summary>The file as a source of tokens; made when it is missing.</summary>
-    /// <param name="folder">That of a store which this process holds.</param>
+    /// <summary>Returns the file as a token source, and creates it if missing.</summary>
+    /// <param name="folder">The folder of a store that this process has open.</param>
     public static async Task<AdminTokenSetting> FindAsync(string folder, CancellationToken token)
     {
         using var disk = new FileDisk(folder);

@@ -5,10 +5,10 @@ using Ambry.Protocol;
 
 namespace Ambry.Host.Dev;
 
-/// <summary>What `ambry dev` prints once it is ready. Pure.</summary>
+/// <summary>The banner that `ambry dev` prints once it is ready. Pure.</summary>
 internal static class Banner
 {
-    /// <param name="isTerminal">Whether a person reads it: only then, and only once, the secret is in it.</param>
+    /// <param name="isTerminal">Whether output is a terminal. The secret is printed only there, and only once.</param>
     public static string Render(
         DevOptions options, RootCredentials credentials, TimeSpan startup, bool isTerminal, bool isNewStore = false)
     {
@@ -55,7 +55,7 @@ internal static class Banner
     }
 
     /// <summary>
-    /// The secret, or what the shell finds it with: output that is no terminal's is kept by whoever collects logs.
+    /// The secret, or a shell command that reads it: log collectors retain output that is not a terminal.
     /// </summary>
     private static string SecretOf(RootCredentials credentials, string file, bool isTerminal)
     {
@@ -70,7 +70,7 @@ internal static class Banner
             return secret.ToString();
         }
 
-        // Only where the file holds it letter by letter, which it does unless somebody chose an odd one.
+        // A text search needs the secret verbatim in the file, which holds except for unusual chosen secrets.
         ShellArgument path = file;
         return !credentials.NeedsJsonParser
             && credentials.SecretKey.All(c => c is >= ' ' and <= '~' and not '"' and not '\\')

@@ -6,7 +6,7 @@ using Ambry.Log;
 
 namespace Ambry.Host.Dev;
 
-/// <summary>The words of `ambry dev`.</summary>
+/// <summary>The command line of `ambry dev`.</summary>
 internal static class DevCommand
 {
     private static readonly Option<string> Data = new("--data")

@@ -3,7 +3,7 @@ using Ambry.Metadata;
 
 namespace Ambry.Host.Dev;
 
-/// <summary>What `ambry dev` was asked for, checked.</summary>
+/// <summary>The validated options of `ambry dev`.</summary>
 internal sealed record DevOptions
 {
     public required string DataFolder { get; init; }
@@ -18,7 +18,7 @@ internal sealed record DevOptions
     /// <summary>Null when operators connect without TLS.</summary>
     public TlsFiles? AdminTls { get; init; }
 
-    /// <summary>What operators have to show; null for one that is made and kept in the data folder.</summary>
+    /// <summary>The admin token; null generates one and stores it in the data folder.</summary>
     public string? AdminToken { get; init; }
 
     public required string Region { get; init; }
@@ -31,30 +31,31 @@ internal sealed record DevOptions
 
     public DurabilityMode Durability { get; init; } = DurabilityMode.Group;
 
-    /// <summary>Log segment of a partition: space is taken and given back in such pieces.</summary>
+    /// <summary>The log segment size of a partition, the unit in which space is allocated and freed.</summary>
     public required long SegmentBytes { get; init; }
 
     /// <summary>How long the space of deleted blobs is kept.</summary>
     public required TimeSpan DeletedRetention { get; init; }
 
-    /// <summary>What compaction copies at most; 0 knows no limit.</summary>
+    /// <summary>The compaction rate limit; 0 for no limit.</summary>
     public required long CompactionBytesPerSecond { get; init; }
 
-    /// <summary>What the scrubber verifies; 0 switches it off.</summary>
+    /// <summary>The scrub rate; 0 disables scrubbing.</summary>
     public required long ScrubBytesPerSecond { get; init; }
 
-    /// <summary>Memory for names that were read lately.</summary>
+    /// <summary>The size of the cache of recently read keys.</summary>
     public long NameCacheBytes { get; init; } = new MetadataOptions().CacheBytes;
 
     /// <summary>Whether deleted content is overwritten once its retention is over.</summary>
     public bool HardDelete { get; init; }
 
-    /// <summary>After how long without a new part an upload is aborted; zero for never.</summary>
+    /// <summary>The time without a new part after which an upload is aborted; zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
 
     public bool Verbose { get; init; }
 
-    /// <summary>How long requests under way may go on after a stop: what orchestrators commonly wait before they
-    /// kill.</summary>
+    /// <summary>
+    /// How long in-flight requests may continue after a stop; the usual grace period of orchestrators.
+    /// </summary>
     public TimeSpan DrainLimit { get; init; } = TimeSpan.FromSeconds(30);
 }

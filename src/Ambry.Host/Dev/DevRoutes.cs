@@ -5,7 +5,7 @@ using Ambry.Server;
 
 namespace Ambry.Host.Dev;
 
-/// <summary>What the operators' listener of `ambry dev` answers.</summary>
+/// <summary>The admin routes of `ambry dev`.</summary>
 internal static class DevRoutes
 {
     /// <param name="store">Null until it is open.</param>
@@ -24,7 +24,7 @@ internal static class DevRoutes
             .. UserRoutes.Create(() => store()?.MetadataStore, () => store()!.Seal, TimeProvider.System),
         ];
 
-    /// <summary>Null before the store is ready, and once it drains, as while a round goes on.</summary>
+    /// <summary>Null while the store is starting, draining or already compacting.</summary>
     private static async Task<CompactionRound?> TryCompactAsync(
         EmbeddedStore? store, ReadinessState readiness, CancellationToken token) =>
         store is null || readiness.Reason is not null ? null : await store.TryCompactAsync(token);

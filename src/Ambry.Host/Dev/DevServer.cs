@@ -10,13 +10,13 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Dev;
 
 /// <summary>
-/// The life of `ambry dev`: admin listener, store, S3 listener, ready; then, on SIGTERM or SIGINT, not ready, drain,
-/// fold, exit 0. Whatever goes wrong ends as one line on stderr and exit 1, with everything closed; the details are in
-/// the log of a verbose run.
+/// The lifecycle of `ambry dev`: admin listener, store, S3 listener, ready; then, on SIGTERM or SIGINT, not ready,
+/// drain, flush, exit 0. Any failure closes everything, prints one line on stderr and exits with 1; a verbose run logs
+/// the details.
 /// </summary>
 internal static class DevServer
 {
-    /// <summary>Nobody waits for an operator's connection: answers there take no time.</summary>
+    /// <summary>Short, because admin responses are fast.</summary>
     private static readonly TimeSpan AdminDrainLimit = TimeSpan.FromSeconds(1);
 
     public static Task<int> RunAsync(DevOptions options, CancellationToken token) => ProcessLife.RunAsync(
@@ -26,7 +26,7 @@ internal static class DevServer
         isSecondTermPatient: false,
         token);
 
-    /// <summary>False when the drain had to cut requests off.</summary>
+    /// <summary>False when the drain had to abort requests.</summary>
     private static async Task<bool> ServeAsync(DevOptions options, CancellationToken stop)
     {
         var level = options.Verbose ? LogLevel.Debug : LogLevel.Warning;
@@ -97,7 +97,7 @@ internal static class DevServer
         return drained;
     }
 
-    /// <summary>Before a first start makes a folder and keys for nothing.</summary>
+    /// <summary>Checks the address early, so that a failing first start creates no folder or keys.</summary>
     private static async Task RequireFreeAsync(ListenAddress address, CancellationToken stop)
     {
         await using var trial = HttpServers.Create(address with { IsSecure = false }, _ => { }, LogLevel.None);

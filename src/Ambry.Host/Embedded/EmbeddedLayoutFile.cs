@@ -5,8 +5,8 @@ using Ambry.Protocol;
 namespace Ambry.Host.Embedded;
 
 /// <summary>
-/// The layout of an embedded store: made at first start and kept in the data folder, so that later versions with other
-/// defaults open the folder as it was made, and so that it can become a member of a cluster.
+/// The layout of an embedded store, created at first start and stored in the data folder. Later versions with other
+/// defaults thus open the folder unchanged, and the store can join a cluster.
 /// </summary>
 internal static class EmbeddedLayoutFile
 {
@@ -18,7 +18,7 @@ internal static class EmbeddedLayoutFile
     /// <summary>The only data centre's number in blob ids.</summary>
     public static readonly DataCenterId DataCenter = new(1);
 
-    /// <summary>The address stands for the one node; nothing connects to it.</summary>
+    /// <summary>Only identifies the single node; nothing connects to this address.</summary>
     public static readonly DataNodeId Node = new("localhost", 6667);
 
     private const int MaxFileBytes = 1024 * 1024;
@@ -28,10 +28,10 @@ internal static class EmbeddedLayoutFile
     /// </summary>
     public const int PartitionCount = 4;
 
-    /// <summary>What a partition may grow to. Disks that are smaller say that they are full before.</summary>
+    /// <summary>The partition capacity. A smaller disk reports that it is full first.</summary>
     private const long PartitionBytes = 4L * 1024 * 1024 * 1024 * 1024;
 
-    /// <exception cref="StartupException">The file is there and does not hold.</exception>
+    /// <exception cref="StartupException">The file exists and is invalid.</exception>
     public static async Task<ClusterView> LoadAsync(FileDisk disk, CancellationToken token)
     {
         var bytes = await disk.TryReadAllAsync(FileName, MaxFileBytes, token);

@@ -3,7 +3,7 @@ using Ambry.Metadata;
 
 namespace Ambry.Host.Embedded;
 
-/// <summary>What an embedded store needs to know. Immutable.</summary>
+/// <summary>The settings of an embedded store. Immutable.</summary>
 internal sealed record EmbeddedOptions
 {
     /// <summary>Smallest <see cref="SegmentBytes"/>: the largest record is a little over 4 MiB.</summary>
@@ -22,24 +22,24 @@ internal sealed record EmbeddedOptions
 
     public DurabilityMode Durability { get; init; } = DurabilityMode.Group;
 
-    /// <summary>Log segment of a partition: space is taken and given back in such pieces.</summary>
+    /// <summary>The log segment size of a partition, the unit in which space is allocated and freed.</summary>
     public required long SegmentBytes { get; init; }
 
     /// <summary>How long the space of deleted blobs is kept.</summary>
     public required TimeSpan DeletedRetention { get; init; }
 
-    /// <summary>What compaction copies at most; 0 knows no limit.</summary>
+    /// <summary>The compaction rate limit; 0 for no limit.</summary>
     public required long CompactionBytesPerSecond { get; init; }
 
-    /// <summary>What the scrubber verifies; 0 switches it off.</summary>
+    /// <summary>The scrub rate; 0 disables scrubbing.</summary>
     public required long ScrubBytesPerSecond { get; init; }
 
-    /// <summary>Memory for names that were read lately.</summary>
+    /// <summary>The size of the cache of recently read keys.</summary>
     public long NameCacheBytes { get; init; } = new MetadataOptions().CacheBytes;
 
     /// <summary>Whether deleted content is overwritten once its retention is over.</summary>
     public bool HardDelete { get; init; }
 
-    /// <summary>After how long without a new part an upload is aborted; zero for never.</summary>
+    /// <summary>The time without a new part after which an upload is aborted; zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
 }

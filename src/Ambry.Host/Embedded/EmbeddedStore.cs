@@ -18,9 +18,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Embedded;
 
 /// <summary>
-/// A whole store in one process on one folder: mapping, storage node, router, objects, gateway and the background work
-/// between them. Dispose closes them from the top down, after whoever sends requests has stopped; a part that does not
-/// close is logged and leaves none of the others open.
+/// A complete store in one process and folder: metadata store, storage node, router, objects, gateway and their
+/// background work. Stop all requests before Dispose, which closes the components top down. A failure to close one is
+/// logged, and the others are still closed.
 /// </summary>
 internal sealed class EmbeddedStore : IAsyncDisposable
 {
@@ -43,10 +43,10 @@ internal sealed class EmbeddedStore : IAsyncDisposable
 
     public RootCredentials Credentials { get; private set; } = null!;
 
-    /// <summary>How secrets are kept in the mapping.</summary>
+    /// <summary>Seals the secrets in the metadata store.</summary>
     public SecretSeal Seal { get; private set; } = null!;
 
-    /// <summary>The long jobs of operators.</summary>
+    /// <summary>Long-running admin jobs.</summary>
     public AdminJobs Jobs { get; private set; } = null!;
 
     public LocalMetadataStore MetadataStore => _metadata;
@@ -59,7 +59,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
     /// <summary>Why uploads are refused, in one line; null when they are not.</summary>
     public string? WriteFault => _router.WriteFault;
 
-    /// <exception cref="StartupException">The folder cannot be used, or what is in it does not open.</exception>
+    /// <exception cref="StartupException">The folder is unusable, or its contents cannot be opened.</exception>
     public static Task<EmbeddedStore> OpenAsync(
         EmbeddedOptions options, ILoggerFactory logs, IMeterFactory? meters, CancellationToken token) =>
         Opening.RunAsync(
@@ -68,7 +68,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
             options.DataFolder,
             token);
 
-    /// <summary>Compacts every partition now; null while a round goes on that began before.</summary>
+    /// <summary>Compacts every partition now; null while another round is running.</summary>
     public async Task<CompactionRound?> TryCompactAsync(CancellationToken token)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token, _parts.Stopping);
@@ -99,7 +99,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
             await LocalMetadataStore.OpenAsync(disk, MetadataFolder, metadataStore, time, logs, token));
         var routing = new RouterOptions();
 
-        // Half as much again as requests may hold: what they have does not fill the slabs to the last page.
+        // 1.5 times the request memory budget, because allocations do not fill the slabs completely.
         var pool = new ContentPool(routing.MemoryBudgetBytes * 3 / 2);
         var setup = new StorageNodeSetup(
             view, EmbeddedLayoutFile.Node, ToStorage(options), ids, time, logs.CreateLogger<StorageNode>())
@@ -107,7 +107,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
             Meters = meters,
             Pool = pool,
 
-            // There is no peer to pull from: only so does it tell the catalogue what it holds.
+            // There are no peers, but the node serves blob listings only with replication enabled.
             Replication = new InProcessPeerClient([]),
             ReplicationOptions = new ReplicationOptions { WorkersWithin = 1, WorkersBetween = 1 },
         };
@@ -141,7 +141,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
             NewStoreRoom.Require(disk, options.SegmentBytes, MetadataSegmentBytes);
         }
 
-        // Through the data folder: its disk is opened by a path of its own, and would not know whom this one lets in.
+        // Create it through the data folder's disk: the mount path's own disk would not know the folder's permissions.
         disk.CreateDirectory(EmbeddedLayoutFile.MountPath.TrimStart('/'));
     }
 

@@ -3,16 +3,16 @@ using Ambry.Disks;
 namespace Ambry.Host.Embedded;
 
 /// <summary>
-/// How small the disk of a new store may be: a smaller one would take no upload, or none again once it was full. Pure.
+/// The minimum disk space for a new store. With less it would accept no upload, or never recover from being full. Pure.
 /// </summary>
 internal static class NewStoreRoom
 {
     private const long Megabyte = 1_000_000;
 
-    // Indexes, the mapping's tables, and what the file system needs for itself.
+    // Space for indexes, the metadata store's tables and file system overhead.
     private const long RestBytes = 16L << 20;
 
-    /// <exception cref="StartupException">There is less.</exception>
+    /// <exception cref="StartupException">The disk has too little space.</exception>
     public static void Require(IDisk disk, long segmentBytes, long metadataSegmentBytes)
     {
         (long free, long needed) = (disk.FreeBytes, BytesFor(segmentBytes, metadataSegmentBytes));
@@ -31,8 +31,8 @@ internal static class NewStoreRoom
     }
 
     /// <summary>
-    /// A segment for each partition, and one more, without which the garbage of a full one would stay; two for the
-    /// mapping's log, which begins one before it gives one back.
+    /// One segment per partition, one spare for compacting a full one, and two for the metadata log, which allocates a
+    /// new segment before it frees an old one.
     /// </summary>
     public static long BytesFor(long segmentBytes, long metadataSegmentBytes) =>
         ((EmbeddedLayoutFile.PartitionCount + 1) * segmentBytes) + (2 * metadataSegmentBytes) + RestBytes;

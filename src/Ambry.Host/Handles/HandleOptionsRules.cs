@@ -3,21 +3,21 @@ using Ambry.Handles;
 
 namespace Ambry.Host.Handles;
 
-/// <summary>What is wrong with settings of the handle API, all of it at once. Stateless.</summary>
+/// <summary>Validates the handle API settings and reports all errors at once. Stateless.</summary>
 internal static class HandleOptionsRules
 {
-    /// <summary>As long as what SHA-256 gives: shorter is easier to guess than the signature.</summary>
+    /// <summary>The size of a SHA-256 digest: a shorter key is easier to guess than the signature.</summary>
     public const int KeyBytesMin = 32;
 
     private const int KeyBytesMax = 1024;
     private const int NameLengthMax = 128;
 
-    /// <summary>The S3 gateway's account: its blobs belong to its mapping.</summary>
+    /// <summary>The S3 gateway's account, whose blobs belong to the metadata store.</summary>
     private const ushort GatewayAccountId = 1;
 
     private const long CacheTtlSecondsMax = 10L * 365 * 24 * 60 * 60;
 
-    /// <summary>One line for each fault, with the key in the configuration file; empty when all is well.</summary>
+    /// <summary>One line per error, with its configuration key; empty when valid.</summary>
     public static IReadOnlyList<string> Validate(HandleOptions options)
     {
         var faults = new List<string>();
@@ -42,7 +42,7 @@ internal static class HandleOptionsRules
         return faults;
     }
 
-    /// <summary>What is wrong with a key; null when it may be one.</summary>
+    /// <summary>Returns a key's validation error; null when it is valid.</summary>
     public static string? FaultOf(string key)
     {
         if (Encoding.UTF8.GetByteCount(key) is < KeyBytesMin or > KeyBytesMax)

@@ -10,19 +10,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Handles;
 
-/// <summary>The listener of the handle API. Who creates it starts it, drains it and disposes it.</summary>
+/// <summary>The listener of the handle API. Its creator starts, drains and disposes it.</summary>
 internal sealed class HandleServer : IAsyncDisposable
 {
     /// <summary>Far more than a CDN opens to one origin; each costs some tens of kilobytes.</summary>
     private static readonly ConnectionLimits Places = ConnectionLimits.Of("handles", 10_000);
 
-    /// <summary>Twice the longest URL that is signed here, so that what was changed is refused with a reason.</summary>
+    /// <summary>Twice the longest signed URL, so that an altered URL is still rejected with a reason.</summary>
     private const int RequestLineBytesMax = 16 * 1024;
 
     private const int HeadersBytesMax = 32 * 1024;
     private const int HeadersMax = 400;
 
-    /// <summary>What a slow client is ahead of the reader.</summary>
+    /// <summary>How far the blob reader may run ahead of a slow client.</summary>
     private const long ResponseBufferBytesMax = 128 * 1024;
 
     private readonly HandleOptions _options;
@@ -38,9 +38,9 @@ internal sealed class HandleServer : IAsyncDisposable
 
     public WebApplication App { get; }
 
-    /// <summary>Reads the files that the options name, and creates it.</summary>
-    /// <param name="fault">Why /healthCheck says BAD; null while it says GOOD.</param>
-    /// <exception cref="StartupException">The options have faults, or a file cannot be used.</exception>
+    /// <summary>Reads the files that the options name, and creates the server.</summary>
+    /// <param name="fault">Returns why /healthCheck reports BAD; null for GOOD.</param>
+    /// <exception cref="StartupException">The options are invalid, or a file is unusable.</exception>
     public static async Task<HandleServer> OpenAsync(
         HandleOptions options,
         IBlobRouter router,
@@ -57,10 +57,10 @@ internal sealed class HandleServer : IAsyncDisposable
         return Create(options, router, time, ids, loggers, fault, new HandleKeys(options.Keys, file), certificate);
     }
 
-    /// <param name="fault">Why /healthCheck says BAD; null while it says GOOD.</param>
-    /// <param name="keys">Null for those of the options alone.</param>
+    /// <param name="fault">Returns why /healthCheck reports BAD; null for GOOD.</param>
+    /// <param name="keys">Null to use only the keys in the options.</param>
     /// <param name="certificate">Null for a listener without TLS.</param>
-    /// <exception cref="StartupException">The options have faults; all of them stand in its message.</exception>
+    /// <exception cref="StartupException">The options are invalid; the message lists all errors.</exception>
     public static HandleServer Create(
         HandleOptions options,
         IBlobRouter router,
@@ -95,7 +95,7 @@ internal sealed class HandleServer : IAsyncDisposable
     public Task StartAsync(CancellationToken token) =>
         HttpServers.StartAsync(App, _options.Listen, "handle.listen", token);
 
-    /// <summary>False when requests under way had to be cut off.</summary>
+    /// <summary>False when in-flight requests had to be aborted.</summary>
     public Task<bool> DrainAsync(TimeSpan limit) => HttpServers.DrainAsync(App, limit);
 
     public async ValueTask DisposeAsync()
@@ -108,7 +108,7 @@ internal sealed class HandleServer : IAsyncDisposable
     {
         kestrel.AllowSynchronousIO = false;
 
-        // Bytes go through as they are, one character each, so that metadata comes back as it was sent.
+        // Map each byte to one character, so that metadata is returned exactly as it was sent.
         kestrel.RequestHeaderEncodingSelector = _ => Encoding.Latin1;
         kestrel.ResponseHeaderEncodingSelector = _ => Encoding.Latin1;
         var limits = kestrel.Limits;

@@ -3,13 +3,10 @@ using Ambry.Protocol;
 
 namespace Ambry.Host.Jobs;
 
-/// <summary>
-/// Something long that an operator began, while it runs and after it ended. Thread safe; whoever does the work counts,
-/// anybody reads.
-/// </summary>
+/// <summary>A running or finished admin job. Thread safe: the worker updates it, and any thread may read it.</summary>
 internal sealed class AdminJob(string id, string kind, DateTimeOffset startedAt)
 {
-    /// <summary>More lines than a person reads; the counters go on.</summary>
+    /// <summary>More lines than a person reads; counting continues past the limit.</summary>
     private const int FindingsMax = 1000;
 
     private readonly ConcurrentDictionary<string, long> _counters = new(StringComparer.Ordinal);
@@ -27,29 +24,29 @@ internal sealed class AdminJob(string id, string kind, DateTimeOffset startedAt)
     /// <summary>Null while it runs.</summary>
     public JobEnd? End => _end;
 
-    /// <summary>Ends with the job.</summary>
+    /// <summary>Completes when the job ends.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>How far it is, or what it did.</summary>
+    /// <summary>The job's progress or final counts.</summary>
     public IEnumerable<KeyValuePair<string, long>> Counters
     {
         get
         {
-            // Of one moment: sorting the live dictionary fails when a counter is added between its count and its copy.
+            // Take a snapshot: sorting the live dictionary fails if a counter is added between its count and its copy.
             KeyValuePair<string, long>[] moment = _counters.ToArray();
             return moment.OrderBy(pair => pair.Key, StringComparer.Ordinal);
         }
     }
 
-    /// <summary>The first of what it found.</summary>
+    /// <summary>The first findings, up to the limit.</summary>
     public IEnumerable<string> Findings => _findings;
 
-    /// <summary>Of all, told or not.</summary>
+    /// <summary>The number of all findings, including unlisted ones.</summary>
     public int FindingCount => Volatile.Read(ref _findingCount);
 
     public void Count(string what, long value) => _counters[what] = value;
 
-    /// <param name="line">For an operator's terminal, with whatever names are in it.</param>
+    /// <param name="line">Shown on an operator's terminal; may contain arbitrary names.</param>
     public void Find(PlainText line)
     {
         if (Interlocked.Increment(ref _findingCount) <= FindingsMax)
@@ -68,24 +65,24 @@ internal sealed class AdminJob(string id, string kind, DateTimeOffset startedAt)
 /// <summary>How a job ended.</summary>
 internal enum JobOutcome
 {
-    /// <summary>It did all of its work and found nothing wrong.</summary>
+    /// <summary>The job finished and found no problems.</summary>
     Done,
 
-    /// <summary>It did its work, and what it found is not as it should be.</summary>
+    /// <summary>The job finished and found problems.</summary>
     Found,
 
-    /// <summary>It could not do its work.</summary>
+    /// <summary>The job could not finish.</summary>
     Failed,
 
-    /// <summary>An operator, or the end of the process, stopped it.</summary>
+    /// <summary>An operator or a shutdown stopped the job.</summary>
     Cancelled,
 }
 
-/// <param name="Line">What there is to say about it; empty for nothing.</param>
+/// <param name="Line">A summary; may be empty.</param>
 internal sealed record JobEnd(JobOutcome Outcome, string Line, DateTimeOffset At);
 
-/// <summary>Does the work of a job, and answers how it ended.</summary>
+/// <summary>Runs a job and returns its result.</summary>
 internal delegate Task<JobResult> JobWork(AdminJob job, CancellationToken token);
 
-/// <param name="IsClean">False when what the job found is not as it should be.</param>
+/// <param name="IsClean">False when the job found problems.</param>
 internal readonly record struct JobResult(bool IsClean, string Line);

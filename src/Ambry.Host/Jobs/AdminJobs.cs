@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Jobs;
 
 /// <summary>
-/// Runs one long job of an operator at a time and keeps the last one's result. Thread safe. Dispose cancels what runs
-/// and waits for it.
+/// Runs one admin job at a time and keeps the last result. Thread safe. Dispose cancels the running job and waits for
+/// it.
 /// </summary>
 internal sealed class AdminJobs(TimeProvider time, IIdSource ids, ILogger logger) : IAsyncDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class AdminJobs(TimeProvider time, IIdSource ids, ILogger logger
     private Task _running = Task.CompletedTask;
     private bool _isClosed;
 
-    /// <summary>The one that runs, else the last one; null before the first.</summary>
+    /// <summary>The running job, else the last one; null before the first.</summary>
     public AdminJob? Last
     {
         get
@@ -27,7 +27,7 @@ internal sealed class AdminJobs(TimeProvider time, IIdSource ids, ILogger logger
         }
     }
 
-    /// <summary>Null while another job runs, and when the process ends.</summary>
+    /// <summary>Null while another job runs, and during shutdown.</summary>
     public AdminJob? TryStart(string kind, JobWork work)
     {
         lock (_gate)
@@ -46,7 +46,7 @@ internal sealed class AdminJobs(TimeProvider time, IIdSource ids, ILogger logger
         }
     }
 
-    /// <summary>Asks the job that runs to stop; false when it has ended, or is another one.</summary>
+    /// <summary>Requests cancellation; false when the job with this id is not running.</summary>
     public bool TryCancel(string id)
     {
         lock (_gate)

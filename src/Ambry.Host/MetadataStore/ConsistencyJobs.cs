@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.MetadataStore;
 
-/// <summary>The long jobs that compare names with blobs. Each runs once at a time, as a job does.</summary>
+/// <summary>The long-running jobs that compare keys with blobs. Like all jobs, they run one at a time.</summary>
 internal sealed class ConsistencyJobs(
     IMetadataStore metadataStore,
     IBlobRouter router,
@@ -18,10 +18,10 @@ internal sealed class ConsistencyJobs(
     TimeProvider time,
     ILoggerFactory logs)
 {
-    /// <summary>How often a job says how far it is.</summary>
+    /// <summary>How often a job reports progress.</summary>
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Looks up the blobs of every name.</summary>
+    /// <summary>Looks up the blobs of every key.</summary>
     public JobWork Verify(VerifyOptions options) => async (job, token) =>
     {
         long buckets = 0;
@@ -53,7 +53,7 @@ internal sealed class ConsistencyJobs(
         };
     };
 
-    /// <summary>Looks for blobs that no name leads to, and deletes them unless it is a rehearsal.</summary>
+    /// <summary>Finds unreferenced blobs, and deletes them unless this is a dry run.</summary>
     public JobWork Orphans(GarbageScanOptions options) => async (job, token) =>
     {
         var scan = new GarbageScan(catalogue, metadataStore, router, time, logs.CreateLogger<GarbageScan>(), metrics);
@@ -95,7 +95,7 @@ internal sealed class ConsistencyJobs(
         };
     };
 
-    /// <summary>That nobody judged a blob does not say that it has a name.</summary>
+    /// <summary>Reports the blobs that the scan left undecided, since they may still be unreferenced.</summary>
     private string WhatIsLeft(GarbageScanReport report, GarbageScanOptions options)
     {
         string deleted = $"{report.Deleted.Blobs} deleted, ";
@@ -111,7 +111,7 @@ internal sealed class ConsistencyJobs(
         return $"{deleted}none is left";
     }
 
-    /// <summary>Makes names anew out of the blobs, into an empty mapping.</summary>
+    /// <summary>Rebuilds keys from the blobs into an empty metadata store.</summary>
     public JobWork Rebuild(RebuildOptions options) => async (job, token) =>
     {
         var rebuilder = new MetadataRebuilder(
@@ -163,7 +163,7 @@ internal sealed class ConsistencyJobs(
         }
     }
 
-    /// <summary>Calls something now and then until it is disposed.</summary>
+    /// <summary>Calls an action periodically until disposed.</summary>
     private sealed class Pulse(TimeProvider time, TimeSpan period, Action beat) : IAsyncDisposable
     {
         private readonly ITimer _timer = time.CreateTimer(_ => beat(), null, period, period);

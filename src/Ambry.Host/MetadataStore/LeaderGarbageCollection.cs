@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.MetadataStore;
 
 /// <summary>
-/// Deletes the blobs of deleted objects in a process that leads shards of the mapping and serves no S3. Single driver.
+/// Deletes the blobs of deleted objects in a process that leads metadata shards and serves no S3. One caller at a time.
 /// </summary>
 internal sealed class LeaderGarbageCollection(
     ProcessMetadata metadataStore, IBlobRouter router, IMeterFactory meters, TimeProvider time, ILoggerFactory logs)
 {
     private GarbageCollector? _garbageCollector;
 
-    /// <summary>Waits until the mapping can be asked.</summary>
+    /// <summary>Waits until the metadata store is available.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         _garbageCollector ??= Create(await metadataStore.StoreAsync(token));

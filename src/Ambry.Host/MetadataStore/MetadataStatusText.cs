@@ -4,7 +4,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Host.MetadataStore;
 
-/// <summary>How the mapping is, as JSON: what its members say, put together by shard. Pure.</summary>
+/// <summary>Writes the metadata store's status as JSON: the Raft members' reports, merged by shard. Pure.</summary>
 internal static class MetadataStatusText
 {
     public static void Write(Utf8JsonWriter json, MetadataOverview overview)
@@ -29,7 +29,7 @@ internal static class MetadataStatusText
         json.WriteEndArray();
     }
 
-    /// <summary>The mapping of one process.</summary>
+    /// <summary>Writes the status of an unreplicated store.</summary>
     public static void Write(Utf8JsonWriter json, ShardedMetadataStore store)
     {
         json.WriteString("place", "local");
@@ -56,7 +56,7 @@ internal static class MetadataStatusText
         (DataNodeId Node, MetadataShardStatus Status)[] views = [.. overview.Nodes
             .SelectMany(node => node.Shards.Where(s => s.Shard == shard).Select(s => (node.Self, s)))];
 
-        // Of two that both say so the older one has not heard yet.
+        // If two members claim leadership, the one with the older term is stale.
         (DataNodeId Node, MetadataShardStatus Status)[] leaders = [.. views
             .Where(view => view.Status.Role == MetadataRole.Leader).OrderByDescending(view => view.Status.Term)];
         MetadataShardStatus? newest = leaders.Length > 0
@@ -88,7 +88,7 @@ internal static class MetadataStatusText
         json.WriteEndObject();
     }
 
-    /// <summary>Who was removed is not named, though it may still run; who waits to be added is.</summary>
+    /// <summary>Omits removed members, even if they still run; includes nodes that wait to be added.</summary>
     private static IEnumerable<DataNodeId> MembersOf(MetadataOverview overview) => overview.Nodes
         .Where(node => node.Shards.All(shard => shard.Members.Count == 0))
         .Select(node => node.Self)

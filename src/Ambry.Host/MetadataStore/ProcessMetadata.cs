@@ -14,8 +14,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.MetadataStore;
 
 /// <summary>
-/// What this process has of the mapping: all of it, a member's part, or only a way to ask. The way to ask is opened in
-/// the background, as the members may start later than this process does. Thread safe once opened.
+/// This process's access to the metadata store: a local store, a Raft member or only a client. The client opens in the
+/// background, because the members may start later than this process. Thread safe once opened.
 /// </summary>
 internal sealed class ProcessMetadata
 {
@@ -24,10 +24,10 @@ internal sealed class ProcessMetadata
 
     internal const int SegmentBytes = 32 * 1024 * 1024;
 
-    /// <summary>How soon the mapping is asked again when it did not answer.</summary>
+    /// <summary>The retry interval while the metadata store is unavailable.</summary>
     private static readonly LoopInterval RetryInterval = LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(250));
 
-    /// <summary>One attempt to open; the log says after each why not.</summary>
+    /// <summary>The timeout of one open attempt; each failure is logged.</summary>
     private static readonly TimeSpan OpenLimit = TimeSpan.FromSeconds(20);
 
     private readonly MetadataSettings _settings;
@@ -52,7 +52,7 @@ internal sealed class ProcessMetadata
 
     public MetadataPlace Place => _settings.Place;
 
-    /// <summary>Null unless this process is a member.</summary>
+    /// <summary>Null unless this process is a Raft member.</summary>
     public MetadataNode? Member { get; private set; }
 
     /// <summary>Null until it is open, and where there is none.</summary>
@@ -61,7 +61,7 @@ internal sealed class ProcessMetadata
     /// <summary>Null until it is open, and where there is none.</summary>
     public ShardedMetadataStore? Store => _local is { } local ? local : _cluster;
 
-    /// <summary>Null until it is open, and without a replicated mapping.</summary>
+    /// <summary>Null until it is open, or without a replicated metadata store.</summary>
     public ClusterMetadataStore? Cluster => _cluster;
 
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
@@ -85,11 +85,11 @@ internal sealed class ProcessMetadata
         }
     }
 
-    /// <summary>Has a part told of settings that begin with a prefix; before <see cref="Drive"/>.</summary>
+    /// <summary>Subscribes a component to the settings with a prefix. Call before <see cref="Drive"/>.</summary>
     public void Follow(string prefix, SettingsRefresh refresh) =>
         _followers.Add((prefix, refresh));
 
-    /// <summary>Opens what this process holds itself. A member answers its peers from here on.</summary>
+    /// <summary>Opens the locally stored metadata. A Raft member then starts serving its peers.</summary>
     public async ValueTask OpenOwnAsync(ComponentLifetime parts, IDisk disk, DataNodeId? self, CancellationToken token)
     {
         switch (_settings.Place)
@@ -107,7 +107,7 @@ internal sealed class ProcessMetadata
         }
     }
 
-    /// <summary>Begins to ask the mapping, and to follow its settings.</summary>
+    /// <summary>Starts connecting to the metadata store and following its settings.</summary>
     public void Drive(ComponentLifetime parts)
     {
         if (_settings.Place == MetadataPlace.None)
@@ -120,13 +120,13 @@ internal sealed class ProcessMetadata
             "mapping", RunOnceAsync, RetryInterval, _setup.Time, _setup.Logs.CreateLogger("Ambry.Host.Workers"));
     }
 
-    /// <summary>Whether this process leads a shard; of a mapping that it has alone, each.</summary>
+    /// <summary>Whether this process leads a shard; always true for an unreplicated store.</summary>
     public bool Leads(int shard) => _local is not null || (Member?.Leads(shard) ?? false);
 
-    /// <summary>Waits until the mapping can be asked.</summary>
+    /// <summary>Waits until the metadata store is available.</summary>
     public Task<ShardedMetadataStore> StoreAsync(CancellationToken token) => _opened.Task.WaitAsync(token);
 
-    /// <summary>Gives leadership away, so that nobody waits for an election.</summary>
+    /// <summary>Transfers leadership, so that clients do not wait for an election.</summary>
     public ValueTask DrainAsync(CancellationToken token) => Member?.DrainAsync(token) ?? ValueTask.CompletedTask;
 
     private string? FaultOfCluster() => _cluster switch
@@ -210,15 +210,15 @@ internal sealed class ProcessMetadata
         ElectionTimeout = _settings.ElectionTimeout,
     };
 
-    /// <summary>Closes what the loop opened, after the loop has ended.</summary>
+    /// <summary>Closes the client that the loop opened, after the loop has ended.</summary>
     private sealed class ClusterCloser(ProcessMetadata metadataStore) : IAsyncDisposable
     {
         public ValueTask DisposeAsync() => metadataStore._cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 }
 
-/// <summary>What the mapping of a process stands on. Immutable.</summary>
-/// <param name="NeedsStore">Whether this process answers clients out of the mapping.</param>
+/// <summary>The dependencies of a process's metadata store. Immutable.</summary>
+/// <param name="NeedsStore">Whether this process needs the metadata store to serve clients.</param>
 internal sealed record ProcessMetadataSetup(
     TcpPeerClient Peers,
     DurabilityMode Durability,

@@ -4,8 +4,8 @@ using Ambry.Objects.Consistency;
 namespace Ambry.Host.MetadataStore;
 
 /// <summary>
-/// What an operator is told of a rebuilt mapping: of each bucket what is back and what is not, with counts; then what
-/// no blob says; then the blobs that may be missed. Pure.
+/// The report of a metadata rebuild: per-bucket counts of recovered and unrecovered items, then the information that
+/// blobs do not record, then the blobs that may be missed. Pure.
 /// </summary>
 internal static class RebuildText
 {

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Ambry.Host.Metrics;
 
-/// <summary>What one instrument measured, a series for each set of tags. Thread safe.</summary>
+/// <summary>The measurements of one instrument, one series per set of tags. Thread safe.</summary>
 internal sealed class InstrumentSeries
 {
-    /// <summary>Tags come from closed sets; this is where a mistake there ends.</summary>
+    /// <summary>Tags come from closed sets; this bounds cardinality if one does not.</summary>
     private const int SeriesMax = 10_000;
 
     private readonly Lock _gate = new();
@@ -54,7 +54,9 @@ internal sealed class InstrumentSeries
         }
     }
 
-    /// <summary>What is asked for at each look begins anew: several sources may add up under one set of tags.</summary>
+    /// <summary>
+    /// Resets observed values before each scrape, because several sources may add up under one set of tags.
+    /// </summary>
     public void BeginObservation()
     {
         if (_isObservable)
@@ -107,7 +109,7 @@ internal sealed class InstrumentSeries
         }
     }
 
-    /// <summary>As Prometheus names things: the unit, and "total" for what only grows.</summary>
+    /// <summary>Follows Prometheus naming: a unit suffix, and "total" for counters.</summary>
     private static string NameOf(Instrument instrument, bool isCounter)
     {
         string unit = instrument.Unit switch

@@ -5,7 +5,7 @@ using System.Text;
 namespace Ambry.Host.Metrics;
 
 /// <summary>
-/// Everything that this process measures, as text that Prometheus reads. Listens from its making on. Thread safe.
+/// Exposes all metrics of this process as Prometheus text. Collects from construction on. Thread safe.
 /// </summary>
 internal sealed class MetricsText : IDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class MetricsText : IDisposable
     /// <summary>Marks the meters that stand in where a component has none; their gauges always read zero.</summary>
     private const string PlaceholderSuffix = ".None";
 
-    /// <summary>Memory, its collector, threads, exceptions.</summary>
+    /// <summary>Memory, garbage collection, threads and exceptions.</summary>
     private const string RuntimeMeter = "System.Runtime";
 
     private readonly Lock _gate = new();

@@ -4,7 +4,7 @@ using Ambry.Host.Serving;
 
 namespace Ambry.Host.Metrics;
 
-/// <summary>The answer of /health/ready as gauges, with its reason reduced to one of a few causes.</summary>
+/// <summary>The result of /health/ready as gauges, with its reason reduced to one of a few causes.</summary>
 internal static class ReadinessMetrics
 {
     public const string MeterName = "Ambry.Process";

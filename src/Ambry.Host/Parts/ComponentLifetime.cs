@@ -3,18 +3,19 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Parts;
 
 /// <summary>
-/// What a process has opened, in order, and the loops that drive it. Dispose stops all loops together and then closes
-/// from the top down; a part that does not close is logged and leaves none of the others open. Not thread safe.
+/// Owns a process's components, in opening order, and their background loops. Dispose stops all loops together, then
+/// closes the components in reverse order. A failure to close one is logged, and the others are still closed. Not
+/// thread safe.
 /// </summary>
 internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
 {
     private readonly Stack<IAsyncDisposable> _parts = new();
     private readonly CancellationTokenSource _stopping = new();
 
-    /// <summary>Set when the parts begin to close.</summary>
+    /// <summary>Cancelled when shutdown begins.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
-    /// <summary>Takes over a part that was opened after all that it stands on.</summary>
+    /// <summary>Takes ownership of a component. Its dependencies must have been added earlier.</summary>
     public T Own<T>(T part)
         where T : notnull
     {
@@ -22,7 +23,7 @@ internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
         return part;
     }
 
-    /// <summary>Drives a worker until the parts close.</summary>
+    /// <summary>Runs a worker until shutdown.</summary>
     public void Drive(
         string name,
         Func<CancellationToken, ValueTask<int>> runOnce,
@@ -42,7 +43,7 @@ internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
             }
             catch (Exception fault)
             {
-                // What is below holds the lock of the folder. Nothing is lost: the next start replays the log.
+                // Continue: a lower component holds the folder lock. Nothing is lost: the next start replays the log.
                 Log.PartNotClosed(logger, fault);
             }
         }

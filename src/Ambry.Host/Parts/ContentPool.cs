@@ -5,10 +5,10 @@ using Ambry.Protocol;
 namespace Ambry.Host.Parts;
 
 /// <summary>
-/// Memory for contents of the whole process, cut out of slabs that each hold one of the largest. The shared pool keeps
-/// buffers of every size for every thread, and the heap of large arrays tears when sizes change: either takes twice
-/// what is in use. Here one slab serves all sizes, and as many stay as <paramref name="keptBytes"/> allows. Thread
-/// safe; state guarded by <c>_gate</c>.
+/// The process-wide slab allocator for content; a slab fits the largest buffer. The shared pool caches every size per
+/// thread, and the large object heap fragments when sizes vary: either takes twice the memory in use. Here a slab
+/// serves all sizes, and slabs are retained up to <paramref name="keptBytes"/>. Thread safe; state guarded by
+/// <c>_gate</c>.
 /// </summary>
 internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
 {
@@ -18,13 +18,13 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
     private const int PagesOfSlab = 64;
     private const int PageBytes = SlabBytes / PagesOfSlab;
 
-    /// <summary>Below, the shared pool's waste is small and its speed counts.</summary>
+    /// <summary>Up to this size the shared pool wastes little and its speed matters.</summary>
     private const int SharedUpTo = 16 * 1024;
 
     private readonly Lock _gate = new();
     private readonly List<Slab> _slabs = [];
 
-    /// <summary>Of all slabs, in use or not.</summary>
+    /// <summary>The total size of all slabs, in use or not.</summary>
     public long HeldBytes
     {
         get
@@ -48,7 +48,7 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
         int pages = (minBufferSize + PageBytes - 1) / PageBytes;
         lock (_gate)
         {
-            // The fullest that has room: so others become empty, for those who need a whole one.
+            // Pick the fullest slab with room, so that others empty out for whole-slab allocations.
             Slab? best = null;
             foreach (Slab slab in _slabs)
             {
@@ -98,7 +98,7 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
 
         public bool HasRun(int pages) => RunsOf(pages) != 0;
 
-        /// <summary>The first of the pages.</summary>
+        /// <summary>Allocates contiguous pages and returns the index of the first.</summary>
         public int Take(int pages)
         {
             int first = BitOperations.TrailingZeroCount(RunsOf(pages));
@@ -114,7 +114,7 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
 
         private static ulong Mask(int first, int pages) => (ulong.MaxValue >> (PagesOfSlab - pages)) << first;
 
-        /// <summary>A bit for each page that so many free ones begin with.</summary>
+        /// <summary>Sets a bit for each page that starts a free run of the given length.</summary>
         private ulong RunsOf(int pages)
         {
             ulong runs = _free;

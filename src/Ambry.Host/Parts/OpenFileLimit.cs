@@ -3,16 +3,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Parts;
 
-/// <summary>Compares what the process may open at once with what it needs to work well.</summary>
+/// <summary>Checks the open file limit against the process's needs.</summary>
 internal static class OpenFileLimit
 {
-    // Some hundred belong to the runtime, and each connection of a client or peer takes one.
+    // The runtime uses a few hundred descriptors, and each client or peer connection uses one.
     private const int Least = 4096;
 
-    // Log and index of the newest records, and what is being read besides.
+    // The active log and index files, plus other files being read.
     private const int PerStore = 8;
 
-    /// <param name="stores">Replicas and shards of the mapping.</param>
+    /// <param name="stores">The number of replicas plus metadata shards.</param>
     public static void Compare(int stores, ILogger logger)
     {
         long needed = Math.Max(Least, (Least / 2) + ((long)stores * PerStore));

@@ -1,11 +1,9 @@
 namespace Ambry.Host.Parts;
 
-/// <summary>
-/// How opening a folder with all its parts fails: everything closed again, and one line that says why.
-/// </summary>
+/// <summary>Opens a folder's components. On failure, closes them all and reports a one-line reason.</summary>
 internal static class Opening
 {
-    /// <exception cref="StartupException">The folder cannot be used, or what is in it does not open.</exception>
+    /// <exception cref="StartupException">The folder is unusable, or its contents cannot be opened.</exception>
     public static async Task<T> RunAsync<T>(
         T parts, Func<T, CancellationToken, Task> open, string folder, CancellationToken token)
         where T : IAsyncDisposable

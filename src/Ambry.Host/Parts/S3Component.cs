@@ -14,13 +14,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Parts;
 
-/// <summary>The S3 gateway over a mapping and a router, and the work that goes on behind its requests.</summary>
+/// <summary>Assembles the S3 gateway and its background work over a metadata store and a router.</summary>
 internal static class S3Component
 {
     /// <summary>Far more than a CDN opens to one origin; each costs some tens of kilobytes.</summary>
     public static readonly ConnectionLimits Places = ConnectionLimits.Of("s3", 10_000);
 
-    /// <summary>How soon a displaced blob is looked for when there was none: nobody waits for it.</summary>
+    /// <summary>The poll interval of an empty garbage queue; no request waits for it.</summary>
     private static readonly LoopInterval QueueInterval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(1));
 
     /// <summary>Uploads are abandoned after days.</summary>
@@ -30,7 +30,7 @@ internal static class S3Component
     public static void ConfigureKestrel(KestrelServerOptions kestrel) =>
         S3Gateway.ConfigureKestrel(kestrel, new GatewayOptions());
 
-    /// <summary>The access keys of the one account that there is.</summary>
+    /// <summary>Creates the credential cache with the root account's keys.</summary>
     public static CredentialCache OpenAccounts(RootCredentials root, SecretSeal seal, ILoggerFactory logs)
     {
         var defaults = new GatewayOptions();
@@ -38,7 +38,7 @@ internal static class S3Component
             root, defaults.OwnerId, defaults.OwnerDisplayName, seal, logs.CreateLogger("Ambry.Host.Credentials"));
     }
 
-    /// <summary>Opens the gateway on top of the parts that there are.</summary>
+    /// <summary>Opens the gateway on top of the already open components.</summary>
     public static OpenS3 Open(ComponentLifetime parts, S3ComponentSetup setup, IMetadataStore metadataStore)
     {
         (TimeProvider time, ILoggerFactory logs) = (setup.Time, setup.Logs);
@@ -65,7 +65,7 @@ internal static class S3Component
         return new OpenS3(gateway, consistency);
     }
 
-    /// <summary>Drives what deletes the blobs of deleted objects.</summary>
+    /// <summary>Runs the worker that deletes the blobs of deleted objects.</summary>
     public static void DriveGarbageCollection(
         ComponentLifetime parts,
         Func<CancellationToken, ValueTask<int>> runOnce,
@@ -73,7 +73,7 @@ internal static class S3Component
         ILoggerFactory logs) =>
         parts.Drive("reclaim", runOnce, QueueInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
 
-    /// <summary>Drives what takes back the blobs of puts that failed, and what finds out whether puts do.</summary>
+    /// <summary>Runs the workers that delete the blobs of failed puts and that monitor write availability.</summary>
     public static void DriveDiscards(ComponentLifetime parts, BlobRouter router, TimeProvider time, ILogger logger)
     {
         parts.Drive("discard", router.BackgroundDeleter.RunOnceAsync, QueueInterval, time, logger);
@@ -81,8 +81,8 @@ internal static class S3Component
     }
 }
 
-/// <summary>What the S3 front of a process stands on. Immutable.</summary>
-/// <param name="Catalogue">Tells what blobs there are.</param>
+/// <summary>The dependencies of a process's S3 gateway. Immutable.</summary>
+/// <param name="Catalogue">Lists the existing blobs.</param>
 internal sealed record S3ComponentSetup(
     GatewayOptions Options,
     ICredentialStore Accounts,
@@ -93,12 +93,12 @@ internal sealed record S3ComponentSetup(
     ILoggerFactory Logs,
     IMeterFactory? Meters)
 {
-    /// <summary>Whether this process leads a shard of the mapping; null when the mapping is its own alone.</summary>
+    /// <summary>Whether this process leads a metadata shard; null for an unreplicated store.</summary>
     public Func<int, bool>? Leads { get; init; }
 
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
 }
 
-/// <param name="Consistency">Compares names with blobs.</param>
+/// <param name="Consistency">Compares keys with blobs.</param>
 internal sealed record OpenS3(S3Gateway Gateway, ConsistencyJobs Consistency);

@@ -4,15 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Parts;
 
 /// <summary>
-/// Drives the workers of a storage node. When the node's disks change, follows: loops of new workers start, those of
-/// workers that are gone stop. One caller at a time.
+/// Runs the workers of a storage node. When its disks change, starts loops for new workers and stops those of removed
+/// ones. One caller at a time.
 /// </summary>
 internal sealed class StorageLoops(
     StorageNode node, TimeProvider time, ILogger logger, CancellationToken stopping) : IAsyncDisposable
 {
     private readonly Dictionary<NodeWorker, BackgroundLoop> _loops = [];
 
-    /// <summary>Makes the loops those of the node's workers as they are now.</summary>
+    /// <summary>Reconciles the loops with the node's current workers.</summary>
     public async ValueTask FollowAsync()
     {
         IReadOnlyList<NodeWorker> workers = node.Workers;
@@ -32,24 +32,24 @@ internal sealed class StorageLoops(
 
     private static LoopInterval PaceOf(NodeWorkerKind kind) => kind switch
     {
-        // How soon a fault of a disk is looked into; a look that finds none costs nothing.
+        // Bounds the reaction time to a disk fault; an idle check costs nothing.
         NodeWorkerKind.Disk => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)),
 
-        // Somebody waits for a replica that has caught up; a look costs nothing.
+        // Short, because callers wait for a replica to catch up; a check costs nothing.
         NodeWorkerKind.LifeCycle => LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)),
 
-        // The original's interval: what a start after a crash has to scan. Under load every flush finds something to
-        // write, so it must not go on at once.
+        // The original Ambry's interval; it bounds the log scan after a crash. Under load every flush has work, so the
+        // loop must always pause.
         NodeWorkerKind.IndexFlush => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(60)),
 
-        // How soon garbage that is due is looked for. A look that finds no store due costs nothing; one that does reads
-        // an index.
+        // How often to check for reclaimable garbage. The check costs nothing unless a store is due; then it reads an
+        // index.
         NodeWorkerKind.Compaction => LoopInterval.AfterEveryRun(TimeSpan.FromMinutes(10)),
 
-        // A worker knows itself when a peer is due; this bounds how late it notices.
+        // The worker schedules its peers itself; this bounds the scheduling delay.
         NodeWorkerKind.Replication => LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(50)),
 
-        // While a pass goes on its rate is what slows it; between passes nobody waits for the next one.
+        // The rate limit paces a running pass; starting the next one is not urgent.
         NodeWorkerKind.Scrub or NodeWorkerKind.HardDelete => LoopInterval.WhenIdle(TimeSpan.FromMinutes(1)),
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Not a kind of worker."),
     };

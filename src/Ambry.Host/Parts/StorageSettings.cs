@@ -3,9 +3,9 @@ using Ambry.Store.Compaction;
 
 namespace Ambry.Host.Parts;
 
-/// <summary>The background work that people choose for a node's disks. Rates are per disk and second.</summary>
-/// <param name="CompactionBytesPerSecond">What compaction copies at most; 0 knows no limit.</param>
-/// <param name="ScrubBytesPerSecond">What the scrubber verifies; 0 switches it off.</param>
+/// <summary>The settings for background work on a node's disks. Rates are per disk and second.</summary>
+/// <param name="CompactionBytesPerSecond">The compaction rate limit; 0 for no limit.</param>
+/// <param name="ScrubBytesPerSecond">The scrub rate; 0 disables scrubbing.</param>
 internal readonly record struct StorageSettings(
     TimeSpan DeletedRetention, long CompactionBytesPerSecond, long ScrubBytesPerSecond, bool HardDelete)
 {

@@ -13,12 +13,12 @@ internal sealed class GatewayListeners(LogLevel level) : IAsyncDisposable
     private readonly List<Front> _fronts = [];
     private readonly List<string> _places = [];
 
-    /// <summary>What listens where, for the log.</summary>
+    /// <summary>The listeners and their addresses, for the log.</summary>
     public IReadOnlyList<string> Places => _places;
 
-    /// <summary>Starts what the options ask for, on the parts of the node.</summary>
-    /// <param name="fault">Why the process as a whole should not be sent requests; null when it should.</param>
-    /// <exception cref="StartupException">An address is not free.</exception>
+    /// <summary>Starts the configured listeners on the node's components.</summary>
+    /// <param name="fault">Returns why the process is not ready; null when it is.</param>
+    /// <exception cref="StartupException">An address is in use.</exception>
     public async Task StartAsync(
         ServerOptions options, ServerNode node, ILoggerFactory logs, Func<string?> fault, CancellationToken token)
     {

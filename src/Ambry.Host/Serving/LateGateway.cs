@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Serving;
 
 /// <summary>
-/// The S3 gateway of a process whose mapping may answer later than the process starts: until then every request is
-/// answered 503, and everything else of the process works. Dispose closes the gateway and what goes on behind it.
+/// An S3 gateway that opens once the metadata store is available. Until then every request gets 503, while the rest of
+/// the process works. Dispose closes the gateway and its background work.
 /// </summary>
 internal sealed class LateGateway : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class LateGateway : IAsyncDisposable
     private readonly Task _opening;
     private volatile OpenS3? _front;
 
-    /// <param name="open">Opens the gateway on top of the mapping; owned parts go to the stack.</param>
+    /// <param name="open">Opens the gateway on the metadata store and registers its components for disposal.</param>
     public LateGateway(
         ProcessMetadata metadataStore, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
     {
@@ -37,7 +37,7 @@ internal sealed class LateGateway : IAsyncDisposable
     /// <summary>Whether requests are served.</summary>
     public bool IsOpen => _front is not null;
 
-    /// <summary>Null until the mapping has answered.</summary>
+    /// <summary>Null until the metadata store is available.</summary>
     public OpenS3? Front => _front;
 
     public Task InvokeAsync(HttpContext context) =>
@@ -60,8 +60,8 @@ internal sealed class LateGateway : IAsyncDisposable
         context.Response.ContentLength = NotYet.Length;
         if (HttpProtocol.IsHttp11(context.Request.Protocol) && context.Request.Headers.Expect.Count > 0)
         {
-            // Nobody asked for the body, so nobody knows whether it still comes: botocore sends it in front of its next
-            // request on the connection, which would be answered 400.
+            // The body was not requested but may still arrive: botocore sends it ahead of its next request on the
+            // connection, which would then get 400.
             context.Response.Headers.Connection = "close";
         }
 
@@ -79,7 +79,7 @@ internal sealed class LateGateway : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // The process ends before the mapping has answered.
+            // The process is stopping before the metadata store became available.
             return;
         }
         catch (Exception fault)

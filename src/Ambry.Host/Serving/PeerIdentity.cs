@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Serving;
 
 /// <summary>
-/// What this process proves itself to other nodes with, and asks of them. The files behind it may change while the
-/// process runs. Immutable but for that.
+/// The credentials that this process presents to other nodes and requires from them. Immutable, except that their files
+/// may change at run time.
 /// </summary>
 internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
 {
     private const long RefusedBytesMax = 1024 * 1024;
 
-    /// <summary>So soon a changed file counts; reading a small one this often costs nothing.</summary>
+    /// <summary>The reload interval; reading a small file this often is cheap.</summary>
     private static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(5));
 
     /// <exception cref="StartupException">A file cannot be used.</exception>
@@ -96,7 +96,7 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
         }
     }
 
-    /// <param name="listens">Whether others prove themselves to this process.</param>
+    /// <param name="listens">Whether peers authenticate to this process.</param>
     private static IReadOnlyList<ClusterSecret> Read(string text, bool listens, out string fault)
     {
         IReadOnlyList<ClusterSecret> secrets = ClusterSecret.Read(text, out fault);

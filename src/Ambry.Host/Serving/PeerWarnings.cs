@@ -3,12 +3,12 @@ using Ambry.Host.Configuration;
 
 namespace Ambry.Host.Serving;
 
-/// <summary>What there is to say of a port that answers peers without a proof. Pure.</summary>
+/// <summary>Warnings about a port that serves unauthenticated peers. Pure.</summary>
 internal static class PeerWarnings
 {
     private const int MaxNamed = 8;
 
-    /// <param name="unproven">Whose connections are open without a proof.</param>
+    /// <param name="unproven">The addresses with open unauthenticated connections.</param>
     public static IReadOnlyList<string> Of(ServerOptions options, IReadOnlyCollection<IPAddress> unproven)
     {
         if (!options.TakesStrangers)

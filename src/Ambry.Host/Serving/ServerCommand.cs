@@ -4,7 +4,7 @@ using Ambry.Host.Configuration;
 
 namespace Ambry.Host.Serving;
 
-/// <summary>The words of `ambry server`.</summary>
+/// <summary>The command line of `ambry server`.</summary>
 internal static class ServerCommand
 {
     /// <summary>A page of keys, with room for long lists.</summary>
@@ -24,10 +24,8 @@ internal static class ServerCommand
         Description = "Say how the configuration is understood, without its secrets, and start nothing.",
     };
 
-    /// <param name="layer">
-    /// Puts something between the process and each of its disks, as a fault injector does. The result is disposed
-    /// instead of the disk, where it can be.
-    /// </param>
+    /// <param name="layer">Wraps each disk, for example to inject faults. A disposable wrapper is disposed instead of
+    /// the disk.</param>
     public static Command Create(Func<FileDisk, IDisk>? layer = null)
     {
         var command = new Command("server", "Run the roles of one process of a cluster.") { Config, Check };

@@ -20,18 +20,18 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Serving;
 
 /// <summary>
-/// What one process of a cluster consists of, by its roles: cluster map and transport always, a storage node with the
-/// listener of its peers, a router with mapping and S3 gateway. Dispose closes from the top down, after whoever sends
-/// requests has stopped.
+/// The components of one cluster process: always the cluster map and transport, and, by role, a storage node with its
+/// peer listener, or a router with metadata store and S3 gateway. Stop all requests before Dispose, which closes them
+/// top down.
 /// </summary>
 internal sealed class ServerNode : IAsyncDisposable
 {
     private const string LockFile = "lock";
 
-    /// <summary>What the peers' listener holds at most.</summary>
+    /// <summary>The content memory limit of the peer listener.</summary>
     private const long PeerContentBytes = 64L * 1024 * 1024;
 
-    /// <summary>So soon a node that was down, or a gateway, learns of a change.</summary>
+    /// <summary>How soon a gateway or a restarted node learns of a map change.</summary>
     private static readonly LoopInterval MapInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
 
     /// <summary>Longer than an election takes.</summary>
@@ -64,44 +64,45 @@ internal sealed class ServerNode : IAsyncDisposable
 
     public ClusterMapStore Maps { get; private set; } = null!;
 
-    /// <summary>Null where edits of the map are not agreed upon through a replicated mapping.</summary>
+    /// <summary>Null unless map edits are committed through a replicated metadata store.</summary>
     public SharedClusterMap? SharedMap { get; private set; }
 
     public ProcessMetadata MetadataStore { get; private set; } = null!;
 
-    /// <summary>How secrets are kept in the mapping.</summary>
+    /// <summary>Seals the secrets in the metadata store.</summary>
     public SecretSeal Seal { get; private set; } = SecretSeal.None;
 
-    /// <summary>The long jobs of operators.</summary>
+    /// <summary>Long-running admin jobs.</summary>
     public AdminJobs Jobs { get; private set; } = null!;
 
-    /// <summary>Null without the role data.</summary>
+    /// <summary>Null without the data role.</summary>
     public StorageNode? Storage { get; private set; }
 
-    /// <summary>Null without the role gateway.</summary>
+    /// <summary>Null without the gateway role.</summary>
     public BlobRouter? Router { get; private set; }
 
     /// <summary>Null when this process serves no S3 clients.</summary>
     public LateGateway? Gateway { get; private set; }
 
-    /// <summary>What listens where, for the log.</summary>
+    /// <summary>The listeners and their addresses, for the log.</summary>
     public IReadOnlyList<string> Places => _places;
 
-    /// <summary>Where ids come from.</summary>
+    /// <summary>The id generator.</summary>
     public IIdSource Ids => _ids;
 
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
     public string? Fault => MetadataStore.Fault ?? Maps.Fault ?? FaultOfStorage() ?? FaultOfGateway();
 
-    /// <summary>Why uploads are refused here, in one line; null when they are not, and without the role gateway.
+    /// <summary>
+    /// Why uploads are rejected, in one line; null when they are accepted, or without the gateway role.
     /// </summary>
     public string? WriteFault => Router?.WriteFault;
 
-    /// <summary>What an operator should see to although the process serves, each in a line.</summary>
+    /// <summary>One line per problem that needs an operator's attention but does not stop serving.</summary>
     public IReadOnlyList<string> Warnings => PeerWarnings.Of(_options, _listener?.UnprovenPeers ?? []);
 
     /// <param name="layer">See <see cref="ServerCommand.Create"/>.</param>
-    /// <exception cref="StartupException">Something cannot be used, or does not open.</exception>
+    /// <exception cref="StartupException">A resource is unusable or cannot be opened.</exception>
     public static Task<ServerNode> OpenAsync(
         ServerOptions options,
         Func<FileDisk, IDisk> layer,
@@ -113,7 +114,7 @@ internal sealed class ServerNode : IAsyncDisposable
         options.DataFolder,
         token);
 
-    /// <summary>Compacts every partition now; null while a round goes on, or without the role data.</summary>
+    /// <summary>Compacts every partition now; null while a round is running, or without the data role.</summary>
     public async Task<CompactionRound?> TryCompactAsync(CancellationToken token)
     {
         if (Storage is null)
@@ -126,8 +127,8 @@ internal sealed class ServerNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// Gives leadership away, sends peers elsewhere and answers what they asked; returns when all is answered or cut
-    /// off.
+    /// Transfers leadership, directs peers to other nodes, and waits until their in-flight requests finish or are
+    /// aborted.
     /// </summary>
     public async Task DrainPeersAsync()
     {
@@ -247,8 +248,8 @@ internal sealed class ServerNode : IAsyncDisposable
         _places.Add($"peers {listen.Host}:{listen.Port}");
     }
 
-    /// <summary>Begins to follow what the mapping's settings say: access keys and the cluster map.</summary>
-    /// <returns>Null without an S3 front.</returns>
+    /// <summary>Subscribes to the access keys and the cluster map in the metadata store's settings.</summary>
+    /// <returns>Null without an S3 listener.</returns>
     private async Task<CredentialCache?> OpenFollowersAsync(FileDisk disk, CancellationToken token)
     {
         ILogger logger = _logs.CreateLogger("Ambry.Host.Credentials");
@@ -343,7 +344,7 @@ internal sealed class ServerNode : IAsyncDisposable
             _logs.CreateLogger("Ambry.Host.Gateway")));
     }
 
-    /// <summary>Whoever leads a shard deletes the blobs of its deleted objects, whatever its roles.</summary>
+    /// <summary>A shard's leader deletes the blobs of its deleted objects, regardless of the process's roles.</summary>
     private void OpenGarbageCollection()
     {
         var garbageCollection = new LeaderGarbageCollection(
@@ -359,7 +360,7 @@ internal sealed class ServerNode : IAsyncDisposable
         return router;
     }
 
-    /// <summary>What is not given away in time goes to others by an election.</summary>
+    /// <summary>Leadership that is not transferred in time moves by election.</summary>
     private async Task DrainMetadataAsync()
     {
         using var limit = new CancellationTokenSource(LeaveLimit, _time);
@@ -374,14 +375,14 @@ internal sealed class ServerNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// A mount path that is not absolute is a folder of this process, made when missing: for many nodes on one machine.
-    /// An absolute one has to be there: made anew it would hide that nothing is mounted.
+    /// A relative mount path is a folder of this process, created when missing, for running many nodes on one machine.
+    /// An absolute path must exist: creating it would hide a missing mount.
     /// </summary>
     private IDisk OpenDisk(string mountPath) => Path.IsPathRooted(mountPath) && !Directory.Exists(mountPath)
         ? throw new DirectoryNotFoundException($"{mountPath} is missing: a disk has to be mounted there.")
         : _layer(new FileDisk(Path.GetFullPath(mountPath, _options.DataFolder)));
 
-    /// <summary>Disks of this node that have to be there, with replicas or not.</summary>
+    /// <summary>The mount paths that must exist on this node, with or without replicas.</summary>
     private IEnumerable<string> MountPathsOf(ClusterView view) => view.Layout.HardwareLayout.Datacenters
         .SelectMany(dc => dc.DataNodes)
         .Where(node => _options.Node is { } self && node.Hostname == self.Host && node.Port == self.Port)

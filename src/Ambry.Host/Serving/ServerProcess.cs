@@ -10,12 +10,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Serving;
 
 /// <summary>
-/// The life of `ambry server`: admin listener, storage, peers' listener, clients' listeners, ready; then, on SIGTERM or
-/// SIGINT, not ready, clients and peers drained, positions and state written down, exit 0.
+/// The lifecycle of `ambry server`: admin listener, storage, peer listener, client listeners, ready; then, on SIGTERM
+/// or SIGINT, not ready, drain clients and peers, persist positions and state, exit 0.
 /// </summary>
 internal static class ServerProcess
 {
-    /// <summary>Nobody waits for an operator's connection: answers there take no time.</summary>
+    /// <summary>Short, because admin responses are fast.</summary>
     private static readonly TimeSpan AdminDrainLimit = TimeSpan.FromSeconds(1);
 
     /// <param name="layer">See <see cref="ServerCommand.Create"/>.</param>
@@ -27,7 +27,7 @@ internal static class ServerProcess
         isSecondTermPatient: true,
         token);
 
-    /// <summary>False when the drain had to cut requests off.</summary>
+    /// <summary>False when the drain had to abort requests.</summary>
     private static async Task<bool> ServeAsync(
         ServerOptions options, Func<FileDisk, IDisk> layer, CancellationToken stop)
     {

@@ -3,7 +3,7 @@ using Ambry.Host.Metrics;
 
 namespace Ambry.Host.Serving;
 
-/// <summary>What the operators' listener of a process of a cluster answers.</summary>
+/// <summary>The admin routes of a cluster process.</summary>
 internal static class ServerRoutes
 {
     /// <param name="node">Null until it is open.</param>

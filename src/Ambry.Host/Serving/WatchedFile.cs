@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Serving;
 
 /// <summary>
-/// A small file that an operator may change while the process runs. What cannot be used leaves in force what was there
-/// before. One caller at a time.
+/// A small file that an operator may change at run time. Invalid content leaves the previous content active. One caller
+/// at a time.
 /// </summary>
 internal sealed class WatchedFile
 {
@@ -26,8 +26,8 @@ internal sealed class WatchedFile
         _logger = logger;
     }
 
-    /// <param name="take">Puts the text in force, or says what is wrong with it; empty when nothing is.</param>
-    /// <exception cref="StartupException">The file cannot be read, or used.</exception>
+    /// <param name="take">Applies the text, or returns its error; empty on success.</param>
+    /// <exception cref="StartupException">The file is unreadable or invalid.</exception>
     public static async Task<WatchedFile> OpenAsync(
         string path, long bytesMax, Func<string, string> take, ILogger logger, CancellationToken token)
     {
@@ -37,7 +37,7 @@ internal sealed class WatchedFile
             : new WatchedFile(path, bytesMax, take, text, logger);
     }
 
-    /// <summary>Looks whether the file says something else by now.</summary>
+    /// <summary>Checks whether the file has changed.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         string text;
@@ -72,7 +72,7 @@ internal sealed class WatchedFile
     private static async Task<string> ReadAsync(string path, long bytesMax, CancellationToken token) =>
         TextFile.Decode(await ConfigurationFile.ReadAsync(path, bytesMax, token));
 
-    /// <summary>Says once why.</summary>
+    /// <summary>Keeps the previous content and logs the reason once.</summary>
     private void Keep(string fault)
     {
         if (fault != _fault)

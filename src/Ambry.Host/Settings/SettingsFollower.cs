@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Settings;
 
 /// <summary>
-/// Tells parts of this process of settings that changed, within the time that a change takes to travel. Each part is
-/// told once that everything may be new, before it is told of single names. One driver.
+/// Notifies this process's components of changed settings as soon as the changes arrive. Each component first gets one
+/// full refresh, then individual names. One caller at a time.
 /// </summary>
 internal sealed class SettingsFollower(ISystemSettings settings, ILogger logger)
 {
@@ -13,16 +13,14 @@ internal sealed class SettingsFollower(ISystemSettings settings, ILogger logger)
     private ulong _position;
     private bool _isSilent;
 
-    /// <summary>Adds a part, before the first run.</summary>
-    /// <param name="prefix">Of the names that it cares for.</param>
-    /// <param name="refresh">
-    /// Reads those that are named, or all of them when none are; what it throws as <see cref="IOException"/> is tried
-    /// again.
-    /// </param>
+    /// <summary>Adds a subscriber. Call before the first run.</summary>
+    /// <param name="prefix">The prefix of the setting names to follow.</param>
+    /// <param name="refresh">Reads the named settings, or all when given null. Retried if it throws
+    /// <see cref="IOException"/>.</param>
     public void Add(string prefix, Func<IReadOnlyCollection<string>?, CancellationToken, ValueTask> refresh) =>
         _followers.Add(new Follower(prefix, refresh));
 
-    /// <summary>Waits for one change and passes it on; 0 when the settings cannot be had just now.</summary>
+    /// <summary>Waits for one change and delivers it; returns 0 when the settings are unavailable.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         try
@@ -34,7 +32,7 @@ internal sealed class SettingsFollower(ISystemSettings settings, ILogger logger)
                 follower.Note(changes.Names);
             }
 
-            // Only now: what was not refreshed must be asked for again.
+            // Advance only now, so that changes are fetched again after a failed refresh.
             _position = changes.Position;
             await RefreshAsync(token);
             _isSilent = false;
@@ -66,7 +64,7 @@ internal sealed class SettingsFollower(ISystemSettings settings, ILogger logger)
         private readonly HashSet<string> _changed = new(StringComparer.Ordinal);
         private bool _isAllNew = true;
 
-        /// <param name="names">Null when it is not known which.</param>
+        /// <param name="names">Null when the changed names are unknown.</param>
         public void Note(IReadOnlyList<string>? names)
         {
             _isAllNew |= names is null;
