@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Benchmarks;
 
-/// <summary>A mapping of 2,000 names, all folded into its files and read before.</summary>
+/// <summary>A metadata store with 2,000 keys, all flushed to its files and read once before.</summary>
 public class MetadataBenchmarks
 {
     private const int Names = 2_000;

@@ -5,7 +5,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace Ambry.Benchmarks;
 
-/// <summary>The record of a blob of 4 KiB: made for the log, and read back from it.</summary>
+/// <summary>Encodes and decodes the log record of a 4 KiB blob.</summary>
 public class RecordBenchmarks
 {
     private readonly PutBlobRequest _request = new(

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Ambry.Benchmarks;
 
 /// <summary>
-/// Whole requests for an object of 4 KiB, from the head to the answer, over a store on disk that syncs now and then.
-/// The web server around it is missing; a bare context, some 2 KB, stands for it.
+/// Complete requests for a 4 KiB object, from head to response, over an on-disk store that syncs periodically. A bare
+/// context of about 2 KB replaces the web server.
 /// </summary>
 public class RequestBenchmarks
 {

@@ -4,7 +4,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace Ambry.Benchmarks;
 
-/// <summary>What it takes to know who asks.</summary>
+/// <summary>The cost of authenticating a request.</summary>
 public class SignatureBenchmarks
 {
     private readonly RequestSamples _samples = new();

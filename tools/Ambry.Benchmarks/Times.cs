@@ -7,8 +7,7 @@ using BenchmarkDotNet.Toolchains.InProcess.Emit;
 namespace Ambry.Benchmarks;
 
 /// <summary>
-/// Hands over to BenchmarkDotNet. It measures within this process: a project of its own for each run would take longer
-/// to build than to measure.
+/// Runs BenchmarkDotNet in process: a generated project per run would take longer to build than to measure.
 /// </summary>
 internal static class Times
 {

@@ -6,13 +6,13 @@ using Ambry.Faults.Targets;
 
 namespace Ambry.Faults;
 
-/// <summary>One run: clients work, faults come and go by the plan, and in the end everything is checked.</summary>
+/// <summary>One run: applies client load, injects the planned faults, and verifies everything at the end.</summary>
 internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWriter output, TimeProvider time)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(10);
 
-    /// <summary>Nobody waits longer for a cluster that has nothing to wait for.</summary>
+    /// <summary>The longest that a cluster may stay unresponsive without cause.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(10);
@@ -21,7 +21,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
     private readonly Dictionary<string, int> _counts = [];
     private readonly long _start = time.GetTimestamp();
 
-    /// <summary>Runs to the end, or until the cluster does not recover; the report tells.</summary>
+    /// <summary>Runs to the end, or until the cluster fails to recover; the report shows which.</summary>
     public async Task<RunReport> RunAsync(CancellationToken token)
     {
         using var health = new ClusterHealth(target.Nodes, options.AdminToken, time);
@@ -79,7 +79,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
 
             if (step.Kind == FaultKind.Replace)
             {
-                // The data of one node at a time: first all others must have what they should.
+                // Only one node may lose data at a time, so all others must be in sync first.
                 await health.WaitAsync(isIdle: false, RecoveryLimit, token);
             }
 
@@ -137,7 +137,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
 
     private string Stamp(string line) => $"{time.GetElapsedTime(_start):hh\\:mm\\:ss}  {line}";
 
-    /// <summary>Tells now and then how many objects have been read.</summary>
+    /// <summary>Periodically reports how many objects have been read.</summary>
     private sealed class Meter(FaultRun run) : IProgress<int>
     {
         private readonly Lock _gate = new();

@@ -93,11 +93,11 @@ internal static class FaultsCommand
 
         _ = FollowStarterAsync(disks);
 
-        // A server ends by itself when it has answered what is under way.
+        // A server exits by itself after draining in-flight requests.
         return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
     }
 
-    /// <summary>The process that started this one says how disks are. Without it this one is of no use.</summary>
+    /// <summary>Reads disk states from the parent process, without which this process has no purpose.</summary>
     private static async Task FollowStarterAsync(DiskSwitch disks)
     {
         await Task.Run(() => disks.FollowAsync(Console.In));
@@ -208,7 +208,7 @@ internal static class FaultsCommand
         return new CommandTarget(file, s3);
     }
 
-    /// <exception cref="UsageFault">A value means nothing.</exception>
+    /// <exception cref="UsageFault">A value is invalid.</exception>
     private static RunOptions ToOptions(ParseResult line)
     {
         var kinds = new List<FaultKind>();
@@ -244,6 +244,6 @@ internal static class FaultsCommand
         ? value
         : throw new UsageFault($"{name} is not set: the cluster's S3 clients need keys.");
 
-    /// <summary>The command line means nothing; nothing was begun.</summary>
+    /// <summary>A usage error; nothing was started.</summary>
     private sealed class UsageFault(string message) : Exception(message);
 }

@@ -4,11 +4,11 @@ using Ambry.Faults.Load;
 
 namespace Ambry.Faults;
 
-/// <summary>What a run came to. Immutable.</summary>
+/// <summary>The result of a run. Immutable.</summary>
 /// <param name="Injected">Faults by name.</param>
-/// <param name="Lost">Acknowledged objects that are missing or wrong, and deleted ones that came back.</param>
-/// <param name="Unexpected">Answers that no promise allows.</param>
-/// <param name="Failure">Why the run could not go on; null when it ended as planned.</param>
+/// <param name="Lost">Acknowledged objects that are missing or wrong, and deleted ones that reappeared.</param>
+/// <param name="Unexpected">Responses that violate a guarantee.</param>
+/// <param name="Failure">Why the run was aborted; null when it ended as planned.</param>
 internal sealed record RunReport(
     int Seed,
     TimeSpan Length,

@@ -4,8 +4,8 @@ using Ambry.Testing.Simulation.Cluster;
 
 namespace Ambry.Simulator;
 
-/// <summary>What one seed runs. Thread safe.</summary>
-/// <param name="Write">Told every event of a cluster's run; null when nobody reads it.</param>
+/// <summary>The scenario that each seed runs. Thread safe.</summary>
+/// <param name="Write">Receives every event of a cluster run; null disables tracing.</param>
 internal sealed record Scenario(string Name, string? Plant, Action<string>? Write)
 {
     public const string Cluster = "cluster";
@@ -21,7 +21,7 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
         return string.Create(CultureInfo.InvariantCulture, $"--scenario {Name} --seeds {seed}{more}");
     }
 
-    /// <summary>Runs one seed; returns what is worth a line.</summary>
+    /// <summary>Runs one seed and returns a one-line summary.</summary>
     /// <exception cref="SimulationFault">The seed fails.</exception>
     public string Run(int seed)
     {

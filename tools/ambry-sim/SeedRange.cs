@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Ambry.Simulator;
 
-/// <summary>Seeds from one to another, both included.</summary>
+/// <summary>An inclusive range of seeds.</summary>
 internal readonly record struct SeedRange(int From, int To)
 {
     public int Count => To - From + 1;

@@ -3,7 +3,7 @@ using Ambry.Testing.Simulation;
 
 namespace Ambry.Simulator;
 
-/// <summary>Runs a range of seeds and tells how it goes. One run; its threads write through one lock.</summary>
+/// <summary>Runs a range of seeds and reports progress. Used once; its threads write under one lock.</summary>
 internal sealed class SimulatorRun(
     Scenario scenario, SeedRange range, int jobs, TextWriter output, TimeProvider time)
 {
@@ -14,7 +14,7 @@ internal sealed class SimulatorRun(
     private long _told = time.GetTimestamp();
     private int _ended;
 
-    /// <summary>0 when every seed ended well, else 1.</summary>
+    /// <summary>Returns 0 when every seed passed, else 1.</summary>
     public int Run()
     {
         var run = new SeedRun<string>(scenario.Run) { Ended = OnEnded };

@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control;
 
-/// <summary>One process that is asked through its admin listener, and how its refusals are told.</summary>
+/// <summary>Sends requests to one process's admin listener and prints its errors.</summary>
 internal sealed class AdminTarget : IDisposable
 {
     public static readonly Option<string> Admin = new("--admin")
@@ -28,7 +28,7 @@ internal sealed class AdminTarget : IDisposable
 
     public AdminClient Client { get; }
 
-    /// <exception cref="UsageException">The address is none.</exception>
+    /// <exception cref="UsageException">The address is invalid.</exception>
     public static AdminTarget Of(ParseResult parsed, ControlStreams io)
     {
         var faults = new Faults();
@@ -40,11 +40,11 @@ internal sealed class AdminTarget : IDisposable
         return new AdminTarget(address, new AdminClient(AdminLink.Of(parsed, bearer, [text])), io);
     }
 
-    /// <summary>The body of a success; null after a line that tells why there is none.</summary>
+    /// <summary>Returns the body on success; otherwise prints the error and returns null.</summary>
     public async Task<byte[]?> TrySendAsync(HttpMethod method, string pathAndQuery, CancellationToken token) =>
         await TakeAsync(await Client.SendAsync(method, Address, pathAndQuery, token));
 
-    /// <summary>The body of a success; null after a line that tells why there is none.</summary>
+    /// <summary>Returns the body on success; otherwise prints the error and returns null.</summary>
     public async Task<byte[]?> TakeAsync(AdminAnswer answer)
     {
         if (answer.IsSuccess)

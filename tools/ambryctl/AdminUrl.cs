@@ -18,7 +18,7 @@ internal static class AdminUrl
         DefaultValueFactory = _ => new Uri("http://127.0.0.1:9001"),
     };
 
-    /// <summary>Asks what <see cref="Admin"/> names, and shows the token.</summary>
+    /// <summary>Creates a client for the <see cref="Admin"/> address that sends the token.</summary>
     public static HttpClient Client(ParseResult parsed, TimeSpan limit, int answerBytesMax)
     {
         Uri admin = AddressOf(parsed);
@@ -41,7 +41,7 @@ internal static class AdminUrl
         return http;
     }
 
-    /// <summary>With a --ca, HOST:PORT is spoken to with TLS.</summary>
+    /// <summary>With --ca, a bare HOST:PORT uses TLS.</summary>
     public static Uri AddressOf(ParseResult parsed)
     {
         Uri admin = parsed.GetValue(Admin)!;

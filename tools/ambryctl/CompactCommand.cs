@@ -6,8 +6,8 @@ using Ambry.Control.Cluster;
 namespace Ambry.Control;
 
 /// <summary>
-/// `ambryctl compact`: has a node compact everything now, waits for it, and prints what that did. Exit 0 when every
-/// partition was compacted as far as it can be.
+/// `ambryctl compact`: compacts all partitions of a node, waits, and prints the result. Exits with 0 when every
+/// partition was compacted as far as possible.
 /// </summary>
 internal static class CompactCommand
 {
@@ -34,7 +34,7 @@ internal static class CompactCommand
     {
         Uri admin = AdminUrl.AddressOf(parsed);
 
-        // As long as it takes: hours, at the rate of a large disk. Ctrl-C ends the round too.
+        // No timeout: a large disk takes hours. Ctrl-C also cancels the round.
         using HttpClient http = AdminUrl.Client(parsed, Timeout.InfiniteTimeSpan, AnswerBytesMax);
         try
         {
@@ -64,7 +64,7 @@ internal static class CompactCommand
         }
     }
 
-    /// <summary>Null when the bytes are no answer to this.</summary>
+    /// <summary>Null when the body is not a compaction result.</summary>
     private static int? CountFailed(string body)
     {
         try
@@ -78,7 +78,7 @@ internal static class CompactCommand
         }
         catch (JsonException)
         {
-            // A page, most likely.
+            // Most likely an HTML page.
             return null;
         }
     }

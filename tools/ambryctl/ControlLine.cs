@@ -9,16 +9,16 @@ using Ambry.Host;
 
 namespace Ambry.Control;
 
-/// <summary>The verbs of `ambryctl`, and what every one of them answers with.</summary>
+/// <summary>The verbs of `ambryctl` and their common exit codes.</summary>
 internal static class ControlLine
 {
-    /// <summary>Exit code of a command that did not find things as they should be, or failed.</summary>
+    /// <summary>The exit code of a command that failed or found problems.</summary>
     public const int Failed = 1;
 
-    /// <summary>Exit code for words that mean nothing, or a folder that is not what they ask for.</summary>
+    /// <summary>The exit code for invalid arguments, including a folder of the wrong kind.</summary>
     public const int UsageError = 2;
 
-    /// <summary>The shell's own for a command ended by Ctrl-C.</summary>
+    /// <summary>The shell's exit code for a command ended by Ctrl-C.</summary>
     private const int Interrupted = 130;
 
     public static RootCommand CreateRoot(ControlStreams io)
@@ -43,7 +43,7 @@ internal static class ControlLine
 
     public static async Task<int> RunAsync(string[] args, ControlStreams io, CancellationToken token)
     {
-        // What begins with @ names no file with more arguments: it is what it is, such as a token.
+        // Disable response files: an argument that begins with @, such as a token, is literal.
         var parsed = CreateRoot(io).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (UsageErrors.Find(parsed) is { } error)
         {

@@ -3,8 +3,7 @@ using Ambry.Protocol;
 namespace Ambry.Control;
 
 /// <summary>
-/// Where a command writes: results to one stream, everything about them to the other. Whatever is written reaches a
-/// terminal as plain text.
+/// A command's output streams: one for results and one for diagnostics. All output reaches the terminal as plain text.
 /// </summary>
 internal sealed record ControlStreams(TextWriter Output, TextWriter Error, bool ErrorIsTerminal, TimeProvider Time)
 {
@@ -32,8 +31,7 @@ internal sealed record ControlStreams(TextWriter Output, TextWriter Error, bool 
     }
 
     /// <summary>
-    /// Shows in one line of a terminal how far something is, in the place of what was shown before; nothing elsewhere.
-    /// An empty text takes the line away.
+    /// Replaces the progress line on a terminal, and does nothing elsewhere. An empty text clears the line.
     /// </summary>
     public void Show(PlainText progress)
     {

@@ -6,7 +6,7 @@ using Ambry.Store.Inspection;
 
 namespace Ambry.Control;
 
-/// <summary>`ambryctl dump log|index|tokens`: what files hold, for reading or as JSON lines. Changes nothing.</summary>
+/// <summary>`ambryctl dump log|index|tokens`: prints file contents as text or JSON lines. Read-only.</summary>
 internal static class DumpCommand
 {
     private const string Beside =

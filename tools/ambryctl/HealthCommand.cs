@@ -4,13 +4,15 @@ using Ambry.Protocol;
 
 namespace Ambry.Control;
 
-/// <summary>`ambryctl health`: is the node live and ready, and if not, why; with --wait, until it is.</summary>
+/// <summary>
+/// `ambryctl health`: reports whether the node is live and ready, or why not; --wait waits until it is.
+/// </summary>
 internal static class HealthCommand
 {
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>An answer is a line.</summary>
+    /// <summary>A response is one line.</summary>
     private const int AnswerBytesMax = 1024 * 1024;
 
     private static readonly Option<int> Wait = new("--wait")

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Control;
 
 /// <summary>
-/// A stream of text that can hold names and messages of anybody: nothing in it but line ends steers a terminal. As
-/// thread safe as what is behind it.
+/// A writer for untrusted names and messages: no control character except line breaks reaches the terminal. As thread
+/// safe as the underlying writer.
 /// </summary>
 internal sealed class PlainWriter(TextWriter target) : TextWriter(target.FormatProvider)
 {

@@ -1,4 +1,4 @@
 namespace Ambry.Control;
 
-/// <summary>The command was asked for something that is not there; the message says what would be.</summary>
+/// <summary>A usage error; the message describes the valid input.</summary>
 internal sealed class UsageException(string message) : Exception(message);

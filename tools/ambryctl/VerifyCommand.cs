@@ -6,7 +6,9 @@ using Ambry.Store.Inspection;
 
 namespace Ambry.Control;
 
-/// <summary>`ambryctl verify`: are the files of a store whole, and do log and index agree. Changes nothing.</summary>
+/// <summary>
+/// `ambryctl verify`: checks that a store's files are intact and that log and index agree. Read-only.
+/// </summary>
 internal static class VerifyCommand
 {
     private static readonly Argument<string> Folder = new("FOLDER")
@@ -71,7 +73,7 @@ internal static class VerifyCommand
         return isRight ? 0 : ControlLine.Failed;
     }
 
-    /// <summary>The tokens are Replication's; the store does not know them.</summary>
+    /// <summary>The tokens belong to Replication, so the store cannot verify them.</summary>
     private static async Task<VerifyReport> VerifyTokensAsync(IDisk disk, VerifyReport report, CancellationToken token)
     {
         string path = $"{report.Place.Folder}/{TokenFile.FileName}";
@@ -88,7 +90,7 @@ internal static class VerifyCommand
         }
         catch (InvalidDataException)
         {
-            // Larger than tokens can be: damaged too.
+            // An oversized token file also counts as damaged.
             tokens = null;
         }
 

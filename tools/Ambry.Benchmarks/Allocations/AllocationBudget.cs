@@ -7,9 +7,7 @@ namespace Ambry.Benchmarks.Allocations;
 /// </summary>
 internal static class AllocationBudget
 {
-    /// <summary>
-    /// Above the budget by less than a twentieth or by one small object is no news: another runtime does that.
-    /// </summary>
+    /// <summary>Tolerates 5% or one small object over the budget, because runtimes differ by that much.</summary>
     private const int ToleranceBytes = 32;
 
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
@@ -24,7 +22,7 @@ internal static class AllocationBudget
     public static Task WriteAsync(string path, SortedDictionary<string, long> bytes) =>
         File.WriteAllTextAsync(path, JsonSerializer.Serialize(bytes, Indented) + "\n");
 
-    /// <summary>What is wrong with measured bytes, a line each.</summary>
+    /// <summary>Compares measurements with the budget; one line per problem.</summary>
     public static IEnumerable<string> Compare(
         IReadOnlyDictionary<string, long> measured, IReadOnlyDictionary<string, long> budget)
     {

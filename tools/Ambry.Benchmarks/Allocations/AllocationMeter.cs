@@ -4,18 +4,18 @@ using BenchmarkDotNet.Attributes;
 namespace Ambry.Benchmarks.Allocations;
 
 /// <summary>
-/// Counts what one call of each benchmark allocates, on all threads: nothing else runs in the process. A benchmark
-/// returns an int or a ValueTask of one, so that it can be called without allocating for the call.
+/// Measures the bytes that one call of each benchmark allocates on all threads; nothing else runs in the process. A
+/// benchmark returns an int or a ValueTask of one, so that the call itself does not allocate.
 /// </summary>
 internal static class AllocationMeter
 {
     private const int CallsToWarmUp = 20;
     private const int CallsInRound = 100;
 
-    // A timer or a folding shard may allocate in one round or another; the least is the benchmark's own.
+    // A timer or a shard flush may allocate in some rounds, so the minimum counts.
     private const int Rounds = 5;
 
-    /// <summary>Bytes a call by "Class.Method".</summary>
+    /// <summary>Bytes per call by "Class.Method".</summary>
     public static async Task<SortedDictionary<string, long>> MeasureAllAsync()
     {
         var bytes = new SortedDictionary<string, long>(StringComparer.Ordinal);

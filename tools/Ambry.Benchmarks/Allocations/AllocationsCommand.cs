@@ -1,6 +1,7 @@
 namespace Ambry.Benchmarks.Allocations;
 
-/// <summary>`allocations check FILE` compares with a budget, `allocations write FILE` makes what is now the budget.
+/// <summary>
+/// `allocations check FILE` compares with a budget; `allocations write FILE` saves the current values as the budget.
 /// </summary>
 internal static class AllocationsCommand
 {

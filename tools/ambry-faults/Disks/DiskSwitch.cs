@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Ambry.Faults.Disks;
 
-/// <summary>How the disks of this process are, as the process that started it says line by line. Thread safe.</summary>
+/// <summary>The injected disk state of this process, set by command lines from its parent. Thread safe.</summary>
 internal sealed class DiskSwitch
 {
     public const string Well = "well";
@@ -18,11 +18,11 @@ internal sealed class DiskSwitch
 
     public bool IsUnreadable => _state.IsUnreadable;
 
-    /// <summary>The word for disks whose calls take so long.</summary>
+    /// <summary>The command that delays each disk call by the given time.</summary>
     public static string ToSlow(TimeSpan delay) =>
         string.Create(CultureInfo.InvariantCulture, $"{Slow} {delay.TotalMilliseconds:F0}");
 
-    /// <summary>Follows the lines until there are no more: then whoever could mend the disks is gone.</summary>
+    /// <summary>Applies commands until the input ends, which means that the parent is gone.</summary>
     public async Task FollowAsync(TextReader lines)
     {
         while (await lines.ReadLineAsync() is { } line)
@@ -31,7 +31,7 @@ internal sealed class DiskSwitch
         }
     }
 
-    /// <exception cref="ArgumentException">The line says nothing that disks can be.</exception>
+    /// <exception cref="ArgumentException">The line is not a valid disk state.</exception>
     public void Set(string line)
     {
         string[] words = line.Split(' ');

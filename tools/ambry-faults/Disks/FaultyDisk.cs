@@ -3,8 +3,8 @@ using Ambry.Disks;
 namespace Ambry.Faults.Disks;
 
 /// <summary>
-/// A real disk that becomes slow, full or unreadable when a switch says so. A full one still overwrites what files
-/// have, as ext4 and XFS do. Thread safe; owns the disk.
+/// A real disk that a switch makes slow, full or unreadable. A full disk still overwrites allocated space, as ext4 and
+/// XFS do. Thread safe; owns the disk.
 /// </summary>
 internal sealed class FaultyDisk(FileDisk disk, DiskSwitch state) : IDisk, IDisposable
 {

@@ -6,12 +6,12 @@ namespace Ambry.Faults.Disks;
 /// <summary>A file of a <see cref="FaultyDisk"/>. As thread safe as the file is; owns it.</summary>
 internal sealed class FaultyFile(IDiskFile file, string path, FaultyDisk disk) : IDiskFile
 {
-    /// <summary>Bytes from the start that certainly have their place on the disk.</summary>
+    /// <summary>The length of the file prefix that is known to be allocated.</summary>
     private long _reserved = file.LengthBytes;
 
     public long LengthBytes => file.LengthBytes;
 
-    // Bytes that the system copies by itself would pass the fault by.
+    // A zero-copy transfer by the kernel would bypass the fault.
     public SafeFileHandle? HoldHandle() => disk.IsUnreadable ? null : file.HoldHandle();
 
     public void LetHandleGo() => file.LetHandleGo();

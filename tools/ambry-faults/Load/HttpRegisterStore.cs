@@ -5,7 +5,7 @@ using Ambry.Testing.Linearizability;
 
 namespace Ambry.Faults.Load;
 
-/// <summary>Objects of a bucket as names with values. Thread safe.</summary>
+/// <summary>Uses the objects of a bucket as key-value registers. Thread safe.</summary>
 internal sealed class HttpRegisterStore(S3Client s3, string bucket) : IRegisterStore
 {
     public async Task<RegisterAnswer> ReadAsync(string name)

@@ -5,10 +5,10 @@ using System.Xml.Linq;
 
 namespace Ambry.Faults.Load;
 
-/// <summary>An upload in parts as one request: its answer is that of the step that failed, or of the last.</summary>
+/// <summary>Runs a multipart upload as one request. Returns the response of the failed step, or of the last.</summary>
 internal static class MultipartUpload
 {
-    /// <summary>The least that S3 takes for a part that is not the last.</summary>
+    /// <summary>S3's minimum size of every part but the last.</summary>
     public const int PartBytes = 5 * 1024 * 1024;
 
     public static async Task<S3Answer> SendAsync(S3Client s3, string path, ReadOnlyMemory<byte> content)
@@ -41,7 +41,7 @@ internal static class MultipartUpload
         S3Answer completed = await s3.SendAsync(
             HttpMethod.Post, path, $"uploadId={id}", Encoding.UTF8.GetBytes(parts.ToString()));
 
-        // An error may come after the status, for S3 keeps the connection alive meanwhile.
+        // An error may follow the 200 status, which S3 sends early to keep the connection alive.
         return completed.Status == HttpStatusCode.OK && !completed.Content.AsSpan().IndexOf("<ETag>"u8).Equals(-1)
             ? completed
             : completed with { Status = completed.Status == HttpStatusCode.OK ? null : completed.Status };

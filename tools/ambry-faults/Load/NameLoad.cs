@@ -4,8 +4,8 @@ using Ambry.Testing.Linearizability;
 namespace Ambry.Faults.Load;
 
 /// <summary>
-/// Clients that change a few names with conditions and check afterwards that all they saw has one order. They take new
-/// names every minute, so that each history stays short enough to be searched. Used once.
+/// Clients that conditionally update a few keys, then check that the history is linearizable. They switch to new keys
+/// every minute, so that each history stays short enough to search. Used once.
 /// </summary>
 internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter waits, TimeProvider time)
 {
@@ -19,15 +19,15 @@ internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter w
     private readonly ConcurrentQueue<string> _violations = [];
     private int _operations;
 
-    /// <summary>Answers that no promise allows.</summary>
+    /// <summary>Responses that violate a guarantee.</summary>
     public IReadOnlyCollection<string> Faults => _faults;
 
-    /// <summary>Histories that no order explains.</summary>
+    /// <summary>Histories that are not linearizable.</summary>
     public IReadOnlyCollection<string> Violations => _violations;
 
     public int Operations => Volatile.Read(ref _operations);
 
-    /// <summary>Goes on until the token stops it, and ends when the last history is checked.</summary>
+    /// <summary>Runs until cancelled, and completes when the last history is checked.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var store = new HttpRegisterStore(s3, bucket);
@@ -49,7 +49,7 @@ internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter w
             await load.ReadAllAsync();
             await checking;
 
-            // The search is work for a processor, not for the cluster.
+            // The search is CPU-bound and does not use the cluster.
             checking = Task.Run(() => Check(load), CancellationToken.None);
         }
 

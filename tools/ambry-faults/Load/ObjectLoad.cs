@@ -5,8 +5,8 @@ using System.Net;
 namespace Ambry.Faults.Load;
 
 /// <summary>
-/// Writers and readers that go on whatever happens, and know what every key must hold. A request without an answer, or
-/// with a 503, is sent again until it succeeds; every other error is a fault. Each key has one writer. Thread safe.
+/// Writers and readers that run through all faults and track the expected content of every key. A request that gets no
+/// response or 503 is retried until it succeeds; every other error is a fault. Each key has one writer. Thread safe.
 /// </summary>
 internal sealed class ObjectLoad(
     S3Client s3, string bucket, int seed, long liveBytesMax, WaitMeter waits, TimeProvider time)
@@ -18,11 +18,12 @@ internal sealed class ObjectLoad(
 
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>A client's own work between two requests: the load should press the cluster, not the machine.</summary>
+    /// <summary>Think time between requests: the load should stress the cluster, not the machine.</summary>
     private static readonly TimeSpan Think = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>After an attempt without an answer its key keeps what it has for this long: the cluster may still carry
-    /// that attempt out.</summary>
+    /// <summary>
+    /// A key is not changed for this long after an unanswered attempt, which the cluster may still execute.
+    /// </summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<string, StoredObject> _objects = [];
@@ -37,21 +38,21 @@ internal sealed class ObjectLoad(
 
     public int Retries => Volatile.Read(ref _retries);
 
-    /// <summary>What no promise allows, the first of it.</summary>
+    /// <summary>The first guarantee violations.</summary>
     public IReadOnlyCollection<string> Faults => _faults;
 
-    /// <summary>Objects that must be there, and deleted ones that must not.</summary>
+    /// <summary>The numbers of objects that must exist and of deleted ones that must not.</summary>
     public (int Live, int Deleted) Count => (
         _objects.Values.Count(state => state is { IsOpen: false, Size: not null }),
         _objects.Values.Count(state => state is { IsOpen: false, Size: null }));
 
-    /// <summary>Goes on until the token stops it; what is under way is finished.</summary>
+    /// <summary>Runs until cancelled, then finishes in-flight requests.</summary>
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(
         Enumerable.Range(0, Writers).Select(writer => WriteAsync(writer, stop))
             .Concat(Enumerable.Range(0, Readers).Select(reader => ReadAsync(reader, stop))));
 
-    /// <summary>Reads every object that must be there, to its last byte, and asks for every deleted one.</summary>
-    /// <returns>Objects that were acknowledged and are lost or wrong, and deleted ones that came back.</returns>
+    /// <summary>Reads every live object in full and checks that every deleted one is absent.</summary>
+    /// <returns>The number of acknowledged objects that are lost or wrong, plus deleted ones that reappeared.</returns>
     public async Task<int> VerifyAsync(IProgress<int>? progress, CancellationToken token)
     {
         int done = 0;
@@ -143,7 +144,7 @@ internal sealed class ObjectLoad(
         Settle(key, before with { Size = null }, attempts);
     }
 
-    /// <param name="attempts">Null when nobody knows what became of the change.</param>
+    /// <param name="attempts">Null when the outcome of the change is unknown.</param>
     private void Settle(string key, StoredObject wanted, int? attempts)
     {
         if (attempts is { } count)
@@ -174,7 +175,7 @@ internal sealed class ObjectLoad(
         }
     }
 
-    /// <summary>False when a key does not hold what it must, and nobody changed it meanwhile.</summary>
+    /// <summary>False when a key has unexpected content and was not changed concurrently.</summary>
     private async Task<bool> IsRightAsync(string key, StoredObject state, CancellationToken stop)
     {
         S3Answer? answer = null;
@@ -205,9 +206,9 @@ internal sealed class ObjectLoad(
         return fault is null;
     }
 
-    /// <summary>Sends a request until it is answered.</summary>
-    /// <param name="report">Told of an answer that is not the expected one; null to note it as a fault.</param>
-    /// <returns>How many attempts it took; null when the answer was another one, or the end came first.</returns>
+    /// <summary>Retries a request until it gets a response.</summary>
+    /// <param name="report">Called for an unexpected response; null records it as a fault.</param>
+    /// <returns>The number of attempts; null for an unexpected response, or if the run ended first.</returns>
     private async Task<int?> SucceedAsync(
         string what,
         bool isWrite,
@@ -266,7 +267,7 @@ internal sealed class ObjectLoad(
 
         public long Bytes { get; private set; }
 
-        /// <summary>Any of them that will do; null when a few tries find none.</summary>
+        /// <summary>Picks a random eligible key; null when a few tries find none.</summary>
         public string? Choose(Func<string, bool> isFree)
         {
             for (int tries = 0; tries < 5 && _order.Count > 0; tries++)

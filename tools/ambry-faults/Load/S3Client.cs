@@ -4,12 +4,12 @@ using Ambry.Bench;
 namespace Ambry.Faults.Load;
 
 /// <summary>
-/// Sends signed requests, each once: what becomes of one that fails is the caller's to decide. Paths and queries need
-/// no escaping. Requests go to one gateway until one fails there, then to the next. Thread safe.
+/// Sends signed requests without retries; the caller handles failures. Paths and queries need no escaping. Requests go
+/// to one gateway until one fails there, then to the next. Thread safe.
 /// </summary>
 internal sealed class S3Client : IDisposable
 {
-    /// <summary>Longer than any answer of a cluster should take, a refusal included.</summary>
+    /// <summary>Longer than any response should take, including errors.</summary>
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(30);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler
@@ -85,15 +85,14 @@ internal sealed class S3Client : IDisposable
     }
 }
 
-/// <summary>What came back.</summary>
-/// <param name="Status">Null when nothing did, or not all of it.</param>
+/// <summary>A response.</summary>
+/// <param name="Status">Null when the response was missing or incomplete.</param>
 internal sealed record S3Answer(HttpStatusCode? Status, byte[] Content, string? ETag)
 {
-    /// <summary>Nobody knows whether the request was carried out, or it was refused for now: it may be sent
-    /// again.</summary>
+    /// <summary>Whether the request may be retried: its outcome is unknown, or it was temporarily rejected.</summary>
     public bool IsOpen => Status is null or HttpStatusCode.ServiceUnavailable;
 
-    /// <summary>The answer in one line, for a report.</summary>
+    /// <summary>The response in one line, for a report.</summary>
     public string Describe()
     {
         string text = System.Text.Encoding.UTF8.GetString(Content.AsSpan(0, Math.Min(Content.Length, 300)));

@@ -1,12 +1,12 @@
 namespace Ambry.Faults.Load;
 
-/// <summary>What must be under a key. Immutable; every change of the key is a new one.</summary>
-/// <param name="Seed">Of its bytes.</param>
-/// <param name="Size">Null when it was deleted.</param>
-/// <param name="QuietFrom">Timestamp from which no earlier attempt of the last change can still be carried out.</param>
+/// <summary>The expected state of a key. Immutable; every change creates a new instance.</summary>
+/// <param name="Seed">The seed of the content.</param>
+/// <param name="Size">Null when the object was deleted.</param>
+/// <param name="QuietFrom">The timestamp after which no earlier attempt of the last change can still execute.</param>
 internal sealed record StoredObject(int Seed, int? Size, long QuietFrom)
 {
-    /// <summary>A change is under way, or ended in a way that leaves it open.</summary>
+    /// <summary>Whether a change is in flight or has an unknown outcome.</summary>
     public bool IsOpen { get; init; }
 
     public byte[] ToBytes()

@@ -1,12 +1,12 @@
 namespace Ambry.Faults.Load;
 
 /// <summary>
-/// The longest time that a client waited for an answer, repetitions included, by the fault that was there for most of
-/// it. What follows a fault until the next one counts as its. Thread safe.
+/// The maximum client latency per fault, including retries. A request counts toward the fault whose window covers most
+/// of it; a window lasts until the next fault. Thread safe.
 /// </summary>
 internal sealed class WaitMeter(TimeProvider time)
 {
-    /// <summary>Windows that a request may still have begun in: it takes no longer than some faults.</summary>
+    /// <summary>Enough windows to cover any request, which spans only a few faults.</summary>
     private const int WindowsKept = 32;
 
     private readonly Lock _gate = new();
@@ -14,10 +14,10 @@ internal sealed class WaitMeter(TimeProvider time)
     private readonly List<(long Start, string Name)> _windows = [(time.GetTimestamp(), "none")];
     private long _lastAnswer = time.GetTimestamp();
 
-    /// <summary>For how long nobody has been answered.</summary>
+    /// <summary>The time since the last response.</summary>
     public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _lastAnswer));
 
-    /// <summary>By name of a fault, in the order in which they came first.</summary>
+    /// <summary>By fault name, in order of first occurrence.</summary>
     public IReadOnlyList<(string Name, Waits Longest)> Result
     {
         get
@@ -29,7 +29,7 @@ internal sealed class WaitMeter(TimeProvider time)
         }
     }
 
-    /// <summary>From now on waits are this fault's.</summary>
+    /// <summary>Starts the window of a fault.</summary>
     public void Begin(string fault)
     {
         lock (_gate)
@@ -42,8 +42,8 @@ internal sealed class WaitMeter(TimeProvider time)
         }
     }
 
-    /// <summary>Notes a request that was answered just now.</summary>
-    /// <param name="start">Timestamp of its first attempt.</param>
+    /// <summary>Records a request that has just completed.</summary>
+    /// <param name="start">The timestamp of its first attempt.</param>
     public void Note(bool isWrite, long start)
     {
         long end = time.GetTimestamp();
@@ -81,5 +81,5 @@ internal sealed class WaitMeter(TimeProvider time)
     }
 }
 
-/// <summary>What clients waited for at most, and how many were answered.</summary>
+/// <summary>The request counts and maximum latencies.</summary>
 internal readonly record struct Waits(long Reads, TimeSpan Read, long Writes, TimeSpan Write);

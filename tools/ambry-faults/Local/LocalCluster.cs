@@ -9,7 +9,7 @@ namespace Ambry.Faults.Local;
 
 /// <summary>
 /// A new cluster of real processes on this machine: data nodes, metadata nodes and one gateway, with a relay in every
-/// connection between them. A process that gives up is started again. Thread safe.
+/// connection between them. A process that exits with an error is restarted. Thread safe.
 /// </summary>
 internal sealed class LocalCluster : IFaultTarget
 {
@@ -21,7 +21,7 @@ internal sealed class LocalCluster : IFaultTarget
 
     private static readonly IReadOnlySet<FaultKind> AllFaults = FaultKinds.All.ToHashSet();
 
-    /// <summary>A gateway keeps nothing on a disk, and there is one.</summary>
+    /// <summary>There is only one gateway, and it stores nothing on disk.</summary>
     private static readonly IReadOnlySet<FaultKind> FaultsOfGateway =
         new HashSet<FaultKind> { FaultKind.Stop, FaultKind.Kill, FaultKind.Pause };
 
@@ -178,7 +178,10 @@ internal sealed class LocalCluster : IFaultTarget
         }
     }
 
-    /// <summary>What a service manager does. A crash ends it: the next fault that strikes the node tells.</summary>
+    /// <summary>
+    /// Restarts exited processes like a service manager. A crash ends the loop and is reported by the node's next
+    /// fault.
+    /// </summary>
     private async Task RestartAsync()
     {
         try

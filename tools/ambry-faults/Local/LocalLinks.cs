@@ -3,14 +3,14 @@ using Ambry.Testing.Network;
 namespace Ambry.Faults.Local;
 
 /// <summary>
-/// A relay for every connection that one node makes to another, so that a node can be cut off without rights over the
-/// machine's network. Not thread safe.
+/// A relay for every connection between nodes, so that a node can be isolated without network privileges. Not thread
+/// safe.
 /// </summary>
 internal sealed class LocalLinks : IAsyncDisposable
 {
     private readonly List<(string From, string To, LinkRelay Relay)> _relays = [];
 
-    /// <summary>Adds a way from one node to another; returns the port that leads there.</summary>
+    /// <summary>Adds a link from one node to another and returns the relay's port.</summary>
     public int Add(string from, string to, int port)
     {
         var relay = new LinkRelay(port);

@@ -6,12 +6,12 @@ using Ambry.Faults.Targets;
 namespace Ambry.Faults.Local;
 
 /// <summary>
-/// A process of a cluster on this machine: this program, as a server whose disks fail when they are told to. It ends
-/// with the process that started it. Not thread safe: <see cref="LocalCluster"/> has the lock.
+/// A local cluster process: this program running as a server with injectable disk faults. It exits with its parent. Not
+/// thread safe: <see cref="LocalCluster"/> has the lock.
 /// </summary>
 internal sealed class LocalNode(string name, string role, int? port, int adminPort, string folder) : IAsyncDisposable
 {
-    /// <summary>A server that cannot go on says why and ends so; whatever else it ends with is a crash.</summary>
+    /// <summary>The exit code of a server that reported a fatal error. Any other code is a crash.</summary>
     private const int GaveUp = 1;
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(60);
@@ -71,8 +71,8 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         TellDisks();
     }
 
-    /// <summary>Starts it again when it gave up by itself, as a service manager does.</summary>
-    /// <exception cref="FaultException">It has crashed.</exception>
+    /// <summary>Restarts the process after it exited with an error, as a service manager does.</summary>
+    /// <exception cref="FaultException">The process crashed.</exception>
     public async Task RestartIfEndedAsync(IReadOnlyDictionary<string, string> environment)
     {
         if (_process is not { HasExited: true })
@@ -89,8 +89,8 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         Start(environment);
     }
 
-    /// <summary>Asks it to end, and waits until it has.</summary>
-    /// <exception cref="FaultException">It does not end, or not well.</exception>
+    /// <summary>Stops the process gracefully and waits for its exit.</summary>
+    /// <exception cref="FaultException">The process does not exit, or exits with an error.</exception>
     public async Task StopAsync(CancellationToken token)
     {
         await SignalAsync("TERM", token);
@@ -120,14 +120,14 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         await CloseAsync();
     }
 
-    /// <summary>Takes everything away that a process that has ended had on its disks.</summary>
+    /// <summary>Deletes all data of a stopped process.</summary>
     public void Wipe() => Directory.Delete(DataFolder, recursive: true);
 
     public Task PauseAsync(CancellationToken token) => SignalAsync("STOP", token);
 
     public Task ResumeAsync(CancellationToken token) => SignalAsync("CONT", token);
 
-    /// <summary>Says how its disks are from now on; <see cref="DiskSwitch"/> has the words.</summary>
+    /// <summary>Sets the state of the node's disks; <see cref="DiskSwitch"/> defines the commands.</summary>
     public void SetDisks(string state)
     {
         _disks = state;
@@ -154,7 +154,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         }
         catch (IOException)
         {
-            // It has ended; the next one is told when it starts.
+            // The process has exited; the next one gets the state when it starts.
             return;
         }
     }

@@ -58,7 +58,7 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
             ["admin"] = node.Admin,
             ["metadata"] = metadata,
 
-            // What is deleted gives its space back within minutes, so that compaction meets the faults too.
+            // Deleted space is reclaimed within minutes, so that compaction also runs during faults.
             ["segmentSize"] = "32MiB",
             ["deletedRetention"] = "2m",
         };

@@ -1,30 +1,30 @@
 namespace Ambry.Faults.Plans;
 
-/// <summary>What can be done to a node, and be taken back.</summary>
+/// <summary>The reversible faults that can be injected into a node.</summary>
 internal enum FaultKind
 {
-    /// <summary>It is asked to end, and started again.</summary>
+    /// <summary>The process is stopped gracefully and restarted.</summary>
     Stop,
 
-    /// <summary>Its process ends at once, and is started again.</summary>
+    /// <summary>The process is killed and restarted.</summary>
     Kill,
 
-    /// <summary>Its process stands still, as a suspended machine does.</summary>
+    /// <summary>The process is frozen, like a suspended machine.</summary>
     Pause,
 
-    /// <summary>No other node reaches it, and it reaches none.</summary>
+    /// <summary>The node is partitioned from all others, in both directions.</summary>
     CutOff,
 
-    /// <summary>Every call of its disks takes long.</summary>
+    /// <summary>Every disk call is delayed.</summary>
     SlowDisk,
 
-    /// <summary>Its disks take nothing new.</summary>
+    /// <summary>The disks have no free space.</summary>
     FullDisk,
 
-    /// <summary>Its disks answer every read with an error.</summary>
+    /// <summary>Every disk read fails.</summary>
     UnreadableDisk,
 
-    /// <summary>Its process ends at once and all its data is gone: a new machine takes its place.</summary>
+    /// <summary>The process is killed and loses all its data, as when a machine is replaced.</summary>
     Replace,
 }
 

@@ -3,8 +3,8 @@ using Ambry.Faults.Targets;
 namespace Ambry.Faults.Plans;
 
 /// <summary>
-/// Which fault comes after which, from a seed alone. It keeps to what a cluster promises to survive: data is lost on
-/// one node at a time, everything else may happen to several. Pure.
+/// Derives a fault sequence from a seed. It stays within the cluster's guarantees: only one node at a time loses data,
+/// while other faults may affect several. Pure.
 /// </summary>
 internal static class FaultPlan
 {
@@ -13,11 +13,11 @@ internal static class FaultPlan
     private const int LengthMillisecondsMin = 500;
     private const int LengthMillisecondsMax = 15_000;
 
-    /// <summary>One step in so many strikes several nodes of a role at once.</summary>
+    /// <summary>One step in this many affects several nodes of a role at once.</summary>
     private const int TogetherEvery = 6;
 
-    /// <summary>Steps without an end; the same seed and nodes give the same ones.</summary>
-    /// <exception cref="ArgumentException">No node can have any of the faults.</exception>
+    /// <summary>An infinite sequence of steps, determined by the seed and the nodes.</summary>
+    /// <exception cref="ArgumentException">No node supports any of the faults.</exception>
     public static IEnumerable<FaultStep> Create(
         int seed, IReadOnlyList<TargetNode> nodes, IReadOnlyCollection<FaultKind> kinds)
     {

@@ -3,9 +3,9 @@ using System.Globalization;
 namespace Ambry.Faults.Plans;
 
 /// <summary>One fault of a plan. Immutable.</summary>
-/// <param name="Nodes">All of them at once.</param>
-/// <param name="Quiescence">Time without a fault before it.</param>
-/// <param name="Length">Until it is taken back.</param>
+/// <param name="Nodes">The nodes affected simultaneously.</param>
+/// <param name="Quiescence">The fault-free time before it.</param>
+/// <param name="Length">The duration of the fault.</param>
 internal sealed record FaultStep(
     int Number, FaultKind Kind, IReadOnlyList<string> Nodes, TimeSpan Quiescence, TimeSpan Length)
 {

@@ -3,7 +3,7 @@ using Ambry.Faults.Plans;
 
 namespace Ambry.Faults.Targets;
 
-/// <summary>The description of a cluster that somebody else runs, as docs/testing.md draws it. Immutable.</summary>
+/// <summary>Describes an external cluster, in the format given in docs/testing.md. Immutable.</summary>
 internal sealed record ClusterFile(Uri Endpoint, string Region, IReadOnlyList<CommandNode> Nodes)
 {
     private static readonly JsonDocumentOptions Lenient = new()
@@ -12,7 +12,7 @@ internal sealed record ClusterFile(Uri Endpoint, string Region, IReadOnlyList<Co
         CommentHandling = JsonCommentHandling.Skip,
     };
 
-    /// <exception cref="FaultException">The text does not describe a cluster; the message says where.</exception>
+    /// <exception cref="FaultException">The text is invalid; the message gives the location.</exception>
     public static ClusterFile Parse(string text)
     {
         try
@@ -64,7 +64,7 @@ internal sealed record ClusterFile(Uri Endpoint, string Region, IReadOnlyList<Co
             : throw new FaultException($"{where}: '{key}' is missing.");
 }
 
-/// <summary>A node, and what begins and ends each of its faults.</summary>
+/// <summary>A node and the commands that begin and end each of its faults.</summary>
 internal sealed record CommandNode(TargetNode Target, IReadOnlyDictionary<FaultKind, FaultCommands> Commands);
 
 /// <summary>Two commands for the shell.</summary>

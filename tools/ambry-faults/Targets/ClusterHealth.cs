@@ -5,7 +5,7 @@ using Ambry.ClusterMap.Status;
 
 namespace Ambry.Faults.Targets;
 
-/// <summary>Asks the nodes of a cluster over their admin listeners whether all is well. Thread safe.</summary>
+/// <summary>Checks the health of a cluster's nodes through their admin listeners. Thread safe.</summary>
 internal sealed class ClusterHealth : IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
@@ -17,7 +17,7 @@ internal sealed class ClusterHealth : IDisposable
         Timeout = TimeSpan.FromSeconds(10),
     };
 
-    /// <param name="adminToken">Null where operators show none.</param>
+    /// <param name="adminToken">Null when no token is required.</param>
     public ClusterHealth(IReadOnlyList<TargetNode> nodes, string? adminToken, TimeProvider time)
     {
         _nodes = [.. nodes.Where(node => node.Admin is not null)];

@@ -5,8 +5,7 @@ using Ambry.Faults.Plans;
 namespace Ambry.Faults.Targets;
 
 /// <summary>
-/// A cluster that somebody else runs: a fault is a command of theirs, and so is its end. Those run in the shell, with
-/// the environment of this program.
+/// An external cluster. User-supplied shell commands begin and end each fault, with this program's environment.
 /// </summary>
 internal sealed class CommandTarget(ClusterFile file, S3Endpoint s3) : IFaultTarget
 {

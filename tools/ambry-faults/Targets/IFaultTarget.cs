@@ -3,7 +3,7 @@ using Ambry.Faults.Plans;
 
 namespace Ambry.Faults.Targets;
 
-/// <summary>A cluster whose nodes can be harmed, and mended again.</summary>
+/// <summary>A cluster that supports injecting and reverting faults.</summary>
 internal interface IFaultTarget : IAsyncDisposable
 {
     /// <summary>Where its S3 clients connect.</summary>
@@ -11,13 +11,13 @@ internal interface IFaultTarget : IAsyncDisposable
 
     IReadOnlyList<TargetNode> Nodes { get; }
 
-    /// <summary>Begins a fault; <see cref="EndAsync"/> takes it back.</summary>
-    /// <exception cref="FaultException">It cannot be done.</exception>
+    /// <summary>Begins a fault; <see cref="EndAsync"/> reverts it.</summary>
+    /// <exception cref="FaultException">The fault cannot be injected.</exception>
     Task BeginAsync(FaultKind kind, string node, CancellationToken token);
 
-    /// <exception cref="FaultException">The node does not come back.</exception>
+    /// <exception cref="FaultException">The node does not recover.</exception>
     Task EndAsync(FaultKind kind, string node, CancellationToken token);
 }
 
-/// <summary>The run cannot go on: a fault could not be begun or taken back, or nobody answers.</summary>
+/// <summary>Aborts the run: a fault could not be injected or reverted, or the cluster does not respond.</summary>
 internal sealed class FaultException(string message, Exception? inner = null) : Exception(message, inner);

@@ -2,8 +2,8 @@ using Ambry.Faults.Plans;
 
 namespace Ambry.Faults.Targets;
 
-/// <summary>A process of a cluster that faults strike. Immutable.</summary>
-/// <param name="Role">Nodes of one role stand in for each other: data, metadata, gateway.</param>
-/// <param name="Admin">Address of its admin listener, as HOST:PORT; null when it cannot be asked how it is.</param>
-/// <param name="Faults">What can be done to it.</param>
+/// <summary>A cluster process that is a target for faults. Immutable.</summary>
+/// <param name="Role">data, metadata or gateway. Nodes of one role can replace each other.</param>
+/// <param name="Admin">Its admin listener as HOST:PORT; null when its health cannot be queried.</param>
+/// <param name="Faults">The faults that it supports.</param>
 internal sealed record TargetNode(string Name, string Role, string? Admin, IReadOnlySet<FaultKind> Faults);

@@ -49,7 +49,7 @@ internal sealed class UpgradeCluster : IAsyncDisposable
 
     public S3Endpoint EndpointOf(LocalNode gateway) => LocalCluster.ToEndpoint(gateway, _secretKey);
 
-    /// <summary>Starts all processes but the stranger with the old release.</summary>
+    /// <summary>Starts all processes with the old release, except the gateway without the secret.</summary>
     public async Task StartAsync(CancellationToken token)
     {
         await _settings.WriteMapAsync(token);

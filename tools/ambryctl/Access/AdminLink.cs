@@ -5,17 +5,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Ambry.Control.Access;
 
-/// <summary>How admin listeners are spoken to: with which token, and whether with TLS. Immutable.</summary>
-/// <param name="Bearer">Null to show none.</param>
-/// <param name="Authority">
-/// A PEM file with what the listener's certificate comes from; null for what this system trusts.
-/// </param>
+/// <summary>The token and TLS settings for connecting to admin listeners. Immutable.</summary>
+/// <param name="Bearer">Null to send no token.</param>
+/// <param name="Authority">A PEM file with the listener's CA; null uses the system's trust store.</param>
 internal sealed record AdminLink(string? Bearer, bool IsSecure, string? Authority)
 {
     private const string SecureScheme = "https://";
     private const string PlainScheme = "http://";
 
-    /// <summary>The words of all verbs that speak to one.</summary>
+    /// <summary>The option shared by all verbs that connect to an admin listener.</summary>
     public static readonly Option<string> Ca = new("--ca")
     {
         Description = "PEM file with the authority of the admin listener's certificate; speaks TLS to HOST:PORT too.",
@@ -23,14 +21,14 @@ internal sealed record AdminLink(string? Bearer, bool IsSecure, string? Authorit
         Recursive = true,
     };
 
-    /// <param name="admins">As they were given: with https:// in front, or a --ca, TLS is spoken.</param>
+    /// <param name="admins">The addresses as given. An https:// prefix or --ca enables TLS.</param>
     public static AdminLink Of(ParseResult parsed, string? bearer, IEnumerable<string> admins)
     {
         string? authority = parsed.GetValue(Ca);
         return new AdminLink(bearer, authority is not null || admins.Any(IsUrlWithTls), authority);
     }
 
-    /// <summary>HOST:PORT out of an address that may have its scheme in front.</summary>
+    /// <summary>Strips an optional scheme and returns HOST:PORT.</summary>
     public static string Bare(string address)
     {
         foreach (string scheme in (string[])[PlainScheme, SecureScheme])

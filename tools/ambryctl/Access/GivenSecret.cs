@@ -1,18 +1,16 @@
 namespace Ambry.Control.Access;
 
 /// <summary>
-/// A secret as it stands on the command line, which everybody on the machine can read: better @FILE, or - for a line of
-/// standard input. Stateless.
+/// Reads a secret argument. Every local user can see the command line, so @FILE or - (a line of standard input) is
+/// safer than a literal. Stateless.
 /// </summary>
 internal static class GivenSecret
 {
-    /// <summary>What help says of it.</summary>
+    /// <summary>The help text for these forms.</summary>
     public const string Forms = "@FILE reads it from a file, - from standard input";
 
-    /// <summary>
-    /// What begins with @ and names no file is the secret itself: tokens and keys may begin so.
-    /// </summary>
-    /// <exception cref="UsageException">There is none where it says.</exception>
+    /// <summary>A value that begins with @ but names no file is literal: tokens and keys may begin with @.</summary>
+    /// <exception cref="UsageException">The given source holds no secret.</exception>
     public static string? Read(string? given, TextReader input)
     {
         if (given == "-")

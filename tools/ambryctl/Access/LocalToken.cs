@@ -4,15 +4,15 @@ using System.Net;
 namespace Ambry.Control.Access;
 
 /// <summary>
-/// The token that an `ambry dev` of the same user, started in this folder, has made: shown without being told, but only
-/// to a process of that user. Whoever else listens at the port, while the server is down, does not get it. Linux alone
-/// tells whose process that is. Stateless.
+/// Finds the token of an `ambry dev` that the same user started in this folder. The token is sent automatically, but
+/// only to a process of that user, so another user listening on the port while the server is down cannot get it. The
+/// ownership check works only on Linux. Stateless.
 /// </summary>
 internal static class LocalToken
 {
     private static readonly string Place = Path.Combine("ambry-data", "admin-token");
 
-    /// <summary>Null when there is none, or it is not safe to show.</summary>
+    /// <summary>Null when there is no token, or it is not safe to send.</summary>
     public static string? TryFind(string host, int port)
     {
         if (!IsLoopback(host) || !File.Exists(Place))
@@ -30,12 +30,12 @@ internal static class LocalToken
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            // Another system, or another user's store: then the token has to be given.
+            // Not Linux, or another user's store: the token must be given explicitly.
             return null;
         }
     }
 
-    /// <summary>Whether all who listen at the port are that user.</summary>
+    /// <summary>Whether the user owns every socket listening on the port.</summary>
     /// <param name="sockets">Lines of /proc/net/tcp: number, local and remote address, state, queues, timer,
     /// retransmissions, user, and more.</param>
     internal static bool IsOwner(string user, int port, IEnumerable<string> sockets)

@@ -6,7 +6,7 @@ using Ambry.Control.Cluster;
 namespace Ambry.Control.Buckets;
 
 /// <summary>
-/// `ambryctl cors`: the CORS rules that a bucket needs, without writing them. Any other rules are set through S3.
+/// `ambryctl cors`: generates the CORS rules that a bucket needs. Any other rules are set through S3.
 /// </summary>
 internal static class CorsCommand
 {

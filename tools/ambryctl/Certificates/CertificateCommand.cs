@@ -7,8 +7,8 @@ using Ambry.Protocol;
 namespace Ambry.Control.Certificates;
 
 /// <summary>
-/// `ambryctl cert`: an authority of one's own and certificates of its nodes, for clusters without a public key
-/// infrastructure. Never writes over a file that is there.
+/// `ambryctl cert`: creates a private CA and node certificates, for clusters without a public key infrastructure. Never
+/// overwrites a file.
 /// </summary>
 internal static class CertificateCommand
 {
@@ -17,7 +17,7 @@ internal static class CertificateCommand
     private const string NodeCertificate = "node.pem";
     private const string NodeKey = "node.key";
 
-    /// <summary>Ten years, and the longest a node should go without a new key.</summary>
+    /// <summary>Ten years for the CA; a node's lifetime is the longest it should keep one key.</summary>
     private const int AuthorityDays = 3650;
     private const int NodeDays = 825;
 

@@ -11,10 +11,10 @@ internal static class CertificateMaker
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 
-    /// <summary>Clocks of machines differ; a certificate of this moment must pass on all of them.</summary>
+    /// <summary>Allows for clock skew: a new certificate must be valid on every machine.</summary>
     private static readonly TimeSpan ClockDifference = TimeSpan.FromHours(1);
 
-    /// <summary>An authority that signs nodes and nothing below them.</summary>
+    /// <summary>Creates a CA that can sign node certificates but no intermediate CAs.</summary>
     public static PemPair MakeAuthority(string name, DateTimeOffset now, TimeSpan lifetime)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -27,8 +27,8 @@ internal static class CertificateMaker
         return new PemPair(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    /// <summary>A node of the authority, reached at any of the hosts; it both answers and asks.</summary>
-    /// <param name="roles">What it may ask for; None says nothing, and permits everything.</param>
+    /// <summary>Creates a node's server and client certificate, valid for all the given hosts.</summary>
+    /// <param name="roles">Restricts the node's requests; None sets no restriction.</param>
     public static PemPair MakeNode(
         X509Certificate2 authority,
         IReadOnlyList<string> hosts,

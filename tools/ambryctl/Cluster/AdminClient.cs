@@ -6,8 +6,8 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// Asks admin listeners. What does not work out is an answer, not an exception; every request has a limit of time and
-/// of bytes. Thread safe.
+/// A client for admin listeners. Failures are returned, not thrown; every request has a timeout and a size limit.
+/// Thread safe.
 /// </summary>
 internal sealed class AdminClient : IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class AdminClient : IDisposable
 
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>With a handshake, which takes a busy machine its time.</summary>
+    /// <summary>Includes the TLS handshake, which is slow on a busy machine.</summary>
     private static readonly TimeSpan SecureConnectLimit = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(30);
@@ -37,7 +37,7 @@ internal sealed class AdminClient : IDisposable
             ConnectTimeout = link.IsSecure ? SecureConnectLimit : ConnectLimit,
             AllowAutoRedirect = false,
 
-            // A listener for operators is never behind the proxy of a web browser.
+            // An admin listener is never reached through a web proxy.
             UseProxy = false,
             SslOptions = link.ToSslOptions(),
         })
@@ -54,12 +54,12 @@ internal sealed class AdminClient : IDisposable
     public Task<AdminAnswer> GetAsync(DataNodeId admin, string pathAndQuery, CancellationToken token) =>
         SendAsync(admin, pathAndQuery, HttpMethod.Get, RequestLimit, _ => { }, token);
 
-    /// <summary>The same with another limit of time.</summary>
+    /// <summary>Sends a GET with a custom timeout.</summary>
     public Task<AdminAnswer> GetAsync(
         DataNodeId admin, string pathAndQuery, TimeSpan limit, CancellationToken token) =>
         SendAsync(admin, pathAndQuery, HttpMethod.Get, limit, _ => { }, token);
 
-    /// <summary>Gives a node a map that was made of its version <paramref name="baseVersion"/>.</summary>
+    /// <summary>Sends a node a map derived from its version <paramref name="baseVersion"/>.</summary>
     public Task<AdminAnswer> PutMapAsync(DataNodeId admin, byte[] map, long baseVersion, CancellationToken token) =>
         SendAsync(
             admin,
@@ -94,9 +94,9 @@ internal sealed class AdminClient : IDisposable
             },
             token);
 
-    /// <summary>Copies a long answer to <paramref name="target"/>; only silence is limited, not the whole.</summary>
-    /// <param name="copied">Told of the bytes so far.</param>
-    /// <returns>Without a body. Not a success when it was cut off.</returns>
+    /// <summary>Copies a long response to <paramref name="target"/>, with an idle timeout only.</summary>
+    /// <param name="copied">Called with the number of bytes copied so far.</param>
+    /// <returns>The response without its body; a failure if it was truncated.</returns>
     public async Task<AdminAnswer> DownloadAsync(
         DataNodeId admin, string pathAndQuery, Stream target, Action<long> copied, CancellationToken token)
     {
@@ -176,7 +176,7 @@ internal sealed class AdminClient : IDisposable
     }
 }
 
-/// <param name="Status">Null when there was no answer; then <paramref name="Fault"/> says why.</param>
+/// <param name="Status">Null when there was no response; <paramref name="Fault"/> then gives the reason.</param>
 internal readonly record struct AdminAnswer(HttpStatusCode? Status, byte[] Body, string? Fault)
 {
     public const string WantsToken = "it wants the admin token: --token, or AMBRY_ADMIN_TOKEN";
@@ -187,7 +187,7 @@ internal readonly record struct AdminAnswer(HttpStatusCode? Status, byte[] Body,
 
     public string Text => System.Text.Encoding.UTF8.GetString(Body).Trim();
 
-    /// <summary>What went wrong, in a line.</summary>
+    /// <summary>A one-line description of the failure.</summary>
     public string Problem
     {
         get

@@ -3,15 +3,15 @@ using Ambry.ClusterMap.Status;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>What the records of one replica make of a blob. Immutable.</summary>
-/// <param name="ExpiresMs">Since 1970, UTC; <see cref="Never"/> for never.</param>
-/// <param name="IsDamaged">Its content was read and is not what was written.</param>
+/// <summary>A blob's state according to the records of one replica. Immutable.</summary>
+/// <param name="ExpiresMs">Unix time; <see cref="Never"/> for never.</param>
+/// <param name="IsDamaged">Whether its content was read and found corrupt.</param>
 internal readonly record struct BlobState(
     bool IsLive, int Size, uint Crc, long ExpiresMs, ushort LifeVersion, bool IsDamaged)
 {
     public const long Never = long.MaxValue;
 
-    /// <summary>After one more record of the blob, in LSN order.</summary>
+    /// <summary>Applies the blob's next record, in LSN order.</summary>
     public BlobState With(RecordLine line)
     {
         long expires = line.Expires?.ToUnixTimeMilliseconds() ?? Never;
@@ -31,7 +31,7 @@ internal readonly record struct BlobState(
     }
 
     /// <summary>
-    /// Deleted, expired and never there are the same: when records of such a blob go is each replica's own business.
+    /// Treats deleted, expired and absent blobs alike, because each replica purges their records on its own schedule.
     /// </summary>
     public BlobState SeenAt(long nowMs) => IsLive && ExpiresMs > nowMs ? this : default;
 

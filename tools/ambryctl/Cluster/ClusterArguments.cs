@@ -4,7 +4,9 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>What stands on the command line for nodes, disks and sizes. Each notes a fault and answers null.</summary>
+/// <summary>
+/// Parses node, disk and size arguments. On invalid input, each method records an error and returns null.
+/// </summary>
 internal static class ClusterArguments
 {
     public const string NodeSyntax = "DC/[RACK/]HOST:PORT[,admin=PORT],disk=MOUNT:SIZE[,disk=MOUNT:SIZE...]";

@@ -7,12 +7,12 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// The nodes of a running cluster, through their admin listeners. One of them is known by address, the others by the
-/// map.
+/// Accesses the nodes of a running cluster through their admin listeners. One address is given; the others come from
+/// the map.
 /// </summary>
 internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, ControlStreams io) : IMapSource
 {
-    /// <summary>How many are asked at once.</summary>
+    /// <summary>The maximum number of concurrent requests.</summary>
     private const int MaxAtOnce = 16;
 
     private const string MapPath = "/cluster/map";
@@ -30,8 +30,8 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
     ClusterNodes? IMapSource.Nodes => this;
 
     /// <summary>
-    /// The newest that any node has: one that was down may have an older one for a moment, and a change of that would
-    /// be another map of a version that there is already.
+    /// Reads the newest map of any node. A restarted node may briefly have an older map, and editing that would create
+    /// a second map with an existing version.
     /// </summary>
     public async Task<ClusterLayout> ReadAsync(CancellationToken token)
     {
@@ -55,8 +55,8 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
     }
 
     /// <summary>
-    /// Gives the new map to every node of both maps that has an admin listener, in their order until one takes it: of
-    /// two operators who change the same map at once, all but one are refused there and give up.
+    /// Sends the new map to every node of both maps that has an admin listener, sequentially until one accepts it. That
+    /// node rejects all but one of any concurrent edits, and the losers stop.
     /// </summary>
     public async Task<bool> WriteAsync(ClusterLayout from, ClusterLayout to, CancellationToken token)
     {
@@ -100,7 +100,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         return await ReportAsync(to, nodes, notTaken, isTaken);
     }
 
-    /// <summary>What each node with an admin listener says of itself, or why it does not.</summary>
+    /// <summary>Returns the status, or the error, of each node with an admin listener.</summary>
     public async Task<IReadOnlyDictionary<DataNodeId, NodeAnswer>> AskAsync(
         IEnumerable<DataNodeId> nodes, ClusterLayout layout, CancellationToken token)
     {
@@ -124,7 +124,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
 
     public void Dispose() => client.Dispose();
 
-    /// <summary>From the node that was named; once a map is known and that node is gone, from any other.</summary>
+    /// <summary>Reads the map from the given node or, if that is down and a map is known, from any other.</summary>
     private async Task<ClusterLayout> ReadAnyAsync(CancellationToken token)
     {
         AdminAnswer answer = await client.GetAsync(entry, MapPath, token);

@@ -4,7 +4,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>The words that most verbs about the cluster share.</summary>
+/// <summary>The options that most cluster verbs share.</summary>
 internal static class ClusterOptions
 {
     private const string TokenVariable = "AMBRY_ADMIN_TOKEN";
@@ -32,7 +32,7 @@ internal static class ClusterOptions
         Description = "Say what would be changed, and change nothing.",
     };
 
-    /// <summary>The node of a verb that is about one.</summary>
+    /// <summary>The argument of verbs that act on one node.</summary>
     public static readonly Argument<string> Node = new("NODE")
     {
         Description = "HOST:PORT of a data node, as the map has it.",
@@ -59,12 +59,12 @@ internal static class ClusterOptions
         return new ClusterNodes(entry ?? default, Client(parsed, admin), io);
     }
 
-    /// <param name="admins">The listeners that were named. The others speak TLS when these do.</param>
+    /// <param name="admins">The given listeners. If they use TLS, the others are assumed to as well.</param>
     public static AdminClient Client(ParseResult parsed, params string[] admins) =>
         new(AdminLink.Of(parsed, TokenOf(parsed), admins));
 
-    /// <summary>Null when none was given.</summary>
-    /// <exception cref="UsageException">There is none where the option says.</exception>
+    /// <summary>Null when no token was given.</summary>
+    /// <exception cref="UsageException">The option's source holds no token.</exception>
     public static string? TokenOf(ParseResult parsed) => GivenSecret.Read(parsed.GetValue(Token), Console.In)
         ?? Environment.GetEnvironmentVariable(TokenVariable)?.Trim();
 }

@@ -63,7 +63,7 @@ internal static class DecommissionCommand
             return isPossible && mayGo ? 0 : ControlLine.Failed;
         }
 
-        // Nothing is begun that could not be ended. One that is lost must not wait: its replicas are urgent.
+        // Check first that the removal can finish. Skip that for a lost node: re-replicating is urgent.
         bool isAsked = !parsed.GetValue(Gone) && !parsed.GetValue(Keep);
         if (isAsked && !await MayGoAsync(io, source.Nodes!, layout, node, token))
         {
@@ -78,7 +78,7 @@ internal static class DecommissionCommand
             : ControlLine.Failed;
     }
 
-    /// <summary>Refuses a node that the mapping needs.</summary>
+    /// <summary>Rejects a node that the metadata store needs.</summary>
     private static async Task<bool> MayGoAsync(
         ControlStreams io, ClusterNodes nodes, ClusterLayout layout, DataNodeId node, CancellationToken token)
     {
@@ -94,8 +94,8 @@ internal static class DecommissionCommand
     }
 
     /// <summary>
-    /// Says in the map that a node is out of use: until then new replicas wait for what it may have that others lack.
-    /// Not before there is a place for each of its replicas: what is refused changes nothing.
+    /// Marks a node as out of use in the map; until then new replicas wait for data that only it may have. First checks
+    /// that all its replicas can be placed, so that a rejected request changes nothing.
     /// </summary>
     private static async Task<bool> GiveUpAsync(
         ControlStreams io, ClusterNodes nodes, MoveRun run, DataNodeId node, CancellationToken token)
@@ -125,7 +125,7 @@ internal static class DecommissionCommand
         }
     }
 
-    /// <summary>Again and again: someone may have placed new partitions there meanwhile.</summary>
+    /// <summary>Repeats until the node is empty: new partitions may have been placed there meanwhile.</summary>
     private static async Task<bool> EmptyAsync(
         ControlStreams io, ClusterNodes nodes, MoveRun run, DataNodeId node, CancellationToken token)
     {
@@ -162,7 +162,7 @@ internal static class DecommissionCommand
     }
 
     /// <summary>
-    /// Once the node itself has let go of everything: until then it may still have folders to delete.
+    /// Removes the node once it has released all replicas; until then it may still have folders to delete.
     /// </summary>
     private static async Task<bool> RemoveAsync(
         ControlStreams io, ClusterNodes nodes, MoveRun run, DataNodeId node, CancellationToken token)

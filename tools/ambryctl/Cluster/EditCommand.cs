@@ -4,15 +4,14 @@ using Ambry.ClusterMap;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// A verb that makes another map of the present one: reads it, changes it, says what that changes, and puts it where
-/// the old one is.
+/// A verb that edits the map: reads it, applies the change, prints the differences and writes it back.
 /// </summary>
 internal static class EditCommand
 {
-    /// <summary>Notes what the words do not mean; otherwise answers what to do with a map.</summary>
+    /// <summary>Records usage errors, or returns the edit to apply to a map.</summary>
     public delegate Func<ClusterLayout, ClusterLayoutResult> Reader(ParseResult parsed, Faults faults);
 
-    /// <summary>Why a running cluster cannot do it, as far as that can be asked before; null when it can.</summary>
+    /// <summary>A best-effort precheck: returns why a running cluster cannot apply the edit, or null.</summary>
     public delegate Task<string?> Check(
         ParseResult parsed, ClusterNodes nodes, ClusterLayout from, CancellationToken token);
 
@@ -68,7 +67,7 @@ internal static class EditCommand
             : ControlLine.Failed;
     }
 
-    /// <summary>Says what is changed and, unless it is a rehearsal, changes it.</summary>
+    /// <summary>Prints the change and, unless this is a dry run, applies it.</summary>
     public static async Task<bool> ApplyAsync(
         ControlStreams io,
         IMapSource source,

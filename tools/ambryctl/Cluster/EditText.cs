@@ -3,7 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>What a change of a map is, in words.</summary>
+/// <summary>Describes a map change as text.</summary>
 internal static class EditText
 {
     /// <summary>A change of a hundred thousand partitions is not read line by line.</summary>
@@ -28,7 +28,7 @@ internal static class EditText
         }
     }
 
-    /// <summary>One line for each thing that is there in one of them alone, or differs.</summary>
+    /// <summary>One line per added, removed or changed item.</summary>
     public static IReadOnlyList<string> Differences(ClusterLayout from, ClusterLayout to)
     {
         List<string> lines =

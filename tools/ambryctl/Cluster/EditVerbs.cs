@@ -6,7 +6,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>The verbs that are one change of the map.</summary>
+/// <summary>The verbs that make a single change to the map.</summary>
 internal static class EditVerbs
 {
     private static readonly Argument<string> NewNode = new("NODE")
@@ -167,7 +167,9 @@ internal static class EditVerbs
         return layout => ClusterPlanner.AddDisk(layout, node!.Value, disk!);
     }
 
-    /// <summary>Asks the node whether there is such a folder. One that is older, or down, does not say.</summary>
+    /// <summary>
+    /// Asks the node whether the folder exists. A node that is down or runs an older release gives no result.
+    /// </summary>
     private static async Task<string?> CheckDiskAsync(
         ParseResult parsed, ClusterNodes nodes, ClusterLayout from, CancellationToken token)
     {

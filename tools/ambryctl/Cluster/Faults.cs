@@ -1,6 +1,6 @@
 namespace Ambry.Control.Cluster;
 
-/// <summary>Everything that is wrong with what was asked, so that one run tells it all. Not thread safe.</summary>
+/// <summary>Collects usage errors, so that one run reports them all. Not thread safe.</summary>
 internal sealed class Faults
 {
     private readonly List<string> _all = [];
@@ -9,7 +9,7 @@ internal sealed class Faults
 
     public void Add(string fault) => _all.Add(fault);
 
-    /// <exception cref="UsageException">There are some.</exception>
+    /// <exception cref="UsageException">At least one error was recorded.</exception>
     public void ThrowIfAny()
     {
         if (Any)
@@ -18,7 +18,7 @@ internal sealed class Faults
         }
     }
 
-    /// <summary>One fault in a line, more as a list.</summary>
+    /// <summary>Formats one error as a line and several as a list.</summary>
     public static string Text(IReadOnlyList<string> faults) => faults.Count == 1
         ? faults[0]
         : $"{faults.Count} faults:\n" + string.Join('\n', faults.Select(fault => $"  {fault}"));

@@ -6,8 +6,8 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// `ambryctl cluster give-up`: blobs that replicas are missing and that no replica has whole any more are lost, and
-/// nothing waits for them any longer.
+/// `ambryctl cluster give-up`: declares missing blobs lost when no replica has an intact copy, so that nothing waits
+/// for them.
 /// </summary>
 internal static class GiveUpCommand
 {

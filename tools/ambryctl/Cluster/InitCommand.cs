@@ -6,8 +6,8 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// `ambryctl cluster init`: writes the map of a new cluster to a file, with all its partitions placed, and beside it
-/// the secret that its processes prove themselves with.
+/// `ambryctl cluster init`: writes a new cluster's map, with all partitions placed, and next to it the cluster secret
+/// that authenticates its processes.
 /// </summary>
 internal static class InitCommand
 {
@@ -90,7 +90,7 @@ internal static class InitCommand
         return 0;
     }
 
-    /// <summary>One that is there stays: a map that is made once more is for the same machines.</summary>
+    /// <summary>Keeps an existing secret: a regenerated map is for the same machines.</summary>
     private static async Task WriteSecretAsync(string file, ControlStreams io, CancellationToken token)
     {
         io.Result.Set("secretFile", file);

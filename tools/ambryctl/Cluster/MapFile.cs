@@ -2,10 +2,10 @@ using Ambry.ClusterMap;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>A cluster map as a file. It is replaced whole or not at all.</summary>
+/// <summary>A cluster map file, replaced atomically.</summary>
 internal static class MapFile
 {
-    /// <exception cref="UsageException">It is not there, or not a map.</exception>
+    /// <exception cref="UsageException">The file is missing or not a map.</exception>
     public static async Task<ClusterLayout> ReadAsync(string path, CancellationToken token)
     {
         if (!File.Exists(path))

@@ -2,16 +2,16 @@ using Ambry.ClusterMap;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>Where a map is read and where a changed one goes: a file, or a running cluster.</summary>
+/// <summary>Reads and writes the map of a file or a running cluster.</summary>
 internal interface IMapSource : IDisposable
 {
     /// <summary>Null for a file.</summary>
     ClusterNodes? Nodes { get; }
 
-    /// <exception cref="IOException">It could not be had.</exception>
+    /// <exception cref="IOException">The map could not be read.</exception>
     Task<ClusterLayout> ReadAsync(CancellationToken token);
 
-    /// <summary>True when the new one holds from now on.</summary>
+    /// <summary>True when the new map has become current.</summary>
     Task<bool> WriteAsync(ClusterLayout from, ClusterLayout to, CancellationToken token);
 }
 

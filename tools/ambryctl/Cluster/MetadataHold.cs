@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>What a data node has of the mapping from names to blobs beside its replicas.</summary>
+/// <summary>The copy of the metadata store that a data node holds, if any.</summary>
 internal enum MetadataHold
 {
     None,
@@ -16,14 +16,16 @@ internal enum MetadataHold
     /// <summary>The only copy.</summary>
     Alone,
 
-    /// <summary>Nobody says.</summary>
+    /// <summary>No process reported it.</summary>
     Unknown,
 }
 
-/// <summary>Finds out whether the mapping needs a data node, and says what to do about it.</summary>
+/// <summary>Determines whether the metadata store needs a data node, and suggests the next step.</summary>
 internal static class MetadataHolds
 {
-    /// <summary>From the node itself, or else from the first process of the map that knows the mapping.</summary>
+    /// <summary>
+    /// Queries the node itself, else the first process in the map that has access to the metadata store.
+    /// </summary>
     public static async Task<MetadataHold> FindAsync(
         ClusterNodes nodes, ClusterLayout layout, DataNodeId node, CancellationToken token)
     {
@@ -48,7 +50,7 @@ internal static class MetadataHolds
         return isNowhere ? MetadataHold.None : MetadataHold.Unknown;
     }
 
-    /// <summary>What to do before the node is stopped; null for nothing.</summary>
+    /// <summary>The step to take before stopping the node; null for none.</summary>
     public static string? NextStep(DataNodeId node, MetadataHold hold) => hold switch
     {
         MetadataHold.Member =>

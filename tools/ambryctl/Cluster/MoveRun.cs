@@ -6,13 +6,13 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// Brings moves that stand in the map to their end: when a new replica is level its old one is told to leave, when that
-/// is drained it is taken out of the map. All that it knows it reads from the map and the nodes each time, so it may
-/// be interrupted anywhere and begun again, by anyone.
+/// Completes the moves recorded in the map: once a new replica is in sync the old one is marked as leaving, and once
+/// that is drained it is removed from the map. All state is reread from the map and the nodes each time, so any
+/// operator can resume after an interruption.
 /// </summary>
 internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
 {
-    /// <summary>How often on end the map may turn out to be changed by someone else, or not to be had.</summary>
+    /// <summary>The limit on consecutive attempts that find the map concurrently changed or unavailable.</summary>
     private const int MaxFailures = 30;
 
     private static readonly TimeSpan PollPause = TimeSpan.FromSeconds(2);
@@ -20,10 +20,10 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
     private string _said = string.Empty;
     private int _failures;
 
-    /// <summary>Nodes that are lost for good: what they had is not waited for.</summary>
+    /// <summary>A permanently lost node, whose data is not waited for.</summary>
     public DataNodeId? Gone { get; init; }
 
-    /// <summary>Ends when no move of these is left; false when that cannot be reached from here.</summary>
+    /// <summary>Waits until all matching moves are complete; false when they cannot be completed from here.</summary>
     public async Task<bool> FinishAsync(Func<ReplicaMove, bool> isOurs, CancellationToken token)
     {
         while (true)
@@ -51,7 +51,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
 
     public Task PauseAsync(CancellationToken token) => Task.Delay(PollPause, io.Time, token);
 
-    /// <summary>False when it is of no use to try again.</summary>
+    /// <summary>False when retrying cannot help.</summary>
     public async Task<bool> ApplyAsync(ClusterLayout from, ClusterLayoutResult result, CancellationToken token)
     {
         if (result.Layout is not { } to)
@@ -64,7 +64,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
         return _failures < MaxFailures;
     }
 
-    /// <summary>Once, until it changes.</summary>
+    /// <summary>Prints the state only when it has changed.</summary>
     public async Task SayAsync(string state)
     {
         if (state != _said)
@@ -120,13 +120,13 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
             return Stage.Level;
         }
 
-        // By its own word: a node that does not know yet that it is to leave still takes writes.
+        // Use the node's own report: until it learns that the replica is leaving, it still accepts writes.
         return Find(answers, move.From, move.Partition) is { State: ReplicaState.Inactive, Drained: true }
             ? Stage.Drained
             : Stage.Draining;
     }
 
-    /// <summary>What only a lost node had is not waited for.</summary>
+    /// <summary>Data that only a lost node had is not waited for.</summary>
     private bool LacksOnlyWhatIsGone(ReplicaStatus replica) =>
         Gone is { } gone && replica.Gaps.Count > 0 && replica.Gaps.All(gap => gap.Source == gone.ToString());
 

@@ -6,7 +6,7 @@ namespace Ambry.Control.Cluster;
 
 internal static class MoveText
 {
-    /// <summary>More do not help whoever reads the line.</summary>
+    /// <summary>Listing more would not help the reader.</summary>
     private const int MaxWaits = 5;
 
     /// <summary>False when the plan has faults.</summary>
@@ -41,7 +41,7 @@ internal static class MoveText
         return true;
     }
 
-    /// <summary>What new replicas wait for, as far as they say; empty when they only copy.</summary>
+    /// <summary>The reported reasons why new replicas are waiting; empty when they are only copying.</summary>
     public static string Waits(IEnumerable<(ReplicaMove Move, ReplicaStatus? To)> moves)
     {
         string[] waits = [.. moves.SelectMany(pair => WaitsOf(pair.Move, pair.To))];

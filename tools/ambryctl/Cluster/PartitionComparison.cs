@@ -4,17 +4,17 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// Whether the replicas of a partition hold the same blobs. Memory is bounded by <see cref="MaxIds"/> blobs: a
-/// partition with more is read in several passes, each over the ids of one share of all hash values. Not thread safe.
+/// Checks whether the replicas of a partition hold the same blobs. Memory is bounded by <see cref="MaxIds"/> blobs: a
+/// larger partition is read in several passes, split by id hash. Not thread safe.
 /// </summary>
-/// <param name="maxIds">In memory at once.</param>
+/// <param name="maxIds">The maximum number of ids in memory.</param>
 internal sealed class PartitionComparison(
     AdminClient client, PartitionId partition, IReadOnlyList<DataNodeId> admins, bool withContent, int maxIds)
 {
     /// <summary>About 200 MB with three replicas.</summary>
     public const int MaxIds = 1_000_000;
 
-    /// <summary>Differing blobs that are kept to be looked at again; with more there is no doubt.</summary>
+    /// <summary>The number of differing blobs kept for a recheck; more are conclusive.</summary>
     private const int MaxKept = 10_000;
 
     private readonly long[] _lastLsn = new long[admins.Count];
@@ -27,7 +27,7 @@ internal sealed class PartitionComparison(
 
     public long DifferentCount { get; private set; }
 
-    /// <summary>With a state for each replica, in their order; the first <see cref="MaxKept"/>.</summary>
+    /// <summary>The first <see cref="MaxKept"/> differing blobs, with their states in replica order.</summary>
     public Dictionary<BlobId, BlobState[]> Different { get; private set; } = [];
 
     public bool MayLookAgain => DifferentCount > 0 && DifferentCount == Different.Count;
@@ -42,7 +42,7 @@ internal sealed class PartitionComparison(
         }
     }
 
-    /// <summary>Reads again what differed: a record that came between two readings is no difference.</summary>
+    /// <summary>Rechecks the differing blobs: a record written between two reads is not a real difference.</summary>
     /// <exception cref="IOException">A replica could not be read.</exception>
     public async Task LookAgainAsync(DateTimeOffset now, CancellationToken token)
     {
@@ -73,7 +73,7 @@ internal sealed class PartitionComparison(
         return true;
     }
 
-    /// <summary>False when there are more than fit.</summary>
+    /// <summary>False when the ids exceed the memory limit.</summary>
     private async Task<bool> FlushAsync(
         Dictionary<BlobId, BlobState[]> states, Func<BlobId, bool> isWanted, int most, CancellationToken token)
     {
@@ -111,7 +111,7 @@ internal sealed class PartitionComparison(
         return true;
     }
 
-    /// <summary>How many are live anywhere.</summary>
+    /// <summary>Returns the number of blobs that are live on any replica.</summary>
     private long Collect(Dictionary<BlobId, BlobState[]> states, DateTimeOffset now)
     {
         long nowMs = now.ToUnixTimeMilliseconds();

@@ -3,7 +3,7 @@ using Ambry.ClusterMap.Planning;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>The words for new partitions.</summary>
+/// <summary>The options for new partitions.</summary>
 internal static class PartitionOptions
 {
     public const int DefaultReplicas = 3;
@@ -35,7 +35,7 @@ internal static class PartitionOptions
         DefaultValueFactory = _ => "default",
     };
 
-    /// <summary>Null with a fault noted.</summary>
+    /// <summary>Returns null after recording an error.</summary>
     public static PartitionRequest? Read(ParseResult parsed, int? replicasThere, Faults faults) =>
         ClusterArguments.Size(parsed.GetValue(Capacity)!, "--partition-capacity", faults) is { } bytes
             ? new PartitionRequest(

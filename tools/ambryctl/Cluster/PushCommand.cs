@@ -6,8 +6,8 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// `ambryctl cluster push`: gives a map from a file to the nodes in it, each as the successor of what that node has.
-/// For a map that was edited offline, or nodes that cannot learn it from a peer.
+/// `ambryctl cluster push`: sends a map file to its nodes, as the successor of each node's current map. For a map
+/// edited offline, or nodes that cannot get it from a peer.
 /// </summary>
 internal static class PushCommand
 {

@@ -4,9 +4,7 @@ using Ambry.ClusterMap.Planning;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>
-/// `ambryctl cluster rebalance`: which replicas would better lie elsewhere; with --apply, moves them.
-/// </summary>
+/// <summary>`ambryctl cluster rebalance`: plans replica moves for a better balance; --apply executes them.</summary>
 internal static class RebalanceCommand
 {
     private static readonly Option<bool> Plan = new("--plan")
@@ -72,7 +70,9 @@ internal static class RebalanceCommand
         return await ApplyAsync(io, source.Nodes!, maxMoves, atOnce, token) ? 0 : ControlLine.Failed;
     }
 
-    /// <summary>What is on its way is finished first; then a plan of the map as it is then, in parts.</summary>
+    /// <summary>
+    /// Finishes the moves in progress, then plans from the resulting map and applies the plan in batches.
+    /// </summary>
     private static async Task<bool> ApplyAsync(
         ControlStreams io, ClusterNodes nodes, int maxMoves, int atOnce, CancellationToken token)
     {

@@ -6,12 +6,12 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// `ambryctl cluster remove-partitions`: takes partitions out of the map that hold no blobs. They are closed for new
-/// ones first, and looked at again after whatever was under way has ended; when one has come it stays as it was.
+/// `ambryctl cluster remove-partitions`: removes empty partitions from the map. It first closes them to new blobs,
+/// waits for in-flight puts and checks again; if a blob has arrived, the previous state is kept.
 /// </summary>
 internal static class RemovePartitionsCommand
 {
-    /// <summary>So long a gateway may still send what it began before a partition was closed.</summary>
+    /// <summary>How long a gateway may still send puts that it began before a partition was closed.</summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan PollPause = TimeSpan.FromSeconds(1);
@@ -85,7 +85,9 @@ internal static class RemovePartitionsCommand
                 io, nodes, layout, ClusterPlanner.RemovePartitions(layout, ids), isDryRun: false, token);
         }
 
-        /// <summary>False, with a line for each that is not or cannot be asked.</summary>
+        /// <summary>
+        /// Returns false and prints a line for each partition that is not empty or cannot be queried.
+        /// </summary>
         public async Task<bool> AreEmptyAsync(ClusterLayout layout, CancellationToken token)
         {
             Dictionary<DataNodeId, DataNodeId> admins = ClusterNodes.AdminsOf(layout);
@@ -136,7 +138,7 @@ internal static class RemovePartitionsCommand
             partitions.Length == 0 || await EditCommand.ApplyAsync(
                 io, nodes, layout, ClusterPlanner.SetPartitionState(layout, partitions, state), isDryRun: false, token);
 
-        /// <summary>Waits until every node that holds them has closed them, and what was under way has ended.</summary>
+        /// <summary>Waits until all of the partitions' nodes have closed them and in-flight puts have ended.</summary>
         private async Task<bool> IsFollowedAsync(ClusterLayout layout, CancellationToken token)
         {
             DataNodeId[] places = [.. PartitionsOf(layout)

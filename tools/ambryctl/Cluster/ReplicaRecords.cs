@@ -10,10 +10,10 @@ namespace Ambry.Control.Cluster;
 /// </summary>
 internal sealed class ReplicaRecords(AdminClient client, DataNodeId admin, PartitionId partition, bool withContent)
 {
-    /// <summary>The most that a node answers at once.</summary>
+    /// <summary>The largest page that a node returns.</summary>
     private const int PageRecords = 4096;
 
-    /// <summary>At most 1 GiB of chunks: seconds of a disk, and minutes of a throttled one.</summary>
+    /// <summary>At most 1 GiB of chunks: seconds on a normal disk, minutes on a throttled one.</summary>
     private const int PageRecordsWithContent = 256;
 
     private static readonly TimeSpan PageLimit = TimeSpan.FromMinutes(5);
@@ -21,7 +21,7 @@ internal sealed class ReplicaRecords(AdminClient client, DataNodeId admin, Parti
     /// <summary>The newest record of the replica, as of the last page that was read.</summary>
     public long LastLsn { get; private set; }
 
-    /// <exception cref="IOException">The node does not answer, or with something else.</exception>
+    /// <exception cref="IOException">The node does not respond, or its response is invalid.</exception>
     public async IAsyncEnumerable<RecordLine> ReadAsync([EnumeratorCancellation] CancellationToken token)
     {
         long after = 0;

@@ -3,9 +3,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>
-/// `ambryctl cluster secret`: makes a secret for a cluster that has none, or the next one. Prints none.
-/// </summary>
+/// <summary>`ambryctl cluster secret`: generates a cluster's first or next secret. Never prints a secret.</summary>
 internal static class SecretCommand
 {
     private static readonly Option<string> Out = new("--out")

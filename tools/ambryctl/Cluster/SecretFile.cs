@@ -4,14 +4,14 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>The file of the cluster's secret, for its owner alone to read, from its first byte on.</summary>
+/// <summary>The cluster secret file, readable only by its owner from creation on.</summary>
 internal static class SecretFile
 {
-    /// <summary>What it is called beside the map of a new cluster.</summary>
+    /// <summary>The file name next to the map of a new cluster.</summary>
     public const string Name = "cluster-secret";
 
-    /// <summary>Never writes over a file.</summary>
-    /// <exception cref="IOException">It is there, or cannot be written.</exception>
+    /// <summary>Never overwrites a file.</summary>
+    /// <exception cref="IOException">The file exists or cannot be written.</exception>
     public static async Task WriteAsync(string path, string secret, CancellationToken token)
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };

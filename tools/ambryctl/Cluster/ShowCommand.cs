@@ -5,7 +5,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>`ambryctl cluster show`: the map, and of a running cluster what every node says of itself.</summary>
+/// <summary>`ambryctl cluster show`: prints the map and, for a running cluster, each node's status.</summary>
 internal static class ShowCommand
 {
     private static readonly Option<bool> Json = new("--json")

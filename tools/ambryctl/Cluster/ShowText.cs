@@ -6,12 +6,12 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
-/// <summary>How a map is shown: as it is written down, and what its nodes say of themselves.</summary>
+/// <summary>Formats a map and the status of its nodes.</summary>
 internal static class ShowText
 {
     private const int MaxNamed = 3;
 
-    /// <summary>The word of the layout files: ReadWrite is READ_WRITE.</summary>
+    /// <summary>The spelling in layout files: ReadWrite is READ_WRITE.</summary>
     public static string Word<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.SnakeCaseUpper.ConvertName(value.ToString());
 
@@ -27,7 +27,7 @@ internal static class ShowText
     }
 
     /// <summary>
-    /// The nodes that answer, with every replica they have or should have; those that do not, with why.
+    /// Prints responding nodes with their actual and expected replicas, and other nodes with their error.
     /// </summary>
     public static async Task PrintLiveAsync(
         TextWriter output, ClusterLayout layout, IReadOnlyDictionary<DataNodeId, NodeAnswer> answers)
@@ -127,8 +127,7 @@ internal static class ShowText
         await table.PrintAsync(output);
     }
 
-    /// <summary>The state only when it is not the usual one.</summary>
-    /// <summary>A disk that did not open cannot be asked how much is free.</summary>
+    /// <summary>Free space is unknown for a disk that did not open.</summary>
     private static string Describe(DiskStatus disk) => disk.FreeBytes == long.MaxValue
         ? $"{disk.MountPath} {disk.State}"
         : $"{disk.MountPath} {disk.State} {Words.Bytes(disk.FreeBytes)} free";
@@ -165,7 +164,7 @@ internal static class ShowText
         await table.PrintAsync(output);
     }
 
-    /// <summary>Behind the peer that it is furthest behind of.</summary>
+    /// <summary>The replica's maximum lag behind any peer.</summary>
     private static string Lag(ReplicaStatus replica)
     {
         PeerLagStatus? worst = replica.Peers.MaxBy(peer => peer.LagBytes);
@@ -186,7 +185,7 @@ internal static class ShowText
         return string.Join(", ", notes);
     }
 
-    /// <summary>The first ones by name, for `give-up`; --status has all.</summary>
+    /// <summary>Lists the first missing blob ids, for `give-up`; --status lists all.</summary>
     private static string Missing(IReadOnlyList<GapStatus> gaps)
     {
         string[] blobs = [.. gaps.Select(gap => gap.Blob).Distinct()];

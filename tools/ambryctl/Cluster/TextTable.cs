@@ -7,7 +7,7 @@ internal sealed class TextTable(params string[] head)
 {
     private readonly List<string[]> _rows = [head];
 
-    /// <param name="row">A line whatever its cells hold.</param>
+    /// <param name="row">Printed as one line, regardless of the cells' content.</param>
     public void Add(params PlainText[] row) => _rows.Add([.. row.Select(cell => cell.ToString())]);
 
     public async Task PrintAsync(TextWriter output)

@@ -7,7 +7,7 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// `ambryctl verify cluster`: do all replicas of every partition hold the same blobs. Changes nothing.
+/// `ambryctl verify cluster`: checks that all replicas of every partition hold the same blobs. Read-only.
 /// </summary>
 internal static class VerifyClusterCommand
 {
@@ -137,7 +137,7 @@ internal static class VerifyClusterCommand
             var id = new PartitionId(partition.Id);
             IReadOnlyList<Replica> replicas = _view.FindPartition(id)!.Replicas;
 
-            // What leaves takes no more writes, what is out of service may be far behind.
+            // Leaving replicas accept no more writes, and out-of-service ones may be far behind.
             DataNodeId[] places = [.. replicas
                 .Where(r => ReplicaEligibility.MayVoteNotFound(r.State)).Select(r => r.Node)];
             DataNodeId[] silent = [.. places.Where(node => !_admins.ContainsKey(node))];
@@ -206,7 +206,7 @@ internal static class VerifyClusterCommand
             }
         }
 
-        /// <summary>Empty when it is level with every peer.</summary>
+        /// <summary>Empty when the replica is in sync with every peer.</summary>
         private static string LagOf(ReplicaStatus? replica)
         {
             PeerLagStatus? worst = replica?.Peers.MaxBy(peer => peer.LagBytes);

@@ -6,7 +6,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.Credentials;
 
-/// <summary>`ambryctl credential`, or `ambryctl user key`: the access keys of S3 clients beside the root key.</summary>
+/// <summary>`ambryctl credential`, or `ambryctl user key`: manages S3 access keys other than the root key.</summary>
 internal static class CredentialCommand
 {
     private static readonly Argument<string> Key = new("ACCESS-KEY")

@@ -4,7 +4,7 @@ using Ambry.Control.Access;
 
 namespace Ambry.Control.Credentials;
 
-/// <summary>Words and shapes that the verbs of keys and of users share.</summary>
+/// <summary>Options and types shared by the access key and user verbs.</summary>
 internal static class KeyOptions
 {
     public static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
@@ -26,15 +26,15 @@ internal static class KeyOptions
         HelpName = "SECRET",
     };
 
-    /// <summary>The secret that was given; null for none.</summary>
-    /// <exception cref="UsageException">There is none where the option says.</exception>
+    /// <summary>The given secret; null for none.</summary>
+    /// <exception cref="UsageException">The option's source holds no secret.</exception>
     public static async Task<string?> ReadSecretAsync(ParseResult parsed, ControlStreams io)
     {
         string? given = parsed.GetValue(SecretKey);
         string? secret = GivenSecret.Read(given, Console.In);
         if (secret is ['@', ..] && secret == given)
         {
-            // Perhaps a name was misspelt: then the key should not go into use.
+            // The file name may be misspelt, in which case the key should not be used.
             await io.Error.WriteLineAsync(
                 $"ambryctl: there is no file {secret[1..]}, so what begins with the @ is the secret itself.");
         }
@@ -42,7 +42,7 @@ internal static class KeyOptions
         return secret;
     }
 
-    /// <summary>Null when an answer is something else: a page, most likely.</summary>
+    /// <summary>Null for an unexpected response, most likely an HTML page.</summary>
     public static T? Parse<T>(byte[] json)
         where T : class
     {

@@ -5,7 +5,7 @@ using Ambry.Control.Cluster;
 
 namespace Ambry.Control.Credentials;
 
-/// <summary>`ambryctl user`: owners of buckets beside the root owner, and their keys.</summary>
+/// <summary>`ambryctl user`: manages non-root bucket owners and their access keys.</summary>
 internal static class UserCommand
 {
     private static readonly Argument<string> Id = new("ID")

@@ -3,7 +3,7 @@ using Ambry.Store.Inspection;
 
 namespace Ambry.Control;
 
-/// <summary>Prints the entries of index files, one a line, file by file.</summary>
+/// <summary>Prints the entries of index files, one per line, file by file.</summary>
 internal sealed class IndexDump(ControlStreams io, bool json, RecordFilter filter)
 {
     private const string Heading =

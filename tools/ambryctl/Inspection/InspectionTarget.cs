@@ -3,10 +3,10 @@ using Ambry.Store.Inspection;
 
 namespace Ambry.Control;
 
-/// <summary>What a path on the command line leads to: a disk and a path on it.</summary>
+/// <summary>A command-line path, resolved to a disk and a path on it.</summary>
 internal sealed record InspectionTarget(IDisk Disk, string Path)
 {
-    /// <summary>The folder above is the disk, so that the target itself has a name on it.</summary>
+    /// <summary>Uses the parent folder as the disk, so that the target has a name on it.</summary>
     public static InspectionTarget Of(string path)
     {
         string full = System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(path));

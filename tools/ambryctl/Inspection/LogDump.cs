@@ -4,7 +4,7 @@ using Ambry.Store.Inspection;
 
 namespace Ambry.Control;
 
-/// <summary>Prints the records of logs, one a line, as they are read.</summary>
+/// <summary>Prints the records of logs, one per line, as they are read.</summary>
 internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilter filter)
 {
     private const string Heading =
@@ -13,7 +13,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
 
     private long _damaged;
 
-    /// <returns>How many live records or stretches were damaged.</returns>
+    /// <returns>The number of damaged live records or byte ranges.</returns>
     public async Task<long> RunAsync(IDisk disk, StorePlace place, CancellationToken token)
     {
         LogInspection? log = await LogInspector.InspectAsync(disk, place.LogFolder, token);
@@ -189,7 +189,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
         : record.Shard is not null ? "batch"
         : $"kind {record.Log.Header.Kind}";
 
-    /// <summary>Bytes of content; of a batch, of its commands.</summary>
+    /// <summary>The content size in bytes; for a batch, the size of its commands.</summary>
     private static long SizeOf(InspectedStoreRecord record)
     {
         LogPartLengths lengths = record.Log.Header.Lengths;

@@ -2,10 +2,7 @@ using Ambry.Disks;
 
 namespace Ambry.Control;
 
-/// <summary>
-/// A folder that nothing can be changed in: files are opened for reading alone, and every change is refused. Thread
-/// safe.
-/// </summary>
+/// <summary>A read-only folder: files are opened read-only, and every change is rejected. Thread safe.</summary>
 internal sealed class ReadOnlyDisk(string root) : IDisk
 {
     public string Name => root;
@@ -16,7 +13,7 @@ internal sealed class ReadOnlyDisk(string root) : IDisk
 
     public IReadOnlyList<string> ListDirectories(string directory) => List(directory, Directory.GetDirectories);
 
-    /// <remarks>Shared with everybody: a running process must not notice.</remarks>
+    /// <remarks>Opens with full sharing, so that a running process is not affected.</remarks>
     public IDiskFile Open(string path, bool create)
     {
         string full = Full(path);

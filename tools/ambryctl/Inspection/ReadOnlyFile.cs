@@ -3,12 +3,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Ambry.Control;
 
-/// <summary>A file that can be read. Thread safe.</summary>
+/// <summary>A read-only file. Thread safe.</summary>
 internal sealed class ReadOnlyFile(SafeFileHandle file) : IDiskFile
 {
     public long LengthBytes => RandomAccess.GetLength(file);
 
-    // Whoever runs a command waits for it anyway.
+    // Reads synchronously, since the command waits for the result anyway.
     public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();

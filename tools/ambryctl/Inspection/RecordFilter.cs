@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control;
 
-/// <summary>Which records a dump shows. Counts what it lets through; not thread safe.</summary>
+/// <summary>Selects and counts the records that a dump shows. Not thread safe.</summary>
 internal sealed class RecordFilter(long fromLsn, long toLsn, long limit, BlobId? id)
 {
     private long _shown;

@@ -4,10 +4,10 @@ using Ambry.Replication;
 
 namespace Ambry.Control;
 
-/// <summary>Prints what a replica remembers of its peers, or a single token.</summary>
+/// <summary>Prints a replica's stored tokens for its peers, or a single token.</summary>
 internal sealed class TokensDump(ControlStreams io, bool json)
 {
-    /// <returns>1 when the bytes are neither.</returns>
+    /// <returns>1 when the file is in neither format.</returns>
     public async Task<int> RunAsync(IDisk disk, string path, string shown, CancellationToken token)
     {
         byte[] bytes;

@@ -2,9 +2,7 @@ using Ambry.Store.Inspection;
 
 namespace Ambry.Control;
 
-/// <summary>
-/// One line on a terminal that says how far a verification is; nothing elsewhere. Disposing takes the line away.
-/// </summary>
+/// <summary>Shows verification progress in one line, on a terminal only. Dispose clears the line.</summary>
 internal sealed class VerifyMeter(ControlStreams io, string name) : IProgress<VerifyProgress>, IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);

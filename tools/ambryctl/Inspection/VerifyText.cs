@@ -2,10 +2,10 @@ using Ambry.Store.Inspection;
 
 namespace Ambry.Control;
 
-/// <summary>How the outcome of a verification is written.</summary>
+/// <summary>Formats the result of a verification.</summary>
 internal static class VerifyText
 {
-    /// <summary>Damage of what only repeats the log, or that a store does without.</summary>
+    /// <summary>Damage to data that can be rebuilt from the log or that the store does not need.</summary>
     private static readonly VerifyFault[] Rebuilt =
     [
         VerifyFault.IndexFile, VerifyFault.IndexGap, VerifyFault.IndexOverlap, VerifyFault.EntryMissing,
@@ -59,7 +59,7 @@ internal static class VerifyText
         Notes = report.Notes.Select(ToModel),
     };
 
-    /// <summary>What to do about it, in one line.</summary>
+    /// <summary>The recommended remedy, in one line.</summary>
     public static string WayOut(IReadOnlyList<VerifyReport> reports)
     {
         VerifyReport[] damaged = [.. reports.Where(report => !report.IsRight)];

@@ -6,7 +6,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Control;
 
-/// <summary>How values are written, for people and for programs.</summary>
+/// <summary>Formats values for text and JSON output.</summary>
 internal static class Words
 {
     private static readonly JsonSerializerOptions Json = new()
@@ -22,7 +22,7 @@ internal static class Words
     public static string Time(DateTimeOffset? time) =>
         time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture) ?? "-";
 
-    /// <summary>The same, absent instead of a dash.</summary>
+    /// <summary>Formats a time for JSON, with null instead of a dash.</summary>
     public static string? JsonTime(DateTimeOffset? time) => time is null ? null : Time(time);
 
     public static string Position(LogPosition position) => $"{position.Segment}:{position.Offset}";

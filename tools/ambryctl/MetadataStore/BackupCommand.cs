@@ -3,7 +3,7 @@ using Ambry.Control.Cluster;
 
 namespace Ambry.Control.MetadataStore;
 
-/// <summary>`ambryctl mapping backup`: the whole mapping into one file, while it goes on working.</summary>
+/// <summary>`ambryctl mapping backup`: writes an online backup of the metadata store to one file.</summary>
 internal static class BackupCommand
 {
     private static readonly Argument<string> Out = new("FILE")
@@ -68,7 +68,8 @@ internal static class BackupCommand
         return 0;
     }
 
-    /// <summary>It will hold every name, and, of an older release, the secrets of access keys: for its owner alone.
+    /// <summary>
+    /// Readable only by the owner: the file holds every object key and, from an older release, access key secrets.
     /// </summary>
     private static FileStream Create(string path)
     {

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Ambry.Control.MetadataStore;
 
-/// <summary>A long job of a process, as GET /jobs tells it.</summary>
+/// <summary>An admin job as GET /jobs reports it.</summary>
 /// <param name="State">running, done, found, failed or cancelled.</param>
 internal sealed record JobReport(
     string Id,
@@ -19,10 +19,10 @@ internal sealed record JobReport(
 
     public bool IsRunning => State == "running";
 
-    /// <summary>Whether it did its work and found things as they should be.</summary>
+    /// <summary>Whether the job finished and found no problems.</summary>
     public bool IsClean => State == "done";
 
-    /// <summary>Null when the bytes are no job.</summary>
+    /// <summary>Null when the bytes are not a job report.</summary>
     public static JobReport? TryParse(ReadOnlySpan<byte> utf8Json)
     {
         try
@@ -32,7 +32,7 @@ internal sealed record JobReport(
         }
         catch (JsonException)
         {
-            // A page, most likely.
+            // Most likely an HTML page.
             return null;
         }
     }

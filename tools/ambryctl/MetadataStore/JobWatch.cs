@@ -4,15 +4,15 @@ using Ambry.Protocol;
 
 namespace Ambry.Control.MetadataStore;
 
-/// <summary>Begins a job in a process, shows how far it is, and prints what it did.</summary>
+/// <summary>Starts a job in a process, shows its progress and prints its result.</summary>
 internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJson)
 {
-    /// <summary>How often on end the process may not answer: a restart ends the job.</summary>
+    /// <summary>The limit on consecutive failed polls; a restart ends the job.</summary>
     private const int FailuresMax = 10;
 
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Begins one and waits for its end, unless told not to.</summary>
+    /// <summary>Starts a job and, unless detached, waits for it to end.</summary>
     public async Task<int> RunAsync(string path, bool isDetached, CancellationToken token)
     {
         if (await target.TrySendAsync(HttpMethod.Post, path, token) is not { } body
@@ -63,7 +63,7 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
         return job.IsClean ? 0 : ControlLine.Failed;
     }
 
-    /// <summary>Prints a job as it is.</summary>
+    /// <summary>Prints a job's current state.</summary>
     public async Task PrintAsync(JobReport job, byte[] body)
     {
         if (asJson)
@@ -91,7 +91,7 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
             $"{prefix}{job.Kind}{state}{line}{(counters.Length > 0 ? $" ({counters})" : "")}");
     }
 
-    /// <summary>A job out of an answer; null after a line that tells that it is none.</summary>
+    /// <summary>Parses a job from a response; prints an error and returns null when it is invalid.</summary>
     public async Task<JobReport?> ReadAsync(byte[] body)
     {
         if (JobReport.TryParse(body) is { } job)

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Ambry.Control.MetadataStore;
 
-/// <summary>`ambryctl mapping`: the verbs about the mapping from names to blobs.</summary>
+/// <summary>`ambryctl mapping`: the verbs for the metadata store, which maps keys to blobs.</summary>
 internal static class MetadataCommand
 {
     public static Command Create(ControlStreams io)

@@ -2,14 +2,14 @@ using System.Text.Json;
 
 namespace Ambry.Control.MetadataStore;
 
-/// <summary>What GET /mapping/status answers; members of it that are not known are passed over.</summary>
-/// <param name="Place">What the process that was asked has of the mapping: local, member or client.</param>
+/// <summary>The response of GET /mapping/status; unknown fields are ignored.</summary>
+/// <param name="Place">The queried process's role in the metadata store: local, member or client.</param>
 internal sealed record MetadataReport(
     string Place, IReadOnlyList<MemberReport> Members, IReadOnlyList<ShardReport> Shards)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
-    /// <summary>Null when the bytes are no report.</summary>
+    /// <summary>Null when the bytes are not a report.</summary>
     public static MetadataReport? TryParse(ReadOnlySpan<byte> utf8Json)
     {
         try
@@ -22,18 +22,18 @@ internal sealed record MetadataReport(
         }
         catch (JsonException)
         {
-            // A page, most likely.
+            // Most likely an HTML page.
             return null;
         }
     }
 }
 
-/// <param name="Fault">Why it does not answer, or what is wrong with it; null when all is well.</param>
+/// <param name="Fault">Why the Raft member is unreachable or unhealthy; null when it is healthy.</param>
 internal sealed record MemberReport(string Node, string? Fault);
 
 /// <param name="Leader">Null while there is none.</param>
 internal sealed record ShardReport(
     int Shard, string? Leader, long Term, long Committed, IReadOnlyList<ShardMemberReport> Members);
 
-/// <param name="Applied">Index of its newest applied entry; null when it does not say.</param>
+/// <param name="Applied">The index of its last applied entry; null when not reported.</param>
 internal sealed record ShardMemberReport(string Node, long? Applied);

@@ -7,7 +7,7 @@ namespace Ambry.Control.MetadataStore;
 /// <summary>`ambryctl mapping status`: leader, term and progress of every shard, and which member lags.</summary>
 internal static class StatusCommand
 {
-    /// <summary>What is under way between two members at any moment, and no sign of trouble.</summary>
+    /// <summary>The normal number of entries in flight between two members.</summary>
     private const long UsualLag = 1000;
 
     private static readonly Option<bool> Json = new("--json")
@@ -100,7 +100,7 @@ internal static class StatusCommand
         return behind.Length == 0 ? "-" : string.Join(", ", behind);
     }
 
-    /// <summary>Entries that a member has not applied; null when it does not say.</summary>
+    /// <summary>The number of entries that a member has not applied; null when not reported.</summary>
     private static long? LagOf(ShardReport shard, string node) =>
         shard.Members.FirstOrDefault(member => member.Node == node)?.Applied is { } applied
             ? Math.Max(0, shard.Committed - applied)
