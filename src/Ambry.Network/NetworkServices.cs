@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Network;
 
 /// <summary>The transport's dependencies. Immutable.</summary>
-/// <param name="Time">The clock for all timeouts. Only timestamps are used, never the wall clock.</param>
+/// <param name="Time">The clock for all timeouts, which use timestamps, never the wall clock.</param>
 /// <param name="Metrics">Null: nothing is counted.</param>
 public sealed record NetworkServices(TimeProvider Time, ILogger Logger, NetworkMetrics? Metrics = null)
 {

@@ -102,7 +102,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> body)
         return IsFailed ? default : new DataNodeId(Encoding.ASCII.GetString(host), port);
     }
 
-    /// <summary>Reads None or an error. An unknown code from a newer peer is treated as a defect.</summary>
+    /// <summary>Reads None or an error. An unknown code from a newer peer becomes Internal.</summary>
     public PeerError ReadError()
     {
         byte value = ReadByte();

@@ -53,7 +53,7 @@ public sealed record PeerListenerOptions
     /// <summary>A connection without a request for this long is closed. Longer than any client's own limit.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>A frame that has begun must have arrived after this long.</summary>
+    /// <summary>How long a partly received frame or content may make no progress.</summary>
     public TimeSpan ReceiveTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>A peer that accepts no data for this long is disconnected.</summary>

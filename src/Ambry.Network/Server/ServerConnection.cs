@@ -367,7 +367,7 @@ internal sealed partial class ServerConnection : IDisposable
 
         public override void EndWrite()
         {
-            // No memory is reserved for this request.
+            // This frame holds no resources.
         }
     }
 }
