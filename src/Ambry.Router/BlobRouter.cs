@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Router;
 
 /// <summary>
-/// Blobs of any size over the replicas of a cluster, whose map may change under it: each operation keeps to the view it
-/// began with. Thread safe; owns no threads, only the queue of <see cref="BackgroundDeleter"/>, which somebody else
-/// drives.
+/// Stores and reads blobs of any size on a cluster's replicas. The map may change; each operation on a stored blob
+/// keeps the view it began with. Thread safe. It owns no threads, only the queue of <see cref="BackgroundDeleter"/>,
+/// which the host drives.
 /// </summary>
 public sealed class BlobRouter : IBlobRouter
 {
@@ -36,10 +36,10 @@ public sealed class BlobRouter : IBlobRouter
     {
     }
 
-    /// <param name="map">What the cluster looks like; new views are used as they come.</param>
+    /// <param name="map">The cluster map; new views take effect as they arrive.</param>
     /// <param name="peers">Has to answer every request within a bounded time.</param>
-    /// <param name="pool">Where chunk buffers come from; the shared pool unless a test counts them.</param>
-    /// <param name="meters">Where the metrics go; null for nowhere.</param>
+    /// <param name="pool">The pool for chunk buffers; the shared pool unless a test counts them.</param>
+    /// <param name="meters">The meter factory; null disables metrics.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     public BlobRouter(
         LiveClusterMap map,
@@ -68,12 +68,11 @@ public sealed class BlobRouter : IBlobRouter
         metrics.Watch(_services.Budget, _services.UploadShares, BackgroundDeleter);
     }
 
-    /// <summary>Takes back what failed puts left behind.</summary>
+    /// <summary>Deletes the blobs that failed puts left behind.</summary>
     public BackgroundDeleter BackgroundDeleter { get; }
 
     /// <summary>
-    /// Why puts are refused, in one line; null when they are not. Known to whoever drives
-    /// <see cref="WatchWritesAsync"/>.
+    /// Why puts are refused, in one line, or null. Updated only while the host drives <see cref="WatchWritesAsync"/>.
     /// </summary>
     public string? WriteFault => _writes.Fault;
 
@@ -81,8 +80,8 @@ public sealed class BlobRouter : IBlobRouter
     public long BytesInUse => _services.Budget.InUseBytes;
 
     /// <summary>
-    /// Finds out whether puts have a place; to be called every second or so. While they have none it tries with small
-    /// puts of its own. Always 0.
+    /// Checks whether the cluster accepts puts, using small probe puts while it does not. Call it about every second.
+    /// Always returns 0.
     /// </summary>
     public ValueTask<int> WatchWritesAsync(CancellationToken token) => _writes.RunOnceAsync(token);
 

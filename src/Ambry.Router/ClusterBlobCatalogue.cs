@@ -4,12 +4,12 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// The catalogue of the data nodes of a cluster: asks a replica for its records, as its peers do, under a name that is
-/// no peer's, so that it holds back no tombstone. Thread safe; keeps nothing.
+/// Lists blobs by requesting a replica's records as a peer would. It uses a requester name that no peer has, so that it
+/// does not delay tombstone purging. Thread safe and stateless.
 /// </summary>
 public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient nodes) : IBlobCatalogue
 {
-    /// <summary>No node: a peer of this name would hold back tombstones.</summary>
+    /// <summary>Not a real node. A peer's name would delay tombstone purging.</summary>
     private static readonly DataNodeId Requester = new("catalogue", 1);
 
     public IReadOnlyList<PartitionId> Partitions =>
@@ -48,7 +48,7 @@ public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient 
             RouterError.None, Summarise(changes.Entries), after with { Token = changes.Next }, changes.LastLsn);
     }
 
-    /// <summary>What the records of one page leave alive.</summary>
+    /// <summary>The blobs that are live after the records of one page.</summary>
     private static List<CatalogueBlob> Summarise(IReadOnlyList<StoreEntry> entries)
     {
         var places = new Dictionary<BlobId, int>();
@@ -66,7 +66,7 @@ public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient 
                     blobs[place] = blobs[place] with { ExpiresAt = entry.ExpiresAt };
                     break;
                 case StoreRecordKind.Delete when isListed:
-                    // Its place stays, so that the others keep theirs.
+                    // Clears the slot in place, so that the other indexes stay valid.
                     blobs[place] = default;
                     places.Remove(entry.Id);
                     break;

@@ -5,8 +5,8 @@ namespace Ambry.Router;
 
 /// <summary>
 /// The content of a metadata blob: the parts in order, with their sizes. A part is a chunk, a simple blob or another
-/// list: a composite lists composites of chunks, and loans; a loan lists composites of chunks. Layout: docs/formats.md,
-/// "Composite blob". Pure.
+/// list. A composite may list composites of chunks and shared parts; a shared part may list composites of chunks.
+/// Layout: docs/formats.md, "Composite blob". Pure.
 /// </summary>
 internal static class CompositeFormat
 {
@@ -105,8 +105,8 @@ internal static class CompositeFormat
         return sum == totalBytes && TryReadEntries(source[EncodedLength(first)..], listsBelow, parts);
     }
 
-    /// <summary>How many lists may lie between one of this kind and the content.</summary>
-    /// <param name="isNested">It is listed itself.</param>
+    /// <summary>How many levels of lists may be nested below a list of this kind.</summary>
+    /// <param name="isNested">Whether the list is itself a part of another list.</param>
     public static int ListsBelow(BlobKind list, bool isNested) => list == BlobKind.Loan ? 1 : isNested ? 0 : 2;
 
     /// <summary>Whether a blob of this kind and size may be a part.</summary>

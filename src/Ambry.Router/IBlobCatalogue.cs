@@ -3,43 +3,42 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Which blobs a cluster holds, partition by partition, as replicas tell it: for those who compare blobs with names. A
-/// replica may lack what others have, and may not have heard of a deletion yet: what is listed is where to look, never
-/// proof. Thread safe.
+/// Lists a cluster's blobs by partition, as replicas report them, for comparing blobs with keys. A replica may lack
+/// blobs or deletes, so a listing yields candidates, never proof. Thread safe.
 /// </summary>
 public interface IBlobCatalogue
 {
     /// <summary>In order of their numbers.</summary>
     IReadOnlyList<PartitionId> Partitions { get; }
 
-    /// <summary>The replicas that can be read now, the best first: local ones that are level before others.</summary>
+    /// <summary>The replicas that are readable now, with local in-sync ones first.</summary>
     IReadOnlyList<DataNodeId> ReplicasOf(PartitionId partition);
 
     /// <summary>
-    /// What a replica has behind a position, in its own order. A blob may come twice, after it was repaired, moved or
-    /// undeleted; one that was there all the time comes at least once between start and end. A replica that was
-    /// replaced meanwhile is read from its start.
+    /// Lists a replica's blobs after a position, in its log order. A blob that exists throughout a scan appears at
+    /// least once, and may repeat after a repair, move or undelete. A replica that was replaced meanwhile is read from
+    /// its start.
     /// </summary>
-    /// <param name="maxRecords">1 to <see cref="PeerLimits.MaxEntriesPerResponse"/>; a page has fewer blobs than that,
-    /// or none, for changes are records too.</param>
+    /// <param name="maxRecords">1 to <see cref="PeerLimits.MaxEntriesPerResponse"/>. A page may have fewer blobs or
+    /// none, because updates are records too.</param>
     ValueTask<CataloguePage> ReadAsync(CataloguePosition after, int maxRecords, CancellationToken token);
 }
 
-/// <summary>How far the blobs of one replica were listed; good as long as its store.</summary>
+/// <summary>A position in one replica's blob listing, valid for the lifetime of its store.</summary>
 public readonly record struct CataloguePosition(PartitionId Partition, DataNodeId Node, FindToken Token)
 {
     public static CataloguePosition Start(PartitionId partition, DataNodeId node) =>
         new(partition, node, FindToken.Start);
 }
 
-/// <param name="Blobs">Those not deleted on this page; empty when there is an error.</param>
-/// <param name="Next">Where to read on.</param>
-/// <param name="LastLsn">The replica's newest record: a walk that has come to where this was when it began has seen
-/// every blob that was there then.</param>
+/// <param name="Blobs">The blobs not deleted within this page; empty after an error.</param>
+/// <param name="Next">The position of the next page.</param>
+/// <param name="LastLsn">The replica's newest record. A scan that reaches this LSN's initial value has seen every blob
+/// that existed at its start.</param>
 public sealed record CataloguePage(
     RouterError Error, IReadOnlyList<CatalogueBlob> Blobs, CataloguePosition Next, long LastLsn);
 
-/// <param name="SizeBytes">Of the blob's own content: for a composite, of its list.</param>
+/// <param name="SizeBytes">The size of the blob's own content; for a composite, of its part list.</param>
 /// <param name="ExpiresAt">Null for never.</param>
 public readonly record struct CatalogueBlob(
     BlobId Id, DateTimeOffset CreatedAt, int SizeBytes, DateTimeOffset? ExpiresAt);

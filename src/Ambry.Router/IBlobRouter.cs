@@ -3,31 +3,31 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Blobs of any size over replicas: cuts into chunks, reaches quorums, puts together again. Thread safe, non-blocking,
-/// bounded in memory per operation and per process.
+/// Stores blobs of any size on replicas, with chunking, quorums and reassembly. Thread safe and non-blocking, with
+/// bounded memory per operation and per process.
 /// </summary>
 public interface IBlobRouter
 {
     /// <summary>
-    /// Reads <paramref name="content"/> to its end and stores it. Success means durable on a quorum. What the content
-    /// throws is thrown on, after the chunks already written were handed to the background deleter.
+    /// Reads <paramref name="content"/> to its end and stores it. Success means durable on a quorum. An exception from
+    /// the stream is rethrown after the written chunks are queued for background deletion.
     /// </summary>
     ValueTask<PutBlobResult> PutAsync(PutBlobOptions options, Stream content, CancellationToken token);
 
     /// <summary>
-    /// Writes a metadata blob over blobs that are already stored; copies no content. A part may be a composite of
-    /// chunks, but none that was stitched itself, or a loan, but not in another loan. At most
+    /// Writes a metadata blob over stored blobs without copying content. A part may be a composite of chunks, but not a
+    /// stitched one. It may also be a shared part, except inside another shared part. At most
     /// <see cref="BlobLimits.MaxListedBlobs"/> parts.
     /// </summary>
     ValueTask<PutBlobResult> StitchAsync(
         PutBlobOptions options, IReadOnlyList<BlobPart> parts, CancellationToken token);
 
     /// <summary>
-    /// Opens a range of a blob for reading. The first block was fetched and verified when this returns, so that a
-    /// missing or damaged blob is an error here and not in the middle. The caller disposes the reader.
+    /// Opens a range of a blob for reading. It fetches and verifies the first block, so that a missing or damaged blob
+    /// fails here and not mid-stream. The caller disposes the reader.
     /// </summary>
-    /// <param name="scope">A caller that looked the id up under a name reads what that name meant even when it was
-    /// displaced since.</param>
+    /// <param name="scope">Lets a caller that resolved a key read its blob even if the object was replaced
+    /// since.</param>
     ValueTask<OpenBlobResult> OpenReadAsync(
         BlobId id, long offset, long length, ReadScope scope, CancellationToken token);
 
@@ -36,41 +36,41 @@ public interface IBlobRouter
     /// </summary>
     ValueTask<BlobPropertiesResult> GetPropertiesAsync(BlobId id, CancellationToken token);
 
-    /// <summary>The same, also of a blob that was deleted or has expired, if that is asked for.</summary>
+    /// <summary>Returns the properties, also of a deleted or expired blob if the scope includes those.</summary>
     ValueTask<BlobPropertiesResult> GetPropertiesAsync(BlobId id, ReadScope scope, CancellationToken token);
 
     /// <summary>
-    /// What a composite or a loan lists, in order; parts that are lists themselves are not opened. BadRequest for a
-    /// blob of another kind.
+    /// Returns the parts of a composite or shared part in order, without expanding nested lists. Returns BadRequest for
+    /// any other kind of blob.
     /// </summary>
     ValueTask<BlobPartsResult> GetPartsAsync(BlobId id, ReadScope scope, CancellationToken token);
 
     /// <summary>
-    /// Deletes a blob: for a composite the metadata blob first, then every chunk of every part, but not what a loan
-    /// lists. Safe to repeat until it
-    /// answers <see cref="RouterError.None"/> or <see cref="RouterError.NotFound"/>, also after a stop half-way.
+    /// Deletes a blob. For a composite it deletes the metadata blob first, then every chunk of every part, except the
+    /// blobs that a shared part lists. Safe to repeat until it returns <see cref="RouterError.None"/> or
+    /// <see cref="RouterError.NotFound"/>, also after an interruption.
     /// </summary>
     ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token);
 
     /// <summary>
-    /// Lets a blob live longer: for a composite everything it is made of first and the metadata blob last, so that one
-    /// that is known to live long has chunks that do. Safe to repeat until it answers <see cref="RouterError.None"/>.
+    /// Extends a blob's TTL. A composite's parts change first and its metadata blob last, so that it never outlives its
+    /// chunks. Safe to repeat until it returns <see cref="RouterError.None"/>.
     /// </summary>
-    /// <param name="expiresAt">Later than it expires now; null makes it permanent. A blob that lives as long already is
-    /// no error.</param>
+    /// <param name="expiresAt">A later expiry, or null for permanent. It is no error if the blob already lives that
+    /// long.</param>
     ValueTask<RouterError> UpdateTtlAsync(BlobId id, DateTimeOffset? expiresAt, CancellationToken token);
 
     /// <summary>
-    /// Takes the deletion of a blob back, while its bytes are kept: for a composite everything it is made of first and
-    /// the metadata blob last. Needs a majority in every data centre. Safe to repeat; a blob that was not deleted
-    /// answers <see cref="RouterError.NotDeleted"/>.
+    /// Undeletes a blob within its retention; for a composite, the parts first and the metadata blob last. Needs a
+    /// majority in every data centre. Safe to repeat; returns <see cref="RouterError.NotDeleted"/> for a blob that is
+    /// not deleted.
     /// </summary>
     ValueTask<RouterError> UndeleteAsync(BlobId id, CancellationToken token);
 }
 
 /// <param name="UserMetadata">Kept with the blob, opaque to the core.</param>
-/// <param name="SizeHint">The length of the content when it is known, so that a small one takes a small buffer. A
-/// content that is longer or shorter is stored all the same.</param>
+/// <param name="SizeHint">The content length if known, so that small content gets a small buffer. Content of another
+/// length is still stored.</param>
 public sealed record PutBlobOptions(
     ushort Account,
     ushort Container,
@@ -78,16 +78,18 @@ public sealed record PutBlobOptions(
     long? SizeHint = null,
     DateTimeOffset? ExpiresAt = null)
 {
-    /// <summary>Kept with each chunk of a blob that is cut.</summary>
+    /// <summary>Stored with each chunk of a chunked blob.</summary>
     public ReadOnlyMemory<byte> ChunkMetadata { get; init; }
 
-    /// <summary>Of a stitch: the parts are somebody else's, and deleting the list leaves them. Who writes one sees to
-    /// it that they stay.</summary>
+    /// <summary>
+    /// Makes a stitch a shared part: it does not own the listed blobs, and deleting it keeps them. The writer must keep
+    /// them alive.
+    /// </summary>
     public bool IsSharedPart { get; init; }
 
     /// <summary>
-    /// Asked once the content was read to its end, and before anything is said of it: what is kept with the blob in
-    /// place of <see cref="UserMetadata"/>. What it throws is thrown on, and nothing is stored.
+    /// Supplies metadata that replaces <see cref="UserMetadata"/>. Called after the content is fully read and before
+    /// the blob's metadata is written. An exception propagates, and no blob is stored.
     /// </summary>
     public Func<ReadOnlyMemory<byte>>? Describe { get; init; }
 }
@@ -102,15 +104,13 @@ public enum ReadScope
     IncludeDeleted,
 }
 
-/// <summary>How much of a composite a delete takes.</summary>
+/// <summary>How much of a composite a delete removes.</summary>
 public enum DeleteScope
 {
-    /// <summary>The blob with everything it is made of.</summary>
+    /// <summary>The blob and all its parts.</summary>
     Whole,
 
-    /// <summary>
-    /// The metadata blob alone: its parts belong to somebody else, as after a stitch that was not used.
-    /// </summary>
+    /// <summary>Only the metadata blob, because its parts have another owner, as after an unused stitch.</summary>
     MetadataBlobOnly,
 }
 

@@ -1,14 +1,14 @@
 namespace Ambry.Router;
 
-/// <summary>What an operation over the replicas came to.</summary>
+/// <summary>The result of a router operation.</summary>
 public enum RouterError
 {
     None,
 
-    /// <summary>Enough replicas testify that the blob is not there, was deleted, or has expired.</summary>
+    /// <summary>Enough replicas report the blob as absent, deleted or expired.</summary>
     NotFound,
 
-    /// <summary>Too few replicas answered to say anything; try again.</summary>
+    /// <summary>Too few replicas responded for a result; try again.</summary>
     Unavailable,
 
     /// <summary>No partition takes new blobs, or the disks are full.</summary>
@@ -24,13 +24,13 @@ public enum RouterError
     BadRequest,
 
     /// <summary>
-    /// What the blob's state rules out: it lives too short to be kept, or was deleted too long ago to come back.
+    /// The blob's state forbids the change: it expires too soon for a TTL update, or its retention has passed.
     /// </summary>
     NotAllowed,
 
     /// <summary>Only a deleted blob can be undeleted.</summary>
     NotDeleted,
 
-    /// <summary>A defect: the cause is in the log.</summary>
+    /// <summary>A bug; the cause is in the log.</summary>
     Internal,
 }

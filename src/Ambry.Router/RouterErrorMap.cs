@@ -3,10 +3,10 @@ using Ambry.Protocol;
 
 namespace Ambry.Router;
 
-/// <summary>The one place where what replicas answer becomes what an operation came to. Pure.</summary>
+/// <summary>The only place that maps peer errors to router errors. Pure.</summary>
 internal static class RouterErrorMap
 {
-    /// <summary>What an operation came to if this were its only answer.</summary>
+    /// <summary>The result of an operation with only this response.</summary>
     public static RouterError Of(PeerError error) => error switch
     {
         PeerError.None => RouterError.None,
@@ -24,14 +24,14 @@ internal static class RouterErrorMap
         // The router's changes carry no life version.
         PeerError.LifeVersionConflict => RouterError.Internal,
 
-        // Ids are random: one that is taken means the source of ids is broken.
+        // Ids are random, so a collision means that the id source is broken.
         PeerError.AlreadyExists or PeerError.Internal => RouterError.Internal,
         _ => throw new UnreachableException($"A peer answered the unknown error {error}."),
     };
 
     /// <summary>
-    /// The answer that says more about a failure when replicas disagree: a broken limit is the caller's to mend; after
-    /// it, what may pass by itself comes before what will not.
+    /// Picks the more informative error when replicas disagree: first a violated limit, which the caller must fix, then
+    /// transient errors, then permanent ones.
     /// </summary>
     public static RouterError Combine(RouterError left, RouterError right) => Rank(left) >= Rank(right) ? left : right;
 

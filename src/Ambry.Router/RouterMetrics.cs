@@ -3,14 +3,14 @@ using System.Diagnostics.Metrics;
 namespace Ambry.Router;
 
 /// <summary>
-/// What the routers of a process count, on one meter. Tags come from closed sets: operations and the names of outcomes.
-/// The names of the instruments are listed in docs/metrics.md. Thread safe.
+/// The metrics of a process's routers, on one meter. Tags come from closed sets: operations and outcome names.
+/// docs/metrics.md lists the instruments. Thread safe.
 /// </summary>
 internal sealed class RouterMetrics
 {
     public const string MeterName = "Ambry.Router";
 
-    /// <summary>Counts where nobody looks: for routers without a meter factory.</summary>
+    /// <summary>Unexported metrics, for routers without a meter factory.</summary>
     public static readonly RouterMetrics None = new(new Meter(MeterName + ".None"));
 
     private readonly Histogram<double> _duration;
@@ -43,8 +43,9 @@ internal sealed class RouterMetrics
             "ambry.router.background_deletes", "{blob}", "Blobs that were queued for, deleted by, or given up by it");
     }
 
-    /// <summary>From now on a router's budget and queue can be watched; not on <see cref="None"/>, which would keep
-    /// them for ever.</summary>
+    /// <summary>
+    /// Starts reporting a router's budget and queue, except on <see cref="None"/>, which would keep them alive forever.
+    /// </summary>
     public void Watch(ByteBudget budget, UploadShares shares, BackgroundDeleter deleter)
     {
         if (ReferenceEquals(this, None))

@@ -4,8 +4,7 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// How the router cuts, how many replicas it asks, and what it may hold. The defaults are the original's where it has
-/// one.
+/// The router's chunking, quorum and memory settings. Defaults follow LinkedIn's Ambry where it has one.
 /// </summary>
 public sealed class RouterOptions
 {
@@ -18,24 +17,26 @@ public sealed class RouterOptions
     public int ChunksInFlight { get; set; } = 4;
 
     /// <summary>
-    /// Content of all operations together; what would go beyond waits, then is turned away. At least two chunks.
+    /// The memory for all operations' content; at least two chunks. Operations beyond it wait, then are refused.
     /// </summary>
     public long MemoryBudgetBytes { get; set; } = 256L * 1024 * 1024;
 
-    /// <summary>What a read of a composite fetches at once while a third of the budget is in use; at least 1.</summary>
+    /// <summary>
+    /// The block size of composite reads once a quarter of the budget is in use; a sixteenth of it from seven eighths
+    /// on. At least 1.
+    /// </summary>
     public int ReadBlockBytesMin { get; set; } = 1024 * 1024;
 
     /// <summary>
-    /// How long an operation waits for its share of the budget while nothing of it is given back, beside the 16 seconds
-    /// that a whole chunk may take over a slow link. Three times both is the longest wait: what clients wait for an
-    /// answer.
+    /// How long an operation waits for the budget while no bytes are released, in addition to the 16 seconds that a
+    /// chunk may take on a slow link. The total wait is capped at three times that sum, about a client's timeout.
     /// </summary>
     public TimeSpan MemoryWaitMax { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Operations that may wait for the budget at once; the next is turned away at once. From 0.</summary>
+    /// <summary>Operations that may wait for the budget; further ones are refused at once. At least 0.</summary>
     public int MemoryWaitersMax { get; set; } = 1024;
 
-    /// <summary>Local replicas that a chunk is sent to; no less than must have it.</summary>
+    /// <summary>Local replicas that a chunk is sent to; at least the success target.</summary>
     public int PutParallelism { get; set; } = 3;
 
     /// <summary>
@@ -44,56 +45,54 @@ public sealed class RouterOptions
     public int PutSuccessTarget { get; set; } = 2;
 
     /// <summary>
-    /// How long a replica may hold on to a chunk after the quorum has it: replication brings it the chunk then, and it
-    /// counts as hanging unless the chunk was on its way. Sooner, when others need the memory. More than zero.
+    /// How long a put waits for a straggler after the quorum; less under memory pressure. The straggler then gets the
+    /// chunk by replication, and counts as hung unless the transfer was progressing. More than zero.
     /// </summary>
     public TimeSpan PutStragglerWait { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a replica of this data centre may take to answer a read before the next is asked whether or not hedges
-    /// are left; three times this is what a nested blob may lose to a node that hangs. More than zero.
+    /// How long a local replica may take for a read before the next is asked, even if the hedges for slow replicas are
+    /// used up. A hung node can delay a nested blob by three times this. More than zero.
     /// </summary>
     public TimeSpan ReadPatience { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The same for a replica of another data centre: a thin link is not a node that hangs.</summary>
+    /// <summary>
+    /// The same for a replica in another data centre, where a slow link must not count as a hung node.
+    /// </summary>
     public TimeSpan ReadPatienceRemote { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Second requests for each read, on average, to replicas slower than nine of ten; from 0, which sends none, to 1.
+    /// The average number of hedged requests per read, sent after the 90th percentile latency; 0 (none) to 1.
     /// </summary>
     public double HedgeShare { get; set; } = 0.1;
 
-    /// <summary>Whether reads ask a node that answers much slower than its peers after them.</summary>
+    /// <summary>Whether reads try a node that is much slower than its peers after them.</summary>
     public bool AvoidSlowNodes { get; set; } = true;
 
-    /// <summary>How long an id that nobody has is answered without asking again; zero for never.</summary>
+    /// <summary>How long a "not found" result is cached; zero disables the cache.</summary>
     public TimeSpan NotFoundCacheTime { get; set; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Ids that are kept so at once; at least 1. About a hundred bytes each.</summary>
+    /// <summary>The number of ids in that cache; at least 1. About a hundred bytes each.</summary>
     public int NotFoundCacheCapacity { get; set; } = 10_000;
 
     /// <summary>Further partitions tried when a chunk misses its quorum; from 0.</summary>
     public int SlippedPutAttempts { get; set; } = 1;
 
-    /// <summary>How long a partition that called itself sealed is not chosen.</summary>
+    /// <summary>How long puts avoid a partition that reported itself sealed.</summary>
     public TimeSpan SealedBackoff { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Replicas that must have taken a delete, or a change of how long a blob lives; at least 1, and never more than
-    /// the partition has.
+    /// The quorum of a delete or TTL update; at least 1, and capped at the partition's replica count.
     /// </summary>
     public int DeleteSuccessTarget { get; set; } = 2;
 
     /// <summary>Parts of one composite that are being deleted, or changed, at once; at least 1.</summary>
     public int DeletesInFlight { get; set; } = 8;
 
-    /// <summary>
-    /// Ids that may wait for the background deleter; the next is dropped, and left to the orphan scan. At least
-    /// 1.
-    /// </summary>
+    /// <summary>The background deleter's queue size; at least 1. Further ids are left to the garbage scan.</summary>
     public int BackgroundDeleteCapacity { get; set; } = 100_000;
 
-    /// <summary>Tries for one id before it is left to the orphan scan; at least 1.</summary>
+    /// <summary>Attempts for one id before it is left to the garbage scan; at least 1.</summary>
     public int BackgroundDeleteAttempts { get; set; } = 10;
 
     /// <summary>Wait after the first failed background delete; doubles with each, up to a hundred times.</summary>

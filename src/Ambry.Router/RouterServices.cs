@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Router;
 
 /// <summary>
-/// What every operation of one router works with. Immutable; all its members are thread safe. An operation on one
-/// stored blob takes <see cref="LiveClusterMap.Current"/> once; one on a composite takes it anew for each part, because
-/// an upload of hours must not write by the map it began with.
+/// The shared dependencies of one router's operations. Immutable; all members are thread safe. An operation on one
+/// stored blob reads <see cref="LiveClusterMap.Current"/> once. One on a composite reads it for each part, because an
+/// upload that takes hours must not use a stale map.
 /// </summary>
 internal sealed record RouterServices(
     LiveClusterMap Map,

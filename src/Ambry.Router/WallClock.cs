@@ -1,8 +1,6 @@
 namespace Ambry.Router;
 
-/// <summary>
-/// Stored times are kept to the millisecond, so what a writer knows and what a reader sees are equal.
-/// </summary>
+/// <summary>Uses the millisecond precision of stored times, so that writers and readers see equal values.</summary>
 internal static class WallClock
 {
     public static DateTimeOffset TruncateToMilliseconds(this DateTimeOffset value) =>

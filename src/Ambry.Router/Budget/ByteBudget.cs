@@ -1,14 +1,14 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// Bytes that operations may hold together. Callers queue in order when the budget is used up, and keep waiting while
-/// bytes are released: a slow link releases them slowly. Bytes that were reserved ahead of need are called back for
-/// waiters, the oldest first, because those belong to the slowest clients. Thread safe: <c>_gate</c> guards everything,
-/// the nodes of reservations too; no callback runs under it.
+/// The memory budget that all operations share. Callers queue in order when it is used up, and keep waiting while bytes
+/// are being released, which is slow on a slow link. Bytes reserved ahead of need are reclaimed for waiters, oldest
+/// first, because those belong to the slowest clients. Thread safe: <c>_gate</c> guards everything, including the
+/// reservations' nodes; no callback runs under it.
 /// </summary>
 internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan maxWait, TimeProvider time)
 {
-    /// <summary>The longest that anybody waits, as a multiple of the wait while nothing is given back.</summary>
+    /// <summary>The maximum wait, as a multiple of the timeout that applies while no bytes are released.</summary>
     private const int LongestWait = 3;
 
     private readonly Lock _gate = new();
@@ -29,7 +29,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         }
     }
 
-    /// <summary>Who waits in line.</summary>
+    /// <summary>The number of queued callers.</summary>
     public int WaiterCount
     {
         get
@@ -53,7 +53,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         }
     }
 
-    /// <summary>Whether somebody waits, or a third is in use: those to come should be modest.</summary>
+    /// <summary>Whether a caller waits or over a third is in use. New operations should then reserve little.</summary>
     public bool IsTight
     {
         get
@@ -66,8 +66,8 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     }
 
     /// <summary>
-    /// Takes bytes when nobody waits in line and they are free, or become free at once by what was reserved ahead. That
-    /// is not called back for who could not have the bytes even so.
+    /// Reserves bytes if no caller is queued and they are free or can be reclaimed at once. Reclaims nothing if that
+    /// would not be enough.
     /// </summary>
     public bool TryReserve(int bytes)
     {
@@ -96,8 +96,8 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     }
 
     /// <summary>
-    /// Takes bytes that nobody needs yet: only while nobody waits and no more than half of the budget is in use with
-    /// them. They may be called back until <see cref="TryKeep"/>.
+    /// Reserves bytes ahead of need, if no caller waits and usage stays within half the budget. They can be reclaimed
+    /// until <see cref="TryKeep"/>.
     /// </summary>
     public bool TryReserveAhead(AheadReservation reservation)
     {
@@ -116,8 +116,8 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     }
 
     /// <summary>
-    /// Offers bytes that the caller has, and will release before long, to whoever needs them sooner. The caller goes on
-    /// to release them, also after they were called back.
+    /// Offers bytes that the caller holds and will soon release, so that they can be reclaimed earlier. The caller must
+    /// still release them, even after the callback.
     /// </summary>
     public void Lend(AheadReservation reservation)
     {
@@ -135,7 +135,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         }
     }
 
-    /// <summary>Ends <see cref="Lend"/>, if it was begun.</summary>
+    /// <summary>Withdraws the offer made by <see cref="Lend"/>, if any.</summary>
     public void TakeBack(AheadReservation? reservation)
     {
         if (reservation is not null)
@@ -145,8 +145,8 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     }
 
     /// <summary>
-    /// Makes bytes that were reserved ahead the caller's own. False when they were called back: whoever was called
-    /// releases them.
+    /// Makes a reservation non-reclaimable. Returns false if it was already reclaimed; the callback's owner then
+    /// releases the bytes.
     /// </summary>
     public bool TryKeep(AheadReservation reservation)
     {
@@ -164,7 +164,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         }
     }
 
-    /// <summary>Takes bytes; false when they did not become free in time. A cancelled token throws.</summary>
+    /// <summary>Reserves bytes. Returns false on timeout and throws on cancellation.</summary>
     public ValueTask<bool> ReserveAsync(int bytes, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -259,7 +259,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         return true;
     }
 
-    /// <summary>How long a waiter may go on: until nothing was given back for so long; zero when it is over.</summary>
+    /// <summary>A waiter's remaining time, which each release extends; zero or less after its timeout.</summary>
     private TimeSpan GetWaitLeft(long since)
     {
         lock (_gate)
@@ -277,7 +277,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
 
         public int Bytes { get; } = bytes;
 
-        /// <summary>Null once it left the line.</summary>
+        /// <summary>Null once the waiter has left the queue.</summary>
         public LinkedListNode<Waiter>? Node { get; set; }
 
         public TaskCompletionSource<bool> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -291,7 +291,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
             }
             else
             {
-                // Rounded up: a timer may be a moment early, and must not be asked for nothing.
+                // Rounded up, because a timer may fire slightly early and must not be set to zero.
                 Timer!.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
             }
         }
@@ -310,7 +310,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
                 Answer.TrySetResult(false);
             }
 
-            // Those behind may be smaller and fit now.
+            // Later waiters may be smaller and fit now.
             budget.Release(0);
         }
     }

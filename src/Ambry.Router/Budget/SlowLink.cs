@@ -1,8 +1,7 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// What a content may take on its way beside the time of a small request, before anybody concludes that it stands
-/// still. Stateless.
+/// The extra time, beyond that of a small request, that a content transfer gets before it counts as stalled. Stateless.
 /// </summary>
 internal static class SlowLink
 {

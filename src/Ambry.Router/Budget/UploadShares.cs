@@ -1,10 +1,10 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// Bounds the part of the memory budget that long-lived upload buffers take. Large and slow uploads together get three
-/// quarters, so that small requests find room. Slow ones alone get five eighths, so that a fast upload does not queue
-/// behind them. An upload takes its share before it asks the budget, where all callers are equal: nobody starves, and
-/// an upload that waits for its share puts no pressure on readers. Thread safe.
+/// Limits the part of the memory budget that long-lived upload buffers use. Large and slow uploads together get three
+/// quarters, which leaves room for small requests. Slow ones alone get five eighths, so that a fast upload does not
+/// queue behind them. An upload takes its share before it reserves from the budget, which treats all callers equally.
+/// No caller starves, and an upload that waits for its share puts no pressure on readers. Thread safe.
 /// </summary>
 internal sealed class UploadShares(RouterOptions options, TimeProvider time)
 {
@@ -38,8 +38,8 @@ internal sealed class UploadShares(RouterOptions options, TimeProvider time)
     }
 
     /// <summary>
-    /// A share for a buffer that the upload can do without; null when there is no room at once. Slow uploads get one
-    /// only while they are few, for they keep it for up to minutes.
+    /// Takes a share for an optional buffer, or returns null without waiting. Slow uploads get one only while they are
+    /// few, because they may hold it for minutes.
     /// </summary>
     public Share? TryTake(int bytes, bool isSlow)
     {

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Router;
 
 /// <summary>
-/// Deletes blobs that nobody will ask for: chunks of puts that failed, ids of slipped puts. A bounded queue in memory;
-/// what is dropped, or lost with the process, is found by the orphan scan. Thread safe; somebody else drives it.
+/// Deletes unreferenced blobs: chunks of failed puts and ids of slipped puts. The queue is bounded and in memory; the
+/// garbage scan finds blobs that it drops or loses in a restart. Thread safe; the host drives it.
 /// </summary>
 public sealed class BackgroundDeleter
 {
@@ -28,7 +28,7 @@ public sealed class BackgroundDeleter
         _logger = logger;
     }
 
-    /// <summary>Ids that wait, also those that wait for their next try.</summary>
+    /// <summary>The number of queued ids, including those that wait for a retry.</summary>
     public int Count
     {
         get
@@ -40,7 +40,7 @@ public sealed class BackgroundDeleter
         }
     }
 
-    /// <summary>Ids given up since the start.</summary>
+    /// <summary>The number of ids dropped since the start.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 
     /// <summary>Tries every id that is due once; returns how many were deleted.</summary>
@@ -63,7 +63,7 @@ public sealed class BackgroundDeleter
         return deleted;
     }
 
-    /// <summary>Breaks the circle: deletes need what the router is built from, writers need this queue.</summary>
+    /// <summary>Breaks a dependency cycle: deletes need the router's services, and writers need this queue.</summary>
     internal void Use(DeleteOperation deletes) => _deletes = deletes;
 
     internal void Enqueue(BlobId id)
@@ -72,7 +72,9 @@ public sealed class BackgroundDeleter
         Enqueue(new Item(id, 0, 0));
     }
 
-    /// <summary>For a blob that is deleted as far as can be now: once more after the first back-off.</summary>
+    /// <summary>
+    /// Repeats a delete after the first back-off, for a blob already deleted wherever currently possible.
+    /// </summary>
     internal void EnqueueAgain(BlobId id)
     {
         _metrics.DeleteQueued();

@@ -4,9 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Changes how long blobs live, and takes deletions back. Of a composite everything it is made of changes first and the
-/// metadata blob last: whoever finds the metadata blob changed may rely on the rest, and one that stopped half-way is
-/// finished by repeating it. Thread safe.
+/// Runs TTL updates and undeletes. A composite's parts change first and its metadata blob last, so a changed metadata
+/// blob implies changed parts. Repeating an interrupted change completes it. Thread safe.
 /// </summary>
 internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetcher)
 {
@@ -54,7 +53,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             foreach (RouterError result in await Task.WhenAll(
                 batch.Select(part => RunAsync(part.Id, isNested: true, change, token))))
             {
-                // A part that is not deleted is what was wanted: an earlier try came as far as that.
+                // A part that is not deleted counts as success: an earlier attempt reached it.
                 error = result == RouterError.NotDeleted ? error : RouterErrorMap.Combine(error, result);
             }
 
@@ -68,8 +67,8 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     }
 
     /// <summary>
-    /// On a quorum, or when every replica answered and those that have the blob have changed it: the others get it by
-    /// replication, with the change.
+    /// Succeeds on a quorum, or if all replicas responded and those with the blob updated it. The others get the blob
+    /// and the update by replication.
     /// </summary>
     private async Task<RouterError> UpdateOneAsync(UpdateTtlRequest request)
     {
@@ -101,10 +100,10 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     }
 
     /// <summary>
-    /// By a majority in every data centre: with less, a replica that knows of the deletion alone could delete it
-    /// everywhere again. One that was not deleted is none of these, because it may never have heard of the deletion:
-    /// then it holds nothing that outweighs it. Not begun when that is out of reach, because a blob that is half
-    /// undeleted is neither.
+    /// Needs a majority in every data centre; otherwise a replica that has only the delete could spread it again. A
+    /// "not deleted" response does not count: that replica may have missed the delete and then has no record that
+    /// overrides it. The undelete does not start if the majorities are unreachable, because a partial one leaves the
+    /// blob's state undefined.
     /// </summary>
     private async Task<RouterError> UndeleteOneAsync(UndeleteBlobRequest request)
     {
@@ -138,7 +137,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             return tracker.MostAreLive ? RouterError.NotDeleted : tracker.Failure;
         }
 
-        // Some have undeleted it and others do not know it: there is such a blob, and trying again may do.
+        // Some replicas undeleted the blob and others lack it. The blob exists, so a retry may succeed.
         return tracker.NobodyIsDeleted ? RouterError.None
             : tracker.Failure is RouterError.NotFound or RouterError.NotDeleted ? RouterError.Unavailable
             : tracker.Failure;

@@ -4,11 +4,11 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Deletes blobs, composites with all they are made of. The list of parts is read before the metadata blob goes, and
-/// can be read after it, so that a delete that stopped half-way is finished by repeating it. What a loan lists is not
-/// its own and stays. Thread safe.
+/// Deletes blobs, including all parts of a composite. The part list is read before the metadata blob is deleted and
+/// stays readable afterwards, so repeating an interrupted delete completes it. A shared part does not own the blobs it
+/// lists, so they are kept. Thread safe.
 /// </summary>
-/// <param name="repeat">Told of blobs that were deleted on fewer replicas than the quorum.</param>
+/// <param name="repeat">Called for blobs that were deleted on fewer replicas than the quorum.</param>
 internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetcher, Action<BlobId> repeat)
 {
     public async ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token)
@@ -22,10 +22,10 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     }
 
     /// <summary>
-    /// Deletes one stored blob on a quorum. When there is none but every replica answered, those that have the blob
-    /// have deleted it, and those that have not got it cannot get it alive any more: they pull it from one that has it,
-    /// whose log holds the tombstone too, and a content that was deleted is not handed out. A single answer that is
-    /// missing, or comes from a replica that is not level, leaves the outcome open instead.
+    /// Deletes one stored blob on a quorum. Without a quorum it still succeeds if every replica responded: those with
+    /// the blob have deleted it, and the others can no longer get it live, because any source also has the tombstone
+    /// and does not serve deleted content. One missing response, or one from a replica that is not in sync, leaves the
+    /// outcome unknown.
     /// </summary>
     public async Task<DeleteOneResult> DeleteOneAsync(BlobId id)
     {
@@ -66,8 +66,9 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     }
 
     /// <summary>
-    /// A tombstone that fewer replicas have than the quorum is lost with them, and a copy may have been on its way to
-    /// another one when that answered: so it is deleted again a little later, when replication has brought both.
+    /// Repeats a delete that missed the quorum a little later, when replication has spread blob and tombstone. A
+    /// tombstone on so few replicas could be lost with them, and a copy of the blob may have been in flight to another
+    /// replica when that one responded.
     /// </summary>
     private async Task<RouterError> DeleteOneAndRepeatAsync(BlobId id)
     {
@@ -108,7 +109,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             RouterError[] results = await Task.WhenAll(batch.Select(part => DeletePartAsync(part.Id, token)));
             foreach (RouterError result in results)
             {
-                // A part that is gone is what was wanted.
+                // A missing part counts as deleted.
                 error = result == RouterError.NotFound ? error : RouterErrorMap.Combine(error, result);
             }
         }

@@ -2,10 +2,7 @@ using System.Buffers;
 
 namespace Ambry.Router;
 
-/// <summary>
-/// Memory for one chunk with its share of the budget. One owner at a time; disposing twice is harmless and returns
-/// once.
-/// </summary>
+/// <summary>Memory for one chunk and its budget reservation. One owner at a time; disposal is idempotent.</summary>
 internal sealed class ChunkBuffer : IDisposable
 {
     private readonly ByteBudget _budget;
@@ -21,7 +18,7 @@ internal sealed class ChunkBuffer : IDisposable
         Memory = owner.Memory[..capacityBytes];
     }
 
-    /// <summary>All of it, filled or not; valid until disposal.</summary>
+    /// <summary>The whole buffer, filled or not; valid until disposal.</summary>
     public Memory<byte> Memory { get; }
 
     /// <summary>Bytes filled so far.</summary>
@@ -45,7 +42,7 @@ internal sealed class ChunkBuffer : IDisposable
             ? new ChunkBuffer(budget, pool.Rent(capacityBytes), capacityBytes)
             : null;
 
-    /// <summary>Ends this buffer. A larger one gets its content, and its share unless it has one.</summary>
+    /// <summary>Disposes this buffer. The larger one gets its content and, unless it has one, its share.</summary>
     public void MoveTo(ChunkBuffer? larger)
     {
         if (larger is not null)
@@ -61,7 +58,7 @@ internal sealed class ChunkBuffer : IDisposable
         Dispose();
     }
 
-    /// <summary>Others may ask for the memory back from now on; it still has to be disposed.</summary>
+    /// <summary>Offers the memory for reclaiming. The buffer must still be disposed.</summary>
     public void Lend(Action callBack)
     {
         Share?.Dispose();

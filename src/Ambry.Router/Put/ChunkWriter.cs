@@ -4,21 +4,21 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Writes one blob of at most a chunk to a quorum: a random partition, all its local replicas at once, and once another
-/// partition under another id when the quorum is missed. Thread safe.
+/// Writes one blob of at most a chunk to a quorum, sending it to all local replicas of a random partition at once.
+/// After a missed quorum it retries once with another partition and id (a slipped put). Thread safe.
 /// </summary>
 internal sealed class ChunkWriter(
     RouterServices services, PartitionChooser chooser, ReplicaSelector selector, BackgroundDeleter deleter)
 {
     /// <summary>
-    /// Sealed partitions that one chunk may run into before it gives up; each is then left out by all.
+    /// How many sealed partitions one chunk may hit before it fails. All puts then avoid those partitions.
     /// </summary>
     private const int MaxSealedTries = 16;
 
     /// <summary>
-    /// Stores the filled part of <paramref name="buffer"/> and takes ownership of it: it is returned when the last
-    /// replica answered, or was let go after the quorum. Cannot be cancelled, because an answer that nobody waits for
-    /// leaves a blob of unknown fate; the peer client bounds the time.
+    /// Stores the filled part of <paramref name="buffer"/> and takes ownership of it. The buffer is released when the
+    /// last replica has responded or was abandoned after the quorum. Not cancellable, because an ignored response would
+    /// leave a blob in an unknown state; the peer client bounds the time.
     /// </summary>
     public async Task<ChunkResult> WriteAsync(
         PutBlobOptions options, BlobKind kind, ReadOnlyMemory<byte> userMetadata, ChunkBuffer buffer)
@@ -74,8 +74,8 @@ internal sealed class ChunkWriter(
     }
 
     /// <summary>
-    /// A replica that hangs must not keep the memory of what the others have: it is let go after a while, or when
-    /// others need the memory, and gets the chunk by replication.
+    /// A hung replica must not pin the memory of a chunk that the quorum has. It is abandoned after a timeout or under
+    /// memory pressure, and gets the chunk by replication.
     /// </summary>
     private async Task DisposeWhenSettledAsync(FanOut? fanOut, ChunkBuffer buffer)
     {
@@ -117,8 +117,8 @@ internal sealed class ChunkWriter(
     }
 
     /// <summary>
-    /// After a missed quorum, once every replica answered: the blob may still be on one of them, so its id is deleted
-    /// in the background; sooner, the delete could overtake the put. True when the partition turned out to be sealed.
+    /// Queues a background delete after a missed quorum, because a replica may still have the blob. Runs after all
+    /// replicas have responded, or the delete could overtake the put. Returns true if the partition was sealed.
     /// </summary>
     private bool CleanUp(BlobId id, QuorumTracker tracker, RouterError error)
     {

@@ -1,31 +1,31 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// Cuts a stream of any length into chunks. A buffer grows with what has arrived, whatever was announced, so that an
-/// upload that stands still holds little: 64 KiB at first, then at most four times what it sent. Growing copies a
-/// third of a byte for each byte of a whole chunk. When the budget is too short to grow, a chunk ends early: so no
-/// upload sits on memory while it waits for more, and under pressure chunks become small and are soon written. Large
-/// and slow uploads stay within their <see cref="UploadShares"/>. Not thread safe.
+/// Splits a stream of any length into chunks. A buffer grows with the received bytes, not the announced length, so a
+/// stalled upload holds little: 64 KiB at first, then at most four times the bytes sent. Growing copies a third of a
+/// byte per byte of a whole chunk. If the budget does not allow growth, the chunk ends early, so no upload holds memory
+/// while it waits for more. Under pressure, chunks are thus small and quickly written. Large and slow uploads stay
+/// within their <see cref="UploadShares"/>. Not thread safe.
 /// </summary>
 internal sealed class ContentChunker(RouterServices services, Stream content, long? sizeHint)
 {
     private const int SmallestBufferBytes = 4 * 1024;
 
-    /// <summary>64 KiB: what most contents fit in, and ten thousand idle uploads may hold.</summary>
+    /// <summary>64 KiB fits most contents and is affordable for ten thousand idle uploads.</summary>
     private const int FirstBufferBytes = 64 * 1024;
 
-    /// <summary>The same while memory is short: nobody knows yet how fast the client is.</summary>
+    /// <summary>The first buffer's size under memory pressure, as the client's speed is still unknown.</summary>
     private const int FirstBufferBytesTight = 16 * 1024;
 
     private const int Growth = 4;
 
     /// <summary>
-    /// Who sends no more than this in all is soon done, if the client is not slow. The chunks of larger uploads follow
-    /// each other as fast as they are written: they hold as much memory as they are given.
+    /// An upload up to this size finishes quickly unless its client is slow. Larger uploads produce chunks as fast as
+    /// they are written, and use all the memory they get.
     /// </summary>
     private const long SmallContentBytes = 1024 * 1024;
 
-    /// <summary>Who needs longer than this to fill a buffer is slow, also on a busy machine.</summary>
+    /// <summary>A client that takes longer to fill a buffer is slow, even on a busy machine.</summary>
     private static readonly TimeSpan SlowFrom = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -33,7 +33,7 @@ internal sealed class ContentChunker(RouterServices services, Stream content, lo
     /// </summary>
     private const int EarlyEndBytesMin = 256 * 1024;
 
-    // Whether more follows is learned by reading one byte on, before a whole buffer is taken for it.
+    // One byte of look-ahead detects the end of the stream before another buffer is rented.
     private readonly byte[] _ahead = new byte[1];
     private bool _hasAhead;
     private bool _ended;
@@ -120,13 +120,13 @@ internal sealed class ContentChunker(RouterServices services, Stream content, lo
             _receivedBytes += read;
         }
 
-        // A whole chunk is sent on its way before anybody waits for what follows it.
+        // A full chunk is sent without waiting for further content.
         return buffer.Memory.Length < ChunkSizeBytes && await IsAtEndAsync(token);
     }
 
     /// <summary>
-    /// Waits only with a small buffer in hand: memory that waits for memory can stop everybody. For the same reason the
-    /// share is taken once, for the smallest chunk that can be written.
+    /// Waits only while holding a small buffer, because holding memory while waiting for more can deadlock. For the
+    /// same reason the share is taken once, for the smallest chunk that can be written.
     /// </summary>
     private async ValueTask<ChunkBuffer?> RentLargerAsync(ChunkBuffer small, CancellationToken token)
     {
@@ -182,7 +182,7 @@ internal sealed class ContentChunker(RouterServices services, Stream content, lo
         return beyondHint ? first : (int)Math.Clamp(expected, Math.Min(SmallestBufferBytes, first), first);
     }
 
-    /// <summary>No more than was announced, as long as no more than that came.</summary>
+    /// <summary>Caps the capacity at the announced length, unless more has already arrived.</summary>
     private int NextCapacity(int filledBytes)
     {
         int next = (int)Math.Min((long)filledBytes * Growth, ChunkSizeBytes);

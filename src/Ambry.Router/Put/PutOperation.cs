@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// One put: reads the content, keeps a bounded number of chunks on their way while it reads on, and writes the list of
-/// parts last. Whatever stops it, the chunks already written are handed to the background deleter. Not thread safe.
+/// One put: reads the content with a bounded number of chunks in flight, and writes the part list last. After any
+/// failure, the written chunks go to the background deleter. Not thread safe.
 /// </summary>
 internal sealed class PutOperation(
     RouterServices services, ChunkWriter writer, BackgroundDeleter deleter, PutBlobOptions options, Stream content)
@@ -68,7 +68,7 @@ internal sealed class PutOperation(
             : Failed(RouterError.BadRequest);
     }
 
-    /// <summary>What is kept with the blob itself; false when that is too long.</summary>
+    /// <summary>Gets the blob's own metadata. Returns false if it is too long.</summary>
     private bool TryDescribe(out ReadOnlyMemory<byte> metadata)
     {
         metadata = options.Describe?.Invoke() ?? options.UserMetadata;

@@ -1,23 +1,23 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// Lets as many chunks of large uploads be on their way at once as keep links and disks busy. More would take no less
-/// time together, and everybody who comes behind them would wait for all. One that takes long gives its place up: a
-/// partition that hangs holds up nobody else. Thread safe.
+/// Limits the large chunks in flight to the number that saturates links and disks. More would add no throughput and
+/// would delay later requests. A slow write loses its permit, so that a hung partition blocks no other writes. Thread
+/// safe.
 /// </summary>
 internal sealed class WritePermits(TimeProvider time) : IDisposable
 {
-    /// <summary>Of 4 MiB each: what a fast link carries in a hundredth of a second.</summary>
+    /// <summary>At 4 MiB each, these take a fast link about 10 ms.</summary>
     private const int Places = 3;
 
-    /// <summary>Smaller ones go by: they are soon done.</summary>
+    /// <summary>Smaller chunks need no permit, because they finish quickly.</summary>
     private const int LargeBytes = 256 * 1024;
 
     private static readonly TimeSpan KeptMax = TimeSpan.FromSeconds(1);
 
     private readonly SemaphoreSlim _places = new(Places);
 
-    /// <summary>Dispose it when the chunk is where it should be.</summary>
+    /// <summary>Takes a permit. Dispose it once the chunk is stored.</summary>
     public async ValueTask<IDisposable?> TakeAsync(int bytes)
     {
         if (bytes < LargeBytes)

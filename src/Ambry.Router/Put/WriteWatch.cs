@@ -3,29 +3,29 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Whether uploads find a place, for those who send them elsewhere when not. A put that found none raises the
-/// suspicion; then blobs of this class's own, as large as that put's chunks, say when there is one again: whoever obeys
-/// sends no uploads meanwhile that could. Runs as one loop; the rest is thread safe.
+/// Tracks whether the cluster accepts uploads, so that callers can route them elsewhere. After a put finds no
+/// partition, it writes probe blobs of that put's chunk size to detect recovery, since rerouted uploads cannot. One
+/// loop runs it; the other members are thread safe.
 /// </summary>
 internal sealed class WriteWatch(
     RouterServices services, PartitionChooser chooser, ChunkWriter writer, BackgroundDeleter deleter)
 {
     private static readonly TimeSpan TrialPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>Should the process end before it deletes the blob.</summary>
+    /// <summary>The probe blob's TTL, in case the process ends before deleting it.</summary>
     private static readonly TimeSpan TrialLife = TimeSpan.FromHours(1);
 
     private readonly Lock _gate = new();
     private volatile string? _fault;
 
-    // Of the put that found no place; -1 when there is none to ask for.
+    // The chunk size of the failed put; -1 if no probe is needed.
     private int _missedBytes = -1;
     private long _triedAt;
 
     /// <summary>Why uploads are refused, in one line; null when they are not.</summary>
     public string? Fault => _fault;
 
-    /// <param name="sizeHint">What the put was to store, where that was known.</param>
+    /// <param name="sizeHint">The put's content length, if known.</param>
     public void Report(RouterError outcome, long? sizeHint, long storedBytes)
     {
         lock (_gate)
@@ -43,7 +43,7 @@ internal sealed class WriteWatch(
         }
     }
 
-    /// <summary>To be called every second or so. Always 0.</summary>
+    /// <summary>Call it about every second. Always returns 0.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         RouterError error = chooser.Look(services.Map.Current);
@@ -76,7 +76,7 @@ internal sealed class WriteWatch(
         return 0;
     }
 
-    /// <summary>Trials go on as long as a put missed its place, or no partition has all it needs.</summary>
+    /// <summary>Probing continues while a failed put is outstanding or no partition is writable.</summary>
     private int GetMissedBytes(RouterError error)
     {
         lock (_gate)

@@ -4,9 +4,9 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Succeeds when so many replicas as the target says have done it, and so many of them in one data centre that every
-/// majority there meets one. An undelete has such majorities: a later delete that met none of them would have deleted
-/// an earlier life of the blob only, and the undelete would take it back. Of those there are, not of those asked. Pure.
+/// Succeeds when the target number of replicas have deleted the blob, including enough in one data centre to intersect
+/// every majority there. Undeletes use such majorities; a later delete that missed them would affect only an earlier
+/// life version and be overridden. Majorities count all replicas, not only those asked. Pure.
 /// </summary>
 internal sealed class DeleteTracker : IAnswerTracker
 {
@@ -31,12 +31,12 @@ internal sealed class DeleteTracker : IAnswerTracker
 
     public bool AllAnswered => _all.AllAnswered;
 
-    /// <summary>Every replica either did it or has no such blob: nothing is left that an answer could add.</summary>
+    /// <summary>Whether every replica either succeeded or lacks the blob, so the outcome is fully known.</summary>
     public bool AllKnown => _all.AllKnown;
 
     public int Successes => _all.Successes;
 
-    /// <summary>What the failures come to together.</summary>
+    /// <summary>The combined error of all failures.</summary>
     public RouterError Failure => _all.Failure;
 
     public void Report(Replica replica, PeerError error)

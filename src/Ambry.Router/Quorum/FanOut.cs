@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// One request on its way to several replicas at once: <see cref="Decided"/> completes with the tracker's verdict,
-/// <see cref="Settled"/> when the last replica answered. <c>_gate</c> guards the tracker until it settled.
+/// One request sent to several replicas in parallel. <see cref="Decided"/> completes with the tracker's result, and
+/// <see cref="Settled"/> after the last response. <c>_gate</c> guards the tracker until then.
 /// </summary>
 internal sealed class FanOut
 {
@@ -28,7 +28,8 @@ internal sealed class FanOut
     public Task Settled => _settled.Task;
 
     /// <summary>
-    /// Sends to all at once. What <paramref name="send"/> needs must stay until <see cref="Settled"/>.
+    /// Sends to all replicas at once. The data that <paramref name="send"/> uses must stay valid until
+    /// <see cref="Settled"/>.
     /// </summary>
     public static FanOut Start(
         RouterServices services,
@@ -46,10 +47,8 @@ internal sealed class FanOut
         return fanOut;
     }
 
-    /// <summary>
-    /// Lets go of those that have not answered, once their answers do not matter any more.
-    /// </summary>
-    /// <param name="areHanging">They were given the time they take: counts against their nodes.</param>
+    /// <summary>Cancels the outstanding requests, once their responses no longer matter.</summary>
+    /// <param name="areHanging">Whether they had enough time, so that they count as failures of their nodes.</param>
     public void Abandon(bool areHanging)
     {
         _wasHanging |= areHanging;
@@ -66,7 +65,7 @@ internal sealed class FanOut
         }
         catch (RequestWithdrawnException)
         {
-            // The link is slow, or has much to carry.
+            // The link is slow or congested.
             error = PeerError.Unreachable;
             wasUnderWay = true;
         }

@@ -10,7 +10,7 @@ internal interface IAnswerTracker
 {
     bool Reached { get; }
 
-    /// <summary>Reached, or out of reach.</summary>
+    /// <summary>Whether the quorum is reached or can no longer be reached.</summary>
     bool IsDecided { get; }
 
     bool AllAnswered { get; }

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Succeeds when more than half of the replicas of every data centre have done what was asked. More than half of those
-/// there are, not of those asked: any later majority then meets one that knows of it. Pure.
+/// Succeeds on a majority of the replicas in every data centre. It counts all replicas, not only those asked, so that
+/// any later majority intersects it. Pure.
 /// </summary>
 internal sealed class MajorityTracker : IAnswerTracker
 {
@@ -23,7 +23,7 @@ internal sealed class MajorityTracker : IAnswerTracker
 
     public bool Reached => _byDataCenter.Values.All(t => t.Reached);
 
-    /// <summary>Also before anything was sent, when too few can be asked.</summary>
+    /// <summary>Can be true before any request is sent, if too few replicas are eligible.</summary>
     public bool IsOutOfReach => _byDataCenter.Values.Any(t => t.IsDecided && !t.Reached);
 
     public bool IsDecided => Reached || IsOutOfReach;
@@ -34,13 +34,13 @@ internal sealed class MajorityTracker : IAnswerTracker
 
     public int Changes => _byDataCenter.Values.Sum(t => t.Changes);
 
-    /// <summary>In every data centre.</summary>
+    /// <summary>Whether the blob is live on a majority in every data centre.</summary>
     public bool MostAreLive => _byDataCenter.Values.All(t => t.MostAreLive);
 
-    /// <summary>Every replica there is was asked, and none knows of a deletion that still counts.</summary>
+    /// <summary>Whether every replica was asked and none has a delete in effect.</summary>
     public bool NobodyIsDeleted => _byDataCenter.Values.Sum(t => t.Successes + t.NotDeleteds) == _replicas;
 
-    /// <summary>What the failures of all data centres come to together.</summary>
+    /// <summary>The combined error of all data centres.</summary>
     public RouterError Failure => _byDataCenter.Values.Aggregate(
         RouterError.None, (error, tracker) => RouterErrorMap.Combine(error, tracker.Failure));
 

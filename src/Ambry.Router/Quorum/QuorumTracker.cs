@@ -3,37 +3,35 @@ using Ambry.Protocol;
 
 namespace Ambry.Router;
 
-/// <summary>Succeeds when so many replicas have done what was asked, wherever they are. Pure.</summary>
+/// <summary>Succeeds when the target number of replicas succeed, in any data centre. Pure.</summary>
 internal sealed class QuorumTracker(int sent, int successTarget, ReplicaOperation operation) : IAnswerTracker
 {
     private int _answered;
 
     public int Successes { get; private set; }
 
-    /// <summary>Replicas that did it now, and had not before.</summary>
+    /// <summary>The number of replicas whose state this request changed.</summary>
     public int Changes { get; private set; }
 
     public int NotFounds { get; private set; }
 
     /// <summary>
-    /// Replicas where the blob lives: because they were undeleted before, or because they never heard of the deletion.
+    /// Replicas where the blob is live, because they applied an earlier undelete or missed the delete.
     /// </summary>
     public int NotDeleteds { get; private set; }
 
-    /// <summary>As many as the target have the blob alive, for whatever reason.</summary>
+    /// <summary>Whether the blob is live on the target number of replicas, for any reason.</summary>
     public bool MostAreLive => Successes + NotDeleteds >= successTarget;
 
-    /// <summary>
-    /// Answers after which the replica certainly does not hold the blob alive because of this request.
-    /// </summary>
+    /// <summary>Responses that prove that this request left no live blob on the replica.</summary>
     public int CertainRefusals { get; private set; }
 
     public bool ReadOnlySeen { get; private set; }
 
-    /// <summary>A replica knows that the blob was deleted or has expired, and that rules the request out.</summary>
+    /// <summary>Whether a replica refused the request because the blob is deleted or expired.</summary>
     public bool GoneSeen { get; private set; }
 
-    /// <summary>What the failures come to together; <see cref="RouterError.None"/> while there are none.</summary>
+    /// <summary>The combined error of all failures; <see cref="RouterError.None"/> while there are none.</summary>
     public RouterError Failure { get; private set; }
 
     public bool Reached => Successes >= successTarget;
@@ -42,13 +40,13 @@ internal sealed class QuorumTracker(int sent, int successTarget, ReplicaOperatio
 
     public bool AllAnswered => _answered == sent;
 
-    /// <summary>No replica can hold anything because of this request.</summary>
+    /// <summary>Whether the request certainly stored nothing on any replica.</summary>
     public bool AllRefused => CertainRefusals == sent;
 
-    /// <summary>Every replica either did it or has no such blob: nothing is left that an answer could add.</summary>
+    /// <summary>Whether every replica either succeeded or lacks the blob, so the outcome is fully known.</summary>
     public bool AllKnown => Successes + NotFounds == sent;
 
-    /// <summary>Whether an answer means that the replica is as it was asked to be.</summary>
+    /// <summary>Whether a response means that the replica is in the requested state.</summary>
     public static bool IsSuccess(ReplicaOperation operation, PeerError error) => (operation, error) switch
     {
         (_, PeerError.None) => true,

@@ -6,9 +6,8 @@ namespace Ambry.Router;
 /// <summary>Fetches one stored blob, or a range of it, from the first replica that can. Thread safe.</summary>
 internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selector)
 {
-    /// <param name="exactLength">The bytes that must come; an answer of another length counts as damaged. Null for
-    /// any.</param>
-    /// <param name="answerBytes">What the caller reserved for the answer.</param>
+    /// <param name="exactLength">The required length, or null for any. Another length counts as corruption.</param>
+    /// <param name="answerBytes">The bytes that the caller reserved for the response.</param>
     public async ValueTask<FetchResult> FetchAsync(
         GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token)
     {
@@ -27,8 +26,8 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
             .RunAsync(token);
     }
 
-    /// <summary>What a list lists; its bytes are read even when it is deleted, if that is asked for.</summary>
-    /// <param name="isNested">It was found in another list.</param>
+    /// <summary>Fetches a part list, optionally also of a deleted blob.</summary>
+    /// <param name="isNested">Whether the list is a part of another list.</param>
     public Task<PartListResult> FetchPartsAsync(
         BlobId id, bool includeDeleted, bool isNested, CancellationToken token) =>
         FetchPartsAsync(id, includeDeleted, isNested, (0, long.MaxValue), token);
@@ -57,10 +56,10 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
 }
 
 /// <param name="Response">Null unless it succeeded; the receiver disposes it.</param>
-/// <param name="IsAbsent">Enough replicas testified that nobody has it.</param>
+/// <param name="IsAbsent">Whether enough replicas voted "not found".</param>
 internal readonly record struct FetchResult(RouterError Error, GetBlobResponse? Response, bool IsAbsent = false);
 
-/// <param name="IsAbsent">Enough replicas testified that nobody has the list.</param>
+/// <param name="IsAbsent">Whether enough replicas voted "not found" for the list.</param>
 /// <param name="SkippedBytes">The content before the first of the parts.</param>
 internal readonly record struct PartListResult(
     RouterError Error, BlobPart[] Parts, bool IsAbsent = false, long SkippedBytes = 0);

@@ -3,9 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// A block of a reader's window with its share of the budget, on its way or arrived. One that is ahead of the reader is
-/// given up when the budget calls its share back, whatever the reader does meanwhile; the reader learns that when it
-/// comes to it. <c>_gate</c> guards the block between its arrival and its taking.
+/// One block of a reader's window, in flight or received, with its budget reservation. The budget can reclaim a
+/// read-ahead block at any time, which the reader detects on reaching it. <c>_gate</c> guards the block from its
+/// arrival until it is taken.
 /// </summary>
 internal sealed class BlockFetch
 {
@@ -26,25 +26,27 @@ internal sealed class BlockFetch
 
     public CursorStep Step { get; }
 
-    /// <summary>Takes its share ahead of need; false when there is none to spare.</summary>
+    /// <summary>Makes a reclaimable reservation. Returns false if the budget has no spare bytes.</summary>
     public bool TryReserveAhead() => _services.Budget.TryReserveAhead(_ahead);
 
-    /// <summary>Takes its share for good; false when there was none in time.</summary>
+    /// <summary>Makes a firm reservation. Returns false on timeout.</summary>
     public async ValueTask<bool> ReserveAsync(CancellationToken token)
     {
         _isOwn = await _services.Budget.ReserveAsync(Step.Length, token);
         return _isOwn;
     }
 
-    /// <summary>Once, and only after the share was taken: it is released even if nothing comes.</summary>
+    /// <summary>Call once, after reserving. The reservation is released even if the fetch fails.</summary>
     public void Start(BlobFetcher fetcher, CancellationToken token) => _arrival = FetchAsync(fetcher, token);
 
     /// <summary>
-    /// From now on the share cannot be called back. False when it was: then <see cref="TakeAsync"/> gives nothing.
+    /// Makes the reservation firm. Returns false if it was reclaimed; <see cref="TakeAsync"/> then returns null.
     /// </summary>
     public bool TryKeep() => _isOwn || (_isOwn = _services.Budget.TryKeep(_ahead));
 
-    /// <summary>Waits for the arrival. Null when the fetch was cancelled or given up; else the caller's.</summary>
+    /// <summary>
+    /// Waits for the block, which the caller then owns. Returns null if it was cancelled or reclaimed.
+    /// </summary>
     public async ValueTask<FetchedBlock?> TakeAsync()
     {
         await _arrival;
@@ -65,7 +67,7 @@ internal sealed class BlockFetch
         }
         catch (OperationCanceledException)
         {
-            // The share goes back below; the reader sees that there is no block.
+            // The reservation is released below, and the reader finds no block.
             return;
         }
         finally
@@ -74,7 +76,7 @@ internal sealed class BlockFetch
         }
     }
 
-    /// <summary>A block that has arrived goes now, one that has not when it arrives.</summary>
+    /// <summary>Drops the block now, or on arrival if it is still in flight.</summary>
     private void GiveUp()
     {
         lock (_gate)
@@ -85,7 +87,7 @@ internal sealed class BlockFetch
         Exchange(null)?.Dispose();
     }
 
-    /// <summary>Puts a block, or nothing, and returns what nobody else will dispose any more.</summary>
+    /// <summary>Stores a block or null, and returns any block that the caller must dispose.</summary>
     private FetchedBlock? Exchange(FetchedBlock? block)
     {
         lock (_gate)

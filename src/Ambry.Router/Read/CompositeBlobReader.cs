@@ -1,10 +1,9 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// Reads a range of a composite through a bounded window: the block being used and a few that are already on their
-/// way, in order. Only a block that is being copied, or needed next, holds its memory for good: the others give it back
-/// to operations that wait for the budget and are fetched again when they are needed. Not thread safe: one reader, one
-/// loop.
+/// Reads a range of a composite in order, through a bounded window of the current block and a few read-ahead blocks.
+/// Only a block being copied or needed next holds its memory firmly. The others can be reclaimed for operations that
+/// wait for the budget, and are fetched again when needed. Not thread safe: one reader, one loop.
 /// </summary>
 internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher fetcher, CompositeCursor cursor)
     : IBlobReader
@@ -15,20 +14,20 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     private CursorStep _currentStep;
     private LentBlock? _lent;
 
-    // What is left of a block that others took while its client was slow, and how much of it to fetch at a time. Who
-    // was slow once gets nothing read ahead.
+    // The rest of a block that was reclaimed from a slow client, and the step size for fetching it again. A client that
+    // was slow once gets no read-ahead.
     private CursorStep _lost;
     private int _lostStepBytes;
     private CursorStep? _stalled;
     private RouterError _failure;
 
-    // What is told when the window is empty: blocks before it are still good.
+    // The error to report once the window is empty. Earlier blocks are still valid.
     private RouterError _endFailure;
     private bool _primed;
     private bool _ended;
     private bool _disposed;
 
-    /// <summary>Fetches the first block, so that its failure is known before anything is promised.</summary>
+    /// <summary>Fetches the first block, so that a failure is known before the response starts.</summary>
     public async ValueTask<RouterError> PrimeAsync(CancellationToken token)
     {
         RouterError error = await AdvanceAsync(token);
@@ -85,7 +84,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
         _abort.Dispose();
     }
 
-    /// <summary>What is left of the block that was lent; empty when the next one is due.</summary>
+    /// <summary>Returns the rest of the offered block; empty if the next block is due.</summary>
     private ReadOnlyMemory<byte> TakeLent()
     {
         if (_lent is not { } lent)
@@ -98,7 +97,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
             return rest;
         }
 
-        // The block may have been a piece of a lost one itself: then the rest of that follows it.
+        // The block may itself be a piece of a reclaimed block, whose rest then follows it.
         CursorStep whole = _currentStep with { Length = _currentStep.Length + _lost.Length };
         _lost = Behind(whole, lent.ConsumedBytes);
         _lostStepBytes = lent.NextStepBytes;
@@ -120,7 +119,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
             return _failure;
         }
 
-        // A block that a cancelled call had taken is gone: the next one must not pass for it.
+        // A cancelled call has lost its block, and the next block must not be returned in its place.
         _abort.Token.ThrowIfCancellationRequested();
         if (_lost.Length > 0)
         {
@@ -139,7 +138,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
 
         if (!head.TryKeep())
         {
-            // What is still on its way would come beside the second one.
+            // Waits for the fetch in flight, which would otherwise overlap with the second one.
             (await head.TakeAsync())?.Dispose();
             return await TryFetchAsync(head.Step) ? Judge(token) : _failure;
         }
@@ -149,24 +148,22 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
         return Judge(token);
     }
 
-    /// <summary>What became of the block that was to come.</summary>
+    /// <summary>Evaluates the result of the awaited block.</summary>
     private RouterError Judge(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         if (_current is null)
         {
-            // Cancelled by an earlier call's token: the reader is of no use any more.
+            // An earlier call's token cancelled the reader, which is now unusable.
             throw new OperationCanceledException(_abort.Token);
         }
 
-        // What comes after a gap is of no use.
+        // Blocks after a missing one are useless.
         _failure = _current.Error;
         return _failure;
     }
 
-    /// <summary>
-    /// For a block that was given up while its reader was slow. False when the budget has no room in time.
-    /// </summary>
+    /// <summary>Fetches a reclaimed block again. Returns false if the wait for the budget times out.</summary>
     private async ValueTask<bool> TryFetchAsync(CursorStep step)
     {
         var again = new BlockFetch(services, step);
@@ -183,8 +180,8 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     }
 
     /// <summary>
-    /// Starts fetches until the window is full. Only an empty window waits, for a list of parts or for the budget:
-    /// read-ahead is a favour that takes what is free.
+    /// Starts fetches until the window is full. Only an empty window waits for a part list or for the budget;
+    /// read-ahead is opportunistic.
     /// </summary>
     private async ValueTask FillAsync()
     {

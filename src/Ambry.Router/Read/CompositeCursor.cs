@@ -3,10 +3,10 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Walks the parts of a list that a range touches, in order. A list in it is fetched only when the range reaches it.
-/// Not thread safe: one reader, one loop.
+/// Walks the parts that a range touches, in order. A nested list is fetched only when the range reaches it. Not thread
+/// safe: one reader, one loop.
 /// </summary>
-/// <param name="stepMax">Bytes that a step may have now.</param>
+/// <param name="stepMax">Returns the current size limit of a step.</param>
 internal sealed class CompositeCursor(
     BlobFetcher fetcher, BlobPart[] parts, long start, long end, Func<int> stepMax)
 {
@@ -17,7 +17,7 @@ internal sealed class CompositeCursor(
     private long _position;
     private Task<PartListResult>? _pendingList;
 
-    // What is left of the part that the last step began.
+    // The rest of the part that the last step began.
     private CursorStep _rest;
 
     /// <param name="wait">False to get <see cref="CursorStepKind.Pending"/> where a list has to be waited for.</param>
@@ -67,7 +67,7 @@ internal sealed class CompositeCursor(
         }
         catch (OperationCanceledException) when (_pendingList!.IsCanceled)
         {
-            // That is what was asked for; a list holds no pooled memory.
+            // The cancellation was requested, and a list holds no pooled memory.
             _pendingList = null;
         }
     }

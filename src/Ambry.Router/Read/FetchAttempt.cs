@@ -7,13 +7,13 @@ internal enum AttemptReason
 {
     First,
 
-    /// <summary>The one before failed.</summary>
+    /// <summary>The previous attempt failed.</summary>
     Failure,
 
-    /// <summary>The one before is slower than most.</summary>
+    /// <summary>The previous attempt is slower than most.</summary>
     Hedge,
 
-    /// <summary>The one before took so long that it counts as hanging.</summary>
+    /// <summary>The previous attempt counts as hung.</summary>
     Hanging,
 }
 
@@ -33,7 +33,7 @@ internal sealed class FetchAttempt(Replica replica, bool isLocal, AttemptReason 
     /// <summary>Written before the request is sent.</summary>
     public bool IsProbe { get; set; }
 
-    /// <summary>It was aborted while it waited for its turn, or while its bytes were coming.</summary>
+    /// <summary>Whether the attempt was aborted while waiting for a permit or receiving bytes.</summary>
     public bool WasUnderWay { get; set; }
 
     public CancellationToken Token => _abort.Token;

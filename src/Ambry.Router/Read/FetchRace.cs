@@ -4,10 +4,10 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// One read of a stored blob: asks one replica, a second one when the first is slower than most, the next at once when
-/// one fails. At most two are in flight. The first success wins; what the loser sends is dropped when it comes, and its
-/// share of the budget is held until then, unless others need it. Ends only when no answer can arrive any more that
-/// nobody accounts for. <c>_gate</c> guards everything; nothing foreign is called under it.
+/// One hedged read of a stored blob. It asks one replica, a second if the first is slower than most, and the next at
+/// once after a failure. At most two requests are in flight, and the first success wins. The loser's response is
+/// dropped on arrival; its reservation is held until then, unless reclaimed. The read ends only when every outstanding
+/// response is accounted for. <c>_gate</c> guards everything; no external code runs under it.
 /// </summary>
 internal sealed class FetchRace
 {
@@ -26,7 +26,7 @@ internal sealed class FetchRace
     private bool _isDecided;
     private bool _isCancelled;
 
-    // Bytes reserved for a second answer, beside the share that the caller has for the first.
+    // Bytes reserved for a second response, in addition to the caller's reservation for the first.
     private int _spareBytes;
     private AheadReservation? _lent;
 
@@ -38,7 +38,7 @@ internal sealed class FetchRace
         _request = request;
     }
 
-    /// <summary>Once. A cancelled token throws, after the peers let go.</summary>
+    /// <summary>Call once. Cancellation throws after the peer requests have ended.</summary>
     public async ValueTask<FetchResult> RunAsync(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -59,7 +59,7 @@ internal sealed class FetchRace
         _ = AskAsync(first);
         FetchResult result = await _decided.Task;
 
-        // Cancelled only while undecided: then nothing was won.
+        // Cancellation applies only before the decision, so there is no response to dispose.
         return _isCancelled ? throw new OperationCanceledException(token) : result;
     }
 
@@ -78,7 +78,7 @@ internal sealed class FetchRace
 
     private async Task AskAsync(FetchAttempt attempt)
     {
-        // Who is asked while a probe is due is the probe, and is not waited for longer than a hedge takes.
+        // A request to a replica whose probe is due acts as the probe, and is hedged after the usual delay.
         attempt.IsProbe = _services.FailureDetector.Check(attempt.Replica) == ReplicaHealth.Probe;
         ValueTask<GetBlobResponse> pending = _request.AskAsync(_services, attempt);
         if (!pending.IsCompleted)
@@ -98,7 +98,7 @@ internal sealed class FetchRace
         if (attempt.WasUnderWay
             || (attempt.WasAborted && took < _services.Latencies.GetPatience(attempt.IsLocal, _request.Size)))
         {
-            // It was not given the time it takes: says nothing.
+            // The attempt was aborted too early to indicate the replica's health.
             return;
         }
 
@@ -129,7 +129,7 @@ internal sealed class FetchRace
                 result = _isDecided ? null : LoseLocked(attempt, error, out next);
                 if (_running.Count < InFlightMax)
                 {
-                    // The bytes of this answer go, or never came: one alone needs the caller's share and no more.
+                    // This response is dropped or empty. A single attempt needs only the caller's reservation.
                     (spareBytes, _spareBytes) = (_spareBytes, 0);
                     (lent, _lent) = (_lent, null);
                 }
@@ -156,7 +156,9 @@ internal sealed class FetchRace
         }
     }
 
-    /// <summary>What it came to, or whom to ask now, or neither while another answer may come.</summary>
+    /// <summary>
+    /// Returns the final result or the next attempt, or neither while another response is outstanding.
+    /// </summary>
     private FetchResult? LoseLocked(FetchAttempt attempt, PeerError error, out FetchAttempt? next)
     {
         next = null;
@@ -200,7 +202,7 @@ internal sealed class FetchRace
         _decided.TrySetResult(result);
     }
 
-    /// <summary>Unless the loser came in the meantime.</summary>
+    /// <summary>Offers the loser's reservation for reclaiming, unless its response has arrived meanwhile.</summary>
     private void LendToOthers(AheadReservation? lent)
     {
         if (lent is null)
@@ -301,7 +303,7 @@ internal sealed class FetchRace
             _services.Hedging.Refund(isHanging);
         }
 
-        // No room for two answers: one that hangs makes place for the next, one that is merely slow goes on.
+        // No memory for two responses: a hung attempt is aborted for the next, and a merely slow one continues.
         TimeSpan rest = isHanging ? left + _request.TransferTime : left;
         if (rest <= TimeSpan.Zero)
         {

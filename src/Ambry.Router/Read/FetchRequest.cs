@@ -3,15 +3,14 @@ using Ambry.Protocol;
 
 namespace Ambry.Router;
 
-/// <summary>What a read asks of each replica, and how it judges an answer. Immutable.</summary>
-/// <param name="ExactLength">The bytes that must come; an answer of another length counts as damaged. Null for
-/// any.</param>
-/// <param name="AnswerBytes">What an answer takes of the budget; the caller has this for one.</param>
+/// <summary>The request that a read sends to each replica, and the checks on a response. Immutable.</summary>
+/// <param name="ExactLength">The required length, or null for any. Another length counts as corruption.</param>
+/// <param name="AnswerBytes">The budget bytes of one response. The caller has reserved them once.</param>
 internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int AnswerBytes)
 {
     public ReadSize Size => ReadLatencies.SizeOf(AnswerBytes);
 
-    /// <summary>What a large answer may take beside the time of a small one.</summary>
+    /// <summary>The extra time allowed for a large response.</summary>
     public TimeSpan TransferTime => SlowLink.TimeOf(AnswerBytes);
 
     public async ValueTask<GetBlobResponse> AskAsync(RouterServices services, FetchAttempt attempt)

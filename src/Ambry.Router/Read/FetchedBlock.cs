@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// A block that was fetched, or why not, with its share of the budget. Disposing twice returns once. Its owner uses it
-/// alone; while it is lent, whoever needs the memory may dispose it from any thread.
+/// A fetched block or an error, with its budget reservation. Disposal is idempotent. Only the owner uses it, but while
+/// it is offered, any thread may dispose it to reclaim the memory.
 /// </summary>
 internal sealed class FetchedBlock : IDisposable
 {
@@ -25,19 +25,19 @@ internal sealed class FetchedBlock : IDisposable
 
     public RouterError Error { get; }
 
-    /// <summary>Known also when the content has gone.</summary>
+    /// <summary>Stays valid after the content is released.</summary>
     public int Length { get; }
 
     public ReadOnlyMemory<byte> Content => _response?.Content ?? ReadOnlyMemory<byte>.Empty;
 
-    /// <summary>Others may have the memory until <see cref="TryTakeBack"/>.</summary>
+    /// <summary>Offers the memory, which can be reclaimed until <see cref="TryTakeBack"/>.</summary>
     public void Lend()
     {
         _lent = new AheadReservation(_reservedBytes, Dispose);
         _budget.Lend(_lent);
     }
 
-    /// <summary>False when it is gone.</summary>
+    /// <summary>Returns false if the memory was reclaimed.</summary>
     public bool TryTakeBack()
     {
         (AheadReservation? lent, _lent) = (_lent, null);

@@ -1,9 +1,9 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// How many second requests reads may send: one for ten to replicas that are merely slow, one for two when the first
-/// counts as hanging. So a cluster that is slow because it has too much to do is not given twice as much; and with
-/// three replicas, of which one hangs, every third read finds its second. Thread safe.
+/// Limits hedged requests to one per ten reads for slow replicas, and one per two reads for hung ones. An overloaded
+/// cluster thus does not get twice the load, while with one of three replicas hung, every third read can still hedge.
+/// Thread safe.
 /// </summary>
 internal sealed class Hedging(RouterOptions options)
 {
@@ -21,6 +21,6 @@ internal sealed class Hedging(RouterOptions options)
 
     public bool TrySpend(bool isHanging) => (isHanging ? _hanging : _slow).TrySpend();
 
-    /// <summary>The request was not sent after all.</summary>
+    /// <summary>Refunds a hedge that was not sent.</summary>
     public void Refund(bool isHanging) => (isHanging ? _hanging : _slow).Refund();
 }

@@ -1,27 +1,27 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// The block that a client is getting, and how far it has come. Between two pieces others may have its memory: a slow
-/// client then gets the rest in smaller blocks, as much as it takes in a second or two. One caller at a time.
+/// The block being sent to a client, and the client's progress. Its memory can be reclaimed between two pieces. A slow
+/// client then gets the rest in smaller blocks, sized for a second or two at its rate. One caller at a time.
 /// </summary>
 internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
 {
-    /// <summary>The least that is fetched again: a request costs as much as copying that.</summary>
+    /// <summary>The smallest refetch. A request costs as much as copying this many bytes.</summary>
     private const int StepBytesMin = 64 * 1024;
 
-    /// <summary>Who takes as much in a second is not slow.</summary>
+    /// <summary>A client that reads this much per second is not slow.</summary>
     public const int StepBytesMax = 256 * 1024;
 
-    /// <summary>Fewer tell nothing of a client's pace.</summary>
+    /// <summary>The fewest bytes from which a client's rate is estimated.</summary>
     private const int RateBytesMin = 16 * 1024;
 
     private readonly long _begunAt = time.GetTimestamp();
     private bool _isLent;
 
-    /// <summary>What the client has of it.</summary>
+    /// <summary>The bytes that the client has consumed.</summary>
     public int ConsumedBytes { get; private set; }
 
-    /// <summary>For the rest of a block that was taken by others.</summary>
+    /// <summary>The fetch size for the rest of a reclaimed block.</summary>
     public int NextStepBytes => ConsumedBytes < RateBytesMin
         ? StepBytesMax
         : (int)Math.Clamp(
@@ -29,7 +29,7 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
 
     public bool IsOver => ConsumedBytes == block.Length;
 
-    /// <summary>The client has so much more; the memory is others' if they need it.</summary>
+    /// <summary>Adds consumed bytes and offers the memory for reclaiming.</summary>
     public void Lend(int consumedBytes)
     {
         ConsumedBytes += consumedBytes;
@@ -43,8 +43,8 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
         block.Lend();
     }
 
-    /// <summary>False when others took it, and what is left has to be fetched again.</summary>
-    /// <param name="rest">Empty when the client has all of it.</param>
+    /// <summary>Returns false if the block was reclaimed and its rest must be fetched again.</summary>
+    /// <param name="rest">Empty if the client has consumed the whole block.</param>
     public bool TryTakeRest(out ReadOnlyMemory<byte> rest)
     {
         rest = default;

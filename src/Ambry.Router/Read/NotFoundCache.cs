@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Ids that enough replicas testified to be absent a moment ago: who asks again and again is answered from here. What
-/// this router put itself is never kept: a read that began before the put may end after it. Thread safe; bounded.
+/// A negative cache of ids for which enough replicas recently voted "not found". Ids that this router put are never
+/// cached, because a read that began before the put may end after it. Thread safe and bounded.
 /// </summary>
 internal sealed class NotFoundCache(RouterOptions options, TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed class NotFoundCache(RouterOptions options, TimeProvider time)
 
     public bool Contains(BlobId id) => _absent.Contains(id) && !_put.Contains(id);
 
-    /// <summary>Only for what nobody has: one that was deleted is told from one answer, and may be undeleted.</summary>
+    /// <summary>Only for absent blobs. A deletion is known from one response, and may be undone.</summary>
     public void Add(BlobId id)
     {
         if (!_put.Contains(id))

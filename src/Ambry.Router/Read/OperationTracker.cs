@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Decides whom a read asks next and what its answers come to. No I/O; any number of requests may be in flight. Not
-/// thread safe.
+/// Chooses a read's next replica and derives the result from the responses. No I/O; any number of requests may be in
+/// flight. Not thread safe.
 /// </summary>
 internal sealed class OperationTracker
 {
@@ -19,9 +19,9 @@ internal sealed class OperationTracker
     private bool _corrupt;
     private RouterError _failure;
 
-    /// <param name="pool">Whom to ask, in this order.</param>
-    /// <param name="origin">Whose replicas testify; when the partition has none there any more, every one has
-    /// to.</param>
+    /// <param name="pool">The replicas to ask, in order.</param>
+    /// <param name="origin">The data centre whose replicas vote "not found". If the partition no longer has any there,
+    /// all replicas must vote.</param>
     public OperationTracker(
         IReadOnlyList<Replica> pool,
         Partition partition,
@@ -39,7 +39,7 @@ internal sealed class OperationTracker
 
         if (originReplicas > 0)
         {
-            // A put was answered when this many replicas of the origin had it: so many less one cannot all lack it.
+            // An acknowledged put is on w of the origin's n replicas, so n - w + 1 of them cannot all lack it.
             _notFoundVotes = origin;
             _absencesNeeded = originReplicas - Math.Min(putSuccessTarget, originReplicas) + 1;
         }
@@ -50,18 +50,20 @@ internal sealed class OperationTracker
     }
 
     /// <summary>
-    /// No other answer is needed: it was deleted, or so many lack it that it was never acknowledged. Who goes on asking
-    /// waits for a node that hangs, to learn nothing.
+    /// Whether the result is final: the blob is deleted, or so many replicas lack it that it was never acknowledged.
+    /// Further requests would only risk waiting for a hung node.
     /// </summary>
     public bool IsFinal => (_gone && !_includeDeleted) || _absences >= _absencesNeeded;
 
-    /// <summary>Whether <see cref="TryNext"/> would give somebody.</summary>
+    /// <summary>Whether <see cref="TryNext"/> would return a replica.</summary>
     public bool HasNext => _next < _pool.Count && !IsFinal;
 
-    /// <summary>Nobody has it, and nobody was told that it was deleted.</summary>
+    /// <summary>
+    /// Whether enough replicas voted "not found" and none reported the blob deleted, expired or corrupt.
+    /// </summary>
     public bool IsAbsent => !_gone && !_corrupt && _absences >= _absencesNeeded;
 
-    /// <summary>What it came to, once nobody is left to ask and nothing succeeded.</summary>
+    /// <summary>The result once no replica is left to ask and none succeeded.</summary>
     public RouterError Verdict
     {
         get
@@ -85,7 +87,7 @@ internal sealed class OperationTracker
         }
     }
 
-    /// <summary>The next replica to ask; false when all were asked or an answer ended the matter.</summary>
+    /// <summary>Gets the next replica to ask. Returns false if all were asked or the result is final.</summary>
     public bool TryNext(out Replica replica)
     {
         if (HasNext)
@@ -98,7 +100,7 @@ internal sealed class OperationTracker
         return false;
     }
 
-    /// <summary>Learns from an answer that was not a success.</summary>
+    /// <summary>Records a failure response.</summary>
     public void Report(Replica replica, PeerError error)
     {
         switch (error)

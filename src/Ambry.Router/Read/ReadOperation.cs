@@ -53,7 +53,7 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
             properties = properties with { SizeBytes = totalBytes };
         }
 
-        // The memory of the answer goes back with it: user metadata is small and is copied.
+        // Disposing the response releases its memory, so the small user metadata is copied.
         return new BlobPropertiesResult(RouterError.None, properties, response.UserMetadata.ToArray());
     }
 
@@ -69,8 +69,8 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
     }
 
     /// <summary>
-    /// Whole chunks while memory is easy: that takes the fewest requests. The more of it is in use, the smaller blocks
-    /// are, so that hundreds of clients who come at once find room without taking it from each other.
+    /// Reads whole chunks while memory is plentiful, which needs the fewest requests. Blocks shrink as usage grows, so
+    /// that hundreds of concurrent clients fit without reclaiming each other's memory.
     /// </summary>
     private int GetStepMax() => services.Budget.EighthsInUse switch
     {
@@ -107,7 +107,7 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
                 return new OpenBlobResult(result.Error, null);
             }
 
-            // What the range asked for beyond the content's end goes back to the budget at once.
+            // The reservation for the range beyond the content's end is released at once.
             int fetchedBytes = result.Response.Content.Length;
             reservedBytes = wanted - fetchedBytes;
             long left = Math.Max(0, result.Response.Properties!.SizeBytes - offset);

@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Router;
 
-/// <summary>Ids of the last seconds, the oldest given up when there are too many. Thread safe.</summary>
+/// <summary>The ids of the last few seconds. Evicts the oldest when full. Thread safe.</summary>
 internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -36,7 +36,7 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
         }
     }
 
-    /// <summary>Takes out what is too old, and makes room for one.</summary>
+    /// <summary>Removes expired ids and makes room for one more.</summary>
     private void Trim()
     {
         while (_order.TryPeek(out (BlobId Id, long AddedAt) oldest)

@@ -1,8 +1,7 @@
 namespace Ambry.Router;
 
 /// <summary>
-/// A token bucket filled by requests, not by time: what is added to the load stays a share of it, however high it is.
-/// Thread safe.
+/// A token bucket filled by requests, not by time, so that extra requests stay a fixed share of any load. Thread safe.
 /// </summary>
 internal sealed class RequestAllowance(double share, int burst)
 {
@@ -31,7 +30,7 @@ internal sealed class RequestAllowance(double share, int burst)
         }
     }
 
-    /// <summary>Gives back what was not used after all.</summary>
+    /// <summary>Returns an unused token.</summary>
     public void Refund()
     {
         lock (_gate)

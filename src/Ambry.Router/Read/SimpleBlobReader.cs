@@ -3,15 +3,15 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Reads a blob of one chunk, the first block of which is there already: mostly all of it. The others, or the rest of
-/// one that was given up while its client was slow, are read like those of a composite.
+/// Reads a single-chunk blob whose first block, usually all of it, is already fetched. Further blocks, and the rest of
+/// one reclaimed from a slow client, are read like those of a composite.
 /// </summary>
-/// <param name="offset">Of the first block.</param>
-/// <param name="end">Of the range, within the blob.</param>
+/// <param name="offset">The offset of the first block.</param>
+/// <param name="end">The end of the range within the blob.</param>
 internal sealed class SimpleBlobReader(
     RouterServices services, BlobFetcher fetcher, BlobId id, FetchedBlock block, long offset, long end) : IBlobReader
 {
-    // None for who takes the block whole, as most do.
+    // Null if the caller consumes the block whole, as most do.
     private LentBlock? _lent;
     private bool _isBegun;
     private CompositeBlobReader? _rest;

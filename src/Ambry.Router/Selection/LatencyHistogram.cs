@@ -3,9 +3,9 @@ using System.Numerics;
 namespace Ambry.Router;
 
 /// <summary>
-/// How long requests took lately: eight buckets an octave from a microsecond to two minutes, so that a quantile is off
-/// by an eighth at most. All counts are halved once there are two thousand, and every ten seconds, so that old answers
-/// fade. Thread safe; fixed in size.
+/// A histogram of recent latencies, with eight buckets per power of two from a microsecond to two minutes, so a
+/// quantile is off by at most an eighth. All counts are halved at two thousand samples and every ten seconds, so that
+/// old samples decay. Thread safe; fixed in size.
 /// </summary>
 internal sealed class LatencyHistogram(TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed class LatencyHistogram(TimeProvider time)
     private const int Octaves = 27;
     private const int HalveAt = 2000;
 
-    /// <summary>A quantile is computed once for so many answers.</summary>
+    /// <summary>The quantile is recomputed after this many samples.</summary>
     private const int QuantileKept = 16;
 
     private static readonly TimeSpan HalveEvery = TimeSpan.FromSeconds(10);
@@ -40,7 +40,7 @@ internal sealed class LatencyHistogram(TimeProvider time)
         }
     }
 
-    /// <summary>The time that nine of ten requests stay below; null while there are too few.</summary>
+    /// <summary>The 90th percentile; null while there are too few samples.</summary>
     public TimeSpan? GetNinetieth(int samplesMin)
     {
         lock (_gate)

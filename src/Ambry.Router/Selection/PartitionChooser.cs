@@ -4,15 +4,15 @@ using Ambry.Protocol;
 namespace Ambry.Router;
 
 /// <summary>
-/// Deals partitions to new chunks as from a shuffled deck: each is dealt once before any is dealt again, in an order
-/// that nobody can foresee. So the partitions stay within one chunk of each other for each gateway, and gateways do not
-/// march in step. Partitions whose local replicas are all up come first; while there are none, the best of the others.
-/// Thread safe; <c>_gate</c> guards everything.
+/// Assigns partitions to new chunks in shuffled rounds: each is chosen once, in random order, before any repeats.
+/// Partitions thus stay within one chunk of each other per gateway, and gateways are uncorrelated. Partitions whose
+/// local replicas are all up are preferred; without any, the next best grade is used. Thread safe; <c>_gate</c> guards
+/// everything.
 /// </summary>
 internal sealed class PartitionChooser(RouterServices services)
 {
     /// <summary>
-    /// How long grades are good for while something is down or sealed: back-offs end without anybody saying so.
+    /// How long grades stay valid while a replica is down or a partition sealed, since back-offs end silently.
     /// </summary>
     private static readonly TimeSpan GradesKept = TimeSpan.FromMilliseconds(100);
 
@@ -26,7 +26,7 @@ internal sealed class PartitionChooser(RouterServices services)
     private int _seenChanges;
     private long _regradeAt;
 
-    /// <summary>Ordered from good to bad. Only the first three are dealt.</summary>
+    /// <summary>Ordered from good to bad. Only the first three are chosen.</summary>
     private enum Grade : byte
     {
         AllUp,
@@ -37,7 +37,7 @@ internal sealed class PartitionChooser(RouterServices services)
     }
 
     /// <summary>
-    /// A partition to write to, or why there is none but those excluded: all are sealed, or have too few replicas.
+    /// Picks a partition that is not excluded, or returns why there is none: all are sealed or have too few replicas.
     /// </summary>
     public PartitionChoice Pick(ClusterView view, IReadOnlyList<PartitionId> excluded)
     {
@@ -56,7 +56,7 @@ internal sealed class PartitionChooser(RouterServices services)
         }
     }
 
-    /// <summary>What <see cref="Pick"/> would say of a put that excludes none, without dealing one.</summary>
+    /// <summary>The error that <see cref="Pick"/> would return without exclusions. Picks no partition.</summary>
     public RouterError Look(ClusterView view)
     {
         lock (_gate)
@@ -67,7 +67,7 @@ internal sealed class PartitionChooser(RouterServices services)
         }
     }
 
-    /// <summary>Leaves a partition out for a while, after it said that it takes no new blobs.</summary>
+    /// <summary>Avoids a partition for a while, after it refused new blobs.</summary>
     public void MarkSealed(PartitionId partition)
     {
         long until = services.Time.GetTimestamp() + ToTicks(services.Options.SealedBackoff);
@@ -92,8 +92,8 @@ internal sealed class PartitionChooser(RouterServices services)
         {
             _view = view;
 
-            // Whatever their number of replicas, which is the operator's choice. Also those of which too few take
-            // writes now: that passes, and is not a lack of capacity.
+            // Includes partitions of any replica count, which the operator chooses, and those with too few writable
+            // replicas, which is transient and not a lack of capacity.
             _candidates = view.Partitions
                 .Where(p => p.State != PartitionState.ReadOnly && p.LocalReplicas.Count > 0).ToArray();
             _grades = new Grade[_candidates.Length];
@@ -134,7 +134,7 @@ internal sealed class PartitionChooser(RouterServices services)
         {
             if (ReplicaEligibility.Allows(replica.State, ReplicaOperation.Put))
             {
-                // A probe that is due counts as up: a put carries it, else nothing written would ever come back here.
+                // A due probe counts as up. A put must act as the probe, or the replica would never get writes again.
                 eligible++;
                 up += services.FailureDetector.Look(replica) == ReplicaHealth.Down ? 0 : 1;
             }
@@ -148,8 +148,8 @@ internal sealed class PartitionChooser(RouterServices services)
     }
 
     /// <summary>
-    /// One step of a Fisher-Yates shuffle among the cards of this grade that were not dealt yet; the others keep their
-    /// turn. Without such a card all are gathered in.
+    /// One Fisher-Yates step among this grade's partitions not yet chosen in the round; other grades stay eligible.
+    /// Starts a new round if none is left.
     /// </summary>
     private Partition? Deal(Grade grade, IReadOnlyList<PartitionId> excluded)
     {

@@ -4,45 +4,47 @@ using Ambry.Protocol;
 
 namespace Ambry.Router;
 
-/// <summary>Reads whose times can be compared, by the bytes asked for.</summary>
+/// <summary>Size classes of reads with comparable latencies, by requested bytes.</summary>
 internal enum ReadSize
 {
-    /// <summary>To 64 KiB, and whatever is small but unknown: mostly waiting.</summary>
+    /// <summary>Up to 64 KiB, or small but unknown: dominated by latency.</summary>
     Small,
 
-    /// <summary>To 1 MiB.</summary>
+    /// <summary>Up to 1 MiB.</summary>
     Medium,
 
-    /// <summary>Mostly transfer.</summary>
+    /// <summary>Dominated by transfer time.</summary>
     Large,
 }
 
 /// <summary>
-/// What reads took lately: of this data centre and of the others, by size, for the moment when a second replica is
-/// asked; and of each node, to ask slow ones after the others. Only answers with content count; they count also when
-/// another replica was faster, else slow answers would be missing. Thread safe; holds a few numbers for each node.
+/// Recent read latencies: local and remote by size class, to time hedges, and per node, to try slow nodes last. Only
+/// responses with content count. Those that lost a race count too, or slow samples would be missing. Thread safe; holds
+/// a few numbers per node.
 /// </summary>
 internal sealed class ReadLatencies(RouterOptions options, TimeProvider time)
 {
-    /// <summary>Before this many answers are known, fixed waits are used.</summary>
+    /// <summary>Fixed delays apply until there are this many samples.</summary>
     private const int SamplesMin = 100;
 
     /// <summary>
-    /// Longer than healthy nodes of one data centre take, with a disk that has to seek and a pause for garbage; shorter
-    /// than what a person notices.
+    /// Longer than a healthy local node takes, including a disk seek and a GC pause, but too short for a user to
+    /// notice.
     /// </summary>
     private static readonly TimeSpan FirstLocalWait = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The same after a round trip between continents.</summary>
+    /// <summary>The same, plus an intercontinental round trip.</summary>
     private static readonly TimeSpan FirstRemoteWait = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>A timer is not finer than this.</summary>
+    /// <summary>The timer resolution.</summary>
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>What one node may be slower than another and still be used like it, beside a factor of two.</summary>
+    /// <summary>
+    /// The margin, beyond a factor of two, by which a node may be slower than another without counting as slow.
+    /// </summary>
     private static readonly TimeSpan SlowMargin = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>What was known of a node is forgotten when it was not asked for this long.</summary>
+    /// <summary>A node's latency is discarded after this long without a request.</summary>
     private static readonly TimeSpan NodeKept = TimeSpan.FromSeconds(5);
 
     private readonly LatencyHistogram[] _local = Create(time);
@@ -58,9 +60,7 @@ internal sealed class ReadLatencies(RouterOptions options, TimeProvider time)
         _nodes.GetOrAdd((node, size), static _ => new NodeLatency()).Record(latency, time.GetTimestamp());
     }
 
-    /// <summary>
-    /// How long an answer may take before a second replica is asked, if the budget of hedges has room.
-    /// </summary>
+    /// <summary>The delay before a hedged request, if the hedge budget allows one.</summary>
     public TimeSpan GetHedgeWait(bool isLocal, ReadSize size)
     {
         TimeSpan wait = (isLocal ? _local : _remote)[(int)size].GetNinetieth(SamplesMin)
@@ -69,8 +69,8 @@ internal sealed class ReadLatencies(RouterOptions options, TimeProvider time)
     }
 
     /// <summary>
-    /// How long an answer may take before the replica counts as hanging: twice what nine of ten take, but no less than
-    /// the option says, nor more than twice that.
+    /// The time after which a replica counts as hung: twice the 90th percentile, clamped between the configured value
+    /// and twice that value.
     /// </summary>
     public TimeSpan GetPatience(bool isLocal, ReadSize size)
     {
@@ -80,7 +80,7 @@ internal sealed class ReadLatencies(RouterOptions options, TimeProvider time)
     }
 
     /// <summary>
-    /// From what time on a node counts as slow among these; the longest time when too little is known.
+    /// The latency from which a node counts as slow among these replicas; the maximum without enough data.
     /// </summary>
     public TimeSpan GetSlowFrom(IReadOnlyList<Replica> replicas, ReadSize size)
     {

@@ -7,8 +7,8 @@ namespace Ambry.Router;
 internal sealed class ReplicaSelector(RouterServices services)
 {
     /// <summary>
-    /// One read in so many does not avoid a slow node: else nobody would learn that it has become fast again. Few
-    /// enough to stay out of the slowest hundredth, and hedged like any other.
+    /// One in this many reads does not avoid a slow node, so that its recovery is detected. These reads are too few to
+    /// affect the 99th percentile, and are hedged like any other.
     /// </summary>
     private const int ExploreOneIn = 128;
 
@@ -21,11 +21,10 @@ internal sealed class ReplicaSelector(RouterServices services)
     private const int Offline = 200;
 
     /// <summary>
-    /// Every replica that may hold the blob: local and healthy ones first, then the data centre of origin, then others,
-    /// then those thought to be down, offline ones last. Within a data centre nodes that answer much slower than others
-    /// come after them. Equals are shuffled.
+    /// Orders all replicas that may hold the blob: healthy local ones, the origin data centre, other data centres,
+    /// those marked down, and offline ones. Within a data centre, much slower nodes come last. Ties are shuffled.
     /// </summary>
-    /// <param name="sizeClass">Of the answer: slowness is compared among equals.</param>
+    /// <param name="sizeClass">The response's size class, within which latencies are compared.</param>
     public IReadOnlyList<Replica> ForGet(
         ClusterView view, Partition partition, DataCenterId origin, ReadSize sizeClass)
     {
@@ -81,7 +80,7 @@ internal sealed class ReplicaSelector(RouterServices services)
         return up.Count > services.Options.PutParallelism ? up.GetRange(0, services.Options.PutParallelism) : up;
     }
 
-    /// <summary>Every replica in every data centre that takes changes: they tend to reach everybody.</summary>
+    /// <summary>All replicas that accept changes, in all data centres, since a change should reach every one.</summary>
     public static IReadOnlyList<Replica> ForChange(Partition partition, ReplicaOperation operation) =>
         partition.Replicas.Where(r => ReplicaEligibility.Allows(r.State, operation)).ToArray();
 
