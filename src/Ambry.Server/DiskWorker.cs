@@ -217,7 +217,9 @@ public sealed class DiskWorker
         return pause;
     }
 
-    /// <summary>A delay that doubles with each attempt. It resets once it has been over for the maximum delay.</summary>
+    /// <summary>
+    /// A delay that doubles with each attempt. It resets after an idle time of its length plus the maximum.
+    /// </summary>
     private sealed class ReopenPause(TimeSpan min, TimeSpan max, TimeProvider time)
     {
         private long _triedAt;

@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Store;
 
 /// <summary>
-/// What a read found. Owns the content's pooled memory: dispose it once the bytes are used. The content was verified
-/// against its stored checksums. Not thread safe.
+/// The result of a read, with content verified against its stored checksums. Owns the content's pooled memory: dispose
+/// it after use. Not thread safe.
 /// </summary>
 public sealed class StoreReadResult : IDisposable
 {

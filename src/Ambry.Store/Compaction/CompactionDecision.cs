@@ -1,6 +1,6 @@
 namespace Ambry.Store.Compaction;
 
-/// <summary>What a compaction does with one record, and why.</summary>
+/// <summary>Whether compaction keeps a record, or why it drops it.</summary>
 internal enum CompactionDecision : byte
 {
     Keep = 0,
