@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Ambry.Bench;
 
-/// <summary>What a run came to. Latencies in milliseconds.</summary>
+/// <summary>The result of a run. Latencies in milliseconds.</summary>
 internal sealed record LoadResult(
     string Operation, int Requests, int Errors, TimeSpan Elapsed, double[] SortedMilliseconds)
 {

@@ -3,7 +3,7 @@ using System.Net;
 
 namespace Ambry.Bench;
 
-/// <summary>Sends signed requests from a number of loops, each waiting for its answer before the next.</summary>
+/// <summary>Sends signed requests from several loops, each waiting for its response before the next request.</summary>
 internal sealed class S3Load
 {
     private readonly Uri _endpoint;

@@ -10,7 +10,7 @@ internal sealed record S3Target(Uri Endpoint, string AccessKey, string SecretKey
 
     public HeaderSigner ToSigner() => new(AccessKey, SecretKey, Region, Endpoint.Authority);
 
-    /// <summary>Without keys in what may be printed.</summary>
+    /// <summary>Omits the keys.</summary>
     public override string ToString() => Endpoint.ToString();
 
     private static string Variable(string name) => Environment.GetEnvironmentVariable(name)

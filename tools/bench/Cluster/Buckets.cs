@@ -1,6 +1,6 @@
 namespace Ambry.Bench.Cluster;
 
-/// <summary>Single requests around a measurement.</summary>
+/// <summary>Single requests made before and after a measurement.</summary>
 internal static class Buckets
 {
     public static Task CreateAsync(S3Target target, string bucket, CancellationToken token) =>

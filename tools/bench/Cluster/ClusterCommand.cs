@@ -3,7 +3,7 @@ using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.Cluster;
 
-/// <summary>`bench cluster`: a cluster of real processes on this machine, and how it stands to one process.</summary>
+/// <summary>`bench cluster`: compares a cluster of real processes on this machine with a single process.</summary>
 internal static class ClusterCommand
 {
     private static readonly IClusterCase[] Cases = [new ThroughputCase(), new HedgingCase(), new MemoryCase()];

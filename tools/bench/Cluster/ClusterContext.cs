@@ -2,10 +2,10 @@ using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.Cluster;
 
-/// <summary>What a case of `bench cluster` works with.</summary>
-/// <param name="Repository">The root of the source tree: what is measured is its Release build.</param>
+/// <summary>The shared state of the `bench cluster` cases.</summary>
+/// <param name="Repository">The root of the source tree whose Release build is measured.</param>
 /// <param name="Folder">On the disk to measure; deleted at the end.</param>
-/// <param name="Length">Of one measurement.</param>
+/// <param name="Length">The duration of one measurement.</param>
 internal sealed record ClusterContext(
     string Repository, string Folder, bool IsQuick, int Rounds, TimeSpan Length, Report Report)
 {

@@ -1,6 +1,6 @@
 namespace Ambry.Bench.Cluster;
 
-/// <summary>A body of pseudo-random bytes that says whenever a piece of it was taken.</summary>
+/// <summary>A body of pseudo-random bytes that invokes a callback for each block sent.</summary>
 internal sealed class CountedContent(long length, Action onPiece, CancellationToken stop) : Stream
 {
     public const int PieceBytes = 64 * 1024;

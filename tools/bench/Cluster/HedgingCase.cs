@@ -5,9 +5,8 @@ using Ambry.Router;
 namespace Ambry.Bench.Cluster;
 
 /// <summary>
-/// Reads of small blobs while one of three nodes takes 50 ms longer to answer: with what the router does about it, with
-/// hedging alone, with avoiding the slow node alone, and with neither. Nodes with listeners and router share a process;
-/// requests go over TCP.
+/// Reads small blobs while one of three nodes responds 50 ms late: with the router's defaults, with hedging only, with
+/// slow-node avoidance only, and with neither. Nodes and router share a process; requests go over TCP.
 /// </summary>
 internal sealed class HedgingCase : IClusterCase
 {

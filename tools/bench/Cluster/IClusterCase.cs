@@ -1,6 +1,6 @@
 namespace Ambry.Bench.Cluster;
 
-/// <summary>One question that `bench cluster` answers.</summary>
+/// <summary>One case of `bench cluster`.</summary>
 internal interface IClusterCase
 {
     string Name { get; }

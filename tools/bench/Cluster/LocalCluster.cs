@@ -23,7 +23,7 @@ internal sealed class LocalCluster : IAsyncDisposable
 
     public S3Target Target { get; }
 
-    /// <summary>The operators' listener of the gateway.</summary>
+    /// <summary>The gateway's admin listener.</summary>
     public Uri Admin { get; }
 
     /// <summary>The process id of the gateway.</summary>

@@ -3,9 +3,8 @@ using System.Globalization;
 namespace Ambry.Bench.Cluster;
 
 /// <summary>
-/// What a gateway holds while 64 objects of 1 GiB go out and 64 come in at once. All uploads are under way at once and
-/// are cut off when the disk's share is spent: three copies of 64 GiB fit on few disks, and memory is held by what
-/// streams, not by what has streamed.
+/// Gateway memory during 64 downloads and 64 uploads of 1 GiB each, all concurrent. The uploads are aborted when the
+/// disk budget is used up: three copies of 64 GiB fit on few disks, and only in-flight data takes memory.
 /// </summary>
 internal sealed class MemoryCase : IClusterCase
 {
@@ -13,7 +12,7 @@ internal sealed class MemoryCase : IClusterCase
     private const int Streams = 64;
     private const long ObjectBytes = 1L << 30;
 
-    /// <summary>Content of uploads; on the disk three times as much.</summary>
+    /// <summary>The total upload content; it takes three times as much on disk.</summary>
     private const long UploadBytesMax = 8L << 30;
 
     private static readonly TimeSpan SampleEvery = TimeSpan.FromMilliseconds(250);

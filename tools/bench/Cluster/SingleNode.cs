@@ -6,7 +6,7 @@ namespace Ambry.Bench.Cluster;
 /// <summary>`ambry dev` on a folder of its own, which is deleted at the end.</summary>
 internal sealed class SingleNode : IAsyncDisposable
 {
-    /// <summary>With it the S3 endpoint speaks TLS.</summary>
+    /// <summary>Enables TLS on the S3 endpoint.</summary>
     public const string CertificateOption = "--tls-certificate";
 
     private const string AccessKey = "bench-access";
@@ -27,10 +27,10 @@ internal sealed class SingleNode : IAsyncDisposable
 
     public S3Target Target { get; }
 
-    /// <summary>The operators' listener.</summary>
+    /// <summary>The admin listener.</summary>
     public Uri Admin { get; }
 
-    /// <summary>From the start of the process until it said that it is ready.</summary>
+    /// <summary>The time from process start until it reported ready.</summary>
     public TimeSpan Start { get; }
 
     public int ProcessId => _process.Id;
@@ -39,7 +39,7 @@ internal sealed class SingleNode : IAsyncDisposable
     public static string BinaryOf(string repository) =>
         Path.Combine(repository, "src", "Ambry.Host", "bin", "Release", "net10.0", "ambry");
 
-    /// <param name="options">More words for `ambry dev`.</param>
+    /// <param name="options">Extra arguments for `ambry dev`.</param>
     public static async Task<SingleNode> StartAsync(
         string binary, string folder, CancellationToken token, params string[] options)
     {
@@ -58,7 +58,7 @@ internal sealed class SingleNode : IAsyncDisposable
         {
             if (line.Contains("is ready", StringComparison.Ordinal))
             {
-                // What it says later must not fill the pipe.
+                // Drain later output, so that it cannot fill the pipe.
                 _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
                 string scheme = options.Contains(CertificateOption) ? "https" : "http";
                 return new SingleNode(

@@ -2,7 +2,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Bench.Cluster;
 
-/// <summary>Peers of which one answers every read late. Counts reads. Thread safe.</summary>
+/// <summary>A peer client that delays every read from one node and counts reads. Thread safe.</summary>
 internal sealed class SlowPeerClient(IPeerClient peers, DataNodeId slow, TimeSpan delay, TimeProvider time)
     : IPeerClient
 {

@@ -1,8 +1,8 @@
 namespace Ambry.Bench.Cluster;
 
 /// <summary>
-/// PUT and GET of small and large objects through a cluster's gateway, against one process with one copy: in turn, in
-/// one run. Every byte of a PUT goes to three disks that are one here, so a third is what a disk-bound load leaves.
+/// Compares PUT and GET of small and large objects through a cluster's gateway with a single unreplicated process,
+/// alternating within one run. All three replicas share one disk here, so a disk-bound PUT load reaches a third.
 /// </summary>
 internal sealed class ThroughputCase : IClusterCase
 {

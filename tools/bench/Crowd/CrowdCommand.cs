@@ -6,10 +6,10 @@ using Ambry.Bench.S3;
 
 namespace Ambry.Bench.Crowd;
 
-/// <summary>`bench crowd`: what hundreds of slow clients cost an ordinary one.</summary>
+/// <summary>`bench crowd`: the effect of hundreds of slow clients on an ordinary one.</summary>
 internal static class CrowdCommand
 {
-    /// <summary>What a quick run has of everything, to show that it runs.</summary>
+    /// <summary>The scale divisor of a quick run, which is only a smoke test.</summary>
     private const int QuickPart = 10;
 
     private static readonly TimeSpan QuickLength = TimeSpan.FromSeconds(2);
@@ -151,7 +151,7 @@ internal static class CrowdCommand
         }
     }
 
-    /// <summary>Until all are served; those that are not by then show in the report.</summary>
+    /// <summary>Waits for all clients to be served; the report shows any that are not served in time.</summary>
     private static async Task AwaitBeginAsync(CrowdMember[] crowd, CancellationToken token)
     {
         long begun = TimeProvider.System.GetTimestamp();

@@ -6,26 +6,26 @@ using System.Text;
 namespace Ambry.Bench.Crowd;
 
 /// <summary>
-/// One client of a crowd, on a socket of its own with the small buffers of a slow line: the kernel would swallow a
-/// whole object otherwise.
+/// One slow client. Its own socket has the small buffers of a slow link; otherwise the kernel would buffer a whole
+/// object.
 /// </summary>
 /// <param name="target">The signed path and query.</param>
-/// <param name="number">Gives each a moment of its own: a crowd does not march in step.</param>
+/// <param name="number">Staggers the clients' timing.</param>
 internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target, int number)
 {
     private const int SocketBufferBytes = 64 * 1024;
 
-    /// <summary>So often a second a client moves its share.</summary>
+    /// <summary>How many times per second a client transfers data.</summary>
     private const int StepsPerSecond = 2;
 
     private static readonly byte[] Content = new byte[1 << 20];
 
     private readonly byte[] _buffer = new byte[Math.Max(1024, shape.BytesPerSecond / StepsPerSecond)];
 
-    /// <summary>The first answer line that was no success, or why the connection ended.</summary>
+    /// <summary>The first error status line, or why the connection ended.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Whether it moves bytes: a client that waits for its turn does not yet.</summary>
+    /// <summary>Whether the client is transferring bytes; false while it is still queued.</summary>
     public bool HasBegun { get; private set; }
 
     public long MovedBytes { get; private set; }
@@ -91,7 +91,7 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
         {
             if (socket.Available > 0)
             {
-                // Only a refusal comes before the end.
+                // A response before the end of the upload can only be an error.
                 await CheckAnswerAsync(socket, token);
             }
 
@@ -118,7 +118,7 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
         await socket.SendAsync(Encoding.ASCII.GetBytes(head), token);
     }
 
-    /// <summary>The head comes in one piece, and what of the body comes with it does not matter.</summary>
+    /// <summary>The head arrives in one read; any body bytes with it are ignored.</summary>
     private async Task CheckAnswerAsync(Socket socket, CancellationToken token)
     {
         byte[] head = new byte[1024];

@@ -1,6 +1,6 @@
 namespace Ambry.Bench.Crowd;
 
-/// <summary>What a crowd meets: one process, or the gateway of a cluster.</summary>
+/// <summary>The server under test: one process, or the gateway of a cluster.</summary>
 internal sealed record CrowdServer(IAsyncDisposable Process, S3Target Target, Uri Admin, int ProcessId)
     : IAsyncDisposable
 {

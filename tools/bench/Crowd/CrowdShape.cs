@@ -1,8 +1,8 @@
 namespace Ambry.Bench.Crowd;
 
-/// <summary>Many clients that all do the same, each at its own pace.</summary>
-/// <param name="ObjectBytes">Of what each reads or writes, again and again.</param>
-/// <param name="BytesPerSecond">Of each client.</param>
+/// <summary>A group of identical clients, each with its own rate limit.</summary>
+/// <param name="ObjectBytes">The size of the object that each client repeatedly reads or writes.</param>
+/// <param name="BytesPerSecond">The rate per client.</param>
 internal sealed record CrowdShape(string Name, bool IsUpload, int Clients, long ObjectBytes, int BytesPerSecond)
 {
     public static readonly CrowdShape[] All =

@@ -5,7 +5,7 @@ using Ambry.Bench.MetadataStore;
 namespace Ambry.Bench.Crowd;
 
 /// <summary>
-/// What everybody does all day, a request of each kind at a time: what it waits for shows what a crowd costs others.
+/// Sends everyday requests, one of each kind at a time. Its latencies show the effect of the slow clients on others.
 /// </summary>
 internal sealed class OrdinaryClient : IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class OrdinaryClient : IDisposable
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>As long as clients wait before they call a request failed.</summary>
+    /// <summary>A typical client timeout.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     private readonly S3Target _target;
@@ -31,7 +31,7 @@ internal sealed class OrdinaryClient : IDisposable
         _health = new Uri(admin, "/health/ready");
     }
 
-    /// <summary>What went wrong, by kind and reason.</summary>
+    /// <summary>Failure counts by request kind and reason.</summary>
     public IReadOnlyDictionary<string, int> Failures => _failures;
 
     public async Task PrepareAsync(CancellationToken token)
@@ -44,7 +44,7 @@ internal sealed class OrdinaryClient : IDisposable
         await SendAsync(HttpMethod.Put, $"/{Bucket}/medium", "", new byte[MediumBytes], token);
     }
 
-    /// <summary>Asks for as long as that, and answers what each kind of request took.</summary>
+    /// <summary>Sends requests for the given time and returns the latencies by request kind.</summary>
     public async Task<IReadOnlyDictionary<string, Waits>> RunAsync(TimeSpan length, CancellationToken token)
     {
         byte[] small = new byte[SmallBytes];

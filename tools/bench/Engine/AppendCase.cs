@@ -3,8 +3,8 @@ using Ambry.Log;
 namespace Ambry.Bench.Engine;
 
 /// <summary>
-/// Appends of 4 KiB and 1 MiB in each mode beside fio with the same pattern on the same disk. Both run in every round,
-/// one after the other, and the ratio is taken within the round: what else the machine does meets both.
+/// Compares appends of 4 KiB and 1 MiB in each mode with fio, using the same pattern and disk. Each round runs both in
+/// sequence and takes its own ratio, so that background noise affects both.
 /// </summary>
 internal sealed class AppendCase : IEngineCase
 {
@@ -29,7 +29,7 @@ internal sealed class AppendCase : IEngineCase
         await SyncedAsync(context, Large, token);
     }
 
-    /// <summary>Mode interval: bytes a second beside fio's sequential write.</summary>
+    /// <summary>Mode interval: bytes per second, compared with fio's sequential write.</summary>
     private async Task StreamAsync(
         EngineContext context, int block, long bytes, bool syncAtEnd, CancellationToken token)
     {
@@ -60,7 +60,7 @@ internal sealed class AppendCase : IEngineCase
         AddRatio(context, $"{what}: {writers} writers / fio", many, fio, target);
     }
 
-    /// <summary>Modes group and each: appends a second beside one fdatasync a write.</summary>
+    /// <summary>Modes group and each: appends per second, compared with one fdatasync per write.</summary>
     private async Task SyncedAsync(EngineContext context, int block, CancellationToken token)
     {
         var length = TimeSpan.FromMilliseconds(context.Size(3000, 500));
@@ -111,7 +111,7 @@ internal sealed class AppendCase : IEngineCase
         for (int turn = 0; turn < rounds * measurements.Length; turn++)
         {
             int round = turn / measurements.Length;
-            // What an earlier measurement left in the page cache must not be written during this one.
+            // Dirty pages from an earlier measurement must not be written back during this one.
             await Tools.SyncAsync(token);
             await measurements[(turn + round) % measurements.Length]();
         }

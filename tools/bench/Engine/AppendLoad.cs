@@ -3,15 +3,17 @@ using Ambry.Log;
 
 namespace Ambry.Bench.Engine;
 
-/// <summary>Appends records of one size to a fresh log from a number of writers, each waiting for its answer.</summary>
+/// <summary>
+/// Appends records of one size to a fresh log from several writers, each waiting for its append to complete.
+/// </summary>
 internal sealed class AppendLoad(string folder, TimeProvider time)
 {
     private const byte Kind = 1;
 
-    // The head of a PUT record: what a store appends has more parts than one.
+    // The head of a PUT record: a store's appends have several parts.
     private const int HeadBytes = 56;
 
-    /// <summary>Bytes a second of content; with the last sync waited for, all of it is on the disk.</summary>
+    /// <summary>Content bytes per second. Waiting for the last sync ensures that all of it is on disk.</summary>
     public async Task<double> WriteAsync(
         DurabilityMode mode, int recordBytes, int writers, long bytes, bool syncAtEnd, CancellationToken token)
     {
@@ -20,7 +22,9 @@ internal sealed class AppendLoad(string folder, TimeProvider time)
             * recordBytes;
     }
 
-    /// <summary>Appends a second; at least as many are made as there are writers, however slow the disk.</summary>
+    /// <summary>
+    /// Appends per second. Makes at least as many appends as there are writers, however slow the disk.
+    /// </summary>
     public async Task<double> CountAsync(
         DurabilityMode mode, int recordBytes, int writers, TimeSpan length, CancellationToken token)
     {

@@ -3,9 +3,7 @@ using System.Globalization;
 
 namespace Ambry.Bench.Engine;
 
-/// <summary>
-/// A process of this tool, and the line of figures it answers with. Killed when it still runs at the end.
-/// </summary>
+/// <summary>A child process of this tool and its line of results. Killed on dispose if it is still running.</summary>
 internal sealed class Child : IDisposable
 {
     private readonly Process _process;

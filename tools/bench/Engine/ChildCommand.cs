@@ -6,8 +6,8 @@ using Ambry.Store;
 namespace Ambry.Bench.Engine;
 
 /// <summary>
-/// `bench engine-child`: the processes that the start-up case starts and kills. Each says on its standard output what
-/// its parent waits for.
+/// `bench engine-child`: the processes that the start-up case starts and kills. Each reports to its parent on standard
+/// output.
 /// </summary>
 internal static class ChildCommand
 {
@@ -34,7 +34,7 @@ internal static class ChildCommand
     }
 
     /// <summary>
-    /// Puts blobs, tells how many and what memory that took; then closes, or goes on until it is killed.
+    /// Puts blobs and reports their count and memory use; then closes the store, or continues until killed.
     /// </summary>
     private static async Task FillAsync(string dir, int blobs, int bytes, bool close, CancellationToken token)
     {
@@ -54,7 +54,7 @@ internal static class ChildCommand
         await flushing;
     }
 
-    /// <summary>Opens a store, tells how long that took and what memory it holds, and closes it.</summary>
+    /// <summary>Opens a store, reports the time and memory use, and closes it.</summary>
     private static async Task OpenAsync(string dir, CancellationToken token)
     {
         var time = TimeProvider.System;
@@ -79,7 +79,7 @@ internal static class ChildCommand
         }
         catch (OperationCanceledException)
         {
-            // The end of the child.
+            // The child is exiting.
             return;
         }
     }

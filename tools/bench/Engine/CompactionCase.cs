@@ -7,8 +7,8 @@ using Ambry.Store.Compaction;
 namespace Ambry.Bench.Engine;
 
 /// <summary>
-/// How long reads take while half of the store is being compacted away at the default rate, beside the same reads
-/// without. Both are measured in every round, and the ratio is taken within the round.
+/// Compares read latency with and without compaction, which removes half of the store at the default rate. Each round
+/// measures both and takes its own ratio.
 /// </summary>
 internal sealed class CompactionCase : IEngineCase
 {
@@ -74,7 +74,7 @@ internal sealed class CompactionCase : IEngineCase
         context.Report.Add(Name, "given back by compaction meanwhile", "MB", [(used - store.UsedBytes) / 1e6]);
     }
 
-    /// <summary>Compacts until it is told to stop; what is left of the range.</summary>
+    /// <summary>Compacts until cancelled and returns the remaining range.</summary>
     private static async Task<CompactionRange> CompactAsync(
         BlobStore store, CompactionRange range, CompactionThrottle throttle, CancellationToken token)
     {
@@ -105,7 +105,7 @@ internal sealed class CompactionCase : IEngineCase
         return range;
     }
 
-    /// <summary>The 99th percentile in microseconds of one reader that asks again as soon as it is answered.</summary>
+    /// <summary>The 99th percentile latency of one closed-loop reader, in microseconds.</summary>
     private static Task<double> ReadAsync(
         EngineContext context, BlobStore store, int blobs, ForegroundLatency latency, CancellationToken token) =>
         Task.Run(() => LoopAsync(context, store, blobs, latency, token), token);

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Ambry.Bench.Engine;
 
-/// <summary>`bench engine`: the storage engine's figures and how they stand to their targets.</summary>
+/// <summary>`bench engine`: measures the storage engine against its targets.</summary>
 internal static class EngineCommand
 {
     private static readonly IEngineCase[] Cases =

@@ -1,6 +1,6 @@
 namespace Ambry.Bench.Engine;
 
-/// <summary>What the cases of one run share.</summary>
+/// <summary>The state shared by the cases of one run.</summary>
 /// <param name="Folder">An empty folder on the disk that is measured; removed at the end.</param>
 /// <param name="Fio">Null when it is not installed.</param>
 /// <param name="Rounds">How often each measurement is repeated.</param>

@@ -1,6 +1,6 @@
 namespace Ambry.Bench.Engine;
 
-/// <summary>What a figure should come to.</summary>
+/// <summary>The target value of a figure.</summary>
 internal readonly record struct Target(bool AtLeast, double Value)
 {
     public static Target Above(double value) => new(AtLeast: true, value);
@@ -13,8 +13,7 @@ internal readonly record struct Target(bool AtLeast, double Value)
 }
 
 /// <summary>
-/// One measured number: a sample from each round, of which the median counts. A figure without a target is there to
-/// explain the others.
+/// One measured number: the median of one sample per round. A figure without a target is informational.
 /// </summary>
 internal sealed record Figure(string Case, string Name, string Unit, double[] Samples, Target? Target)
 {
@@ -34,7 +33,7 @@ internal sealed record Figure(string Case, string Name, string Unit, double[] Sa
 
     public string Verdict => Target is not { } target ? "" : target.IsMetBy(Median) ? "met" : "NOT met";
 
-    /// <summary>Three digits that count, and thousands set apart.</summary>
+    /// <summary>Formats with three significant digits and thousands separators.</summary>
     public static string Show(double value) => Math.Abs(value) switch
     {
         >= 100 => value.ToString("N0"),

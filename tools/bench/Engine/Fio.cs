@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace Ambry.Bench.Engine;
 
 /// <summary>
-/// Writes a file with fio, one 4 KiB or 1 MiB block after another by pwrite into preallocated space: what the log does.
+/// Writes a file with fio in the log's pattern: sequential pwrite calls of 4 KiB or 1 MiB into preallocated space.
 /// </summary>
 internal sealed class Fio(string folder)
 {
@@ -14,14 +14,14 @@ internal sealed class Fio(string folder)
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
             .Any(directory => File.Exists(Path.Combine(directory, "fio"))) ? new Fio(folder) : null;
 
-    /// <summary>Bytes a second into the page cache, or to the disk when the last sync is waited for.</summary>
+    /// <summary>Bytes per second into the page cache, or to the disk when waiting for the last sync.</summary>
     public async Task<double> WriteAsync(long blockBytes, long bytes, bool syncAtEnd, CancellationToken token)
     {
         string[] arguments = [$"--size={bytes}", $"--end_fsync={(syncAtEnd ? 1 : 0)}"];
         return await RunAsync(blockBytes, arguments, "bw_bytes", token);
     }
 
-    /// <summary>Writes a second with an fdatasync after each.</summary>
+    /// <summary>Writes per second with an fdatasync after each.</summary>
     public async Task<double> WriteAndSyncEachAsync(long blockBytes, TimeSpan length, CancellationToken token)
     {
         string millis = length.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Ambry.Bench.Engine;
 
-/// <summary>What a reader of figures has to know of where they were measured.</summary>
+/// <summary>Describes the machine on which the figures were measured.</summary>
 internal static class Machine
 {
     public static string Describe(string folder)

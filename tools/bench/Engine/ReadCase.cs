@@ -6,8 +6,8 @@ using Ambry.Store;
 namespace Ambry.Bench.Engine;
 
 /// <summary>
-/// Random reads of blobs of 4 KiB that lie in the page cache, by one reader on one thread: what a core can answer. The
-/// rate by processor time is the one that counts, since others use the machine too; by the clock it is shown beside.
+/// Per-core throughput of random reads of 4 KiB blobs in the page cache, with one reader on one thread. The rate by CPU
+/// time is the primary figure, since the machine is shared; the wall-clock rate is also shown.
 /// </summary>
 internal sealed class ReadCase : IEngineCase
 {
@@ -42,7 +42,7 @@ internal sealed class ReadCase : IEngineCase
         {
             var (perProcessor, perClock, bytes) = await Task.Run(
                 () => ReadAsync(context, store, blobs, round, token), token);
-            // The first rounds bring everything into the cache and the code into shape.
+            // The first rounds warm up the cache and the JIT.
             if (round >= 0)
             {
                 byProcessor.Add(perProcessor);

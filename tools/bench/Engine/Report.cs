@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Ambry.Bench.Engine;
 
-/// <summary>The figures of one run, and what a reader has to know beside them.</summary>
+/// <summary>The figures of one run and their notes.</summary>
 internal sealed class Report
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
@@ -29,7 +29,7 @@ internal sealed class Report
         Console.Error.WriteLine($"  {text}");
     }
 
-    /// <summary>A table that a Markdown page takes as it is.</summary>
+    /// <summary>Prints a Markdown table.</summary>
     public void Print(TextWriter to)
     {
         to.WriteLine("| Case | Figure | Median | Unit | Least … most | Target | |");
@@ -48,7 +48,7 @@ internal sealed class Report
         }
     }
 
-    /// <param name="loads">What the figures were taken from, where that has more to tell.</param>
+    /// <param name="loads">The optional raw data behind the figures.</param>
     public async Task WriteJsonAsync(string path, CancellationToken token, object? loads = null)
     {
         var rows = _figures.Select(figure => new

@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace Ambry.Bench.Engine;
 
 /// <summary>
-/// How long a store of many small blobs takes to open, and what memory its index holds: after a clean end and after
-/// SIGKILL under full load, with the page cache full and empty. Each opening is a process of its own, whose code is
-/// compiled on the way as in a node that starts.
+/// Open time and index memory of a store with many small blobs: after a clean shutdown and after SIGKILL under full
+/// load, with a warm and a cold page cache. Each open runs in a new process, so it includes JIT time like a real node
+/// start.
 /// </summary>
 internal sealed class StartupCase : IEngineCase
 {
@@ -36,7 +36,7 @@ internal sealed class StartupCase : IEngineCase
         await MeasureAsync(context, made, blobs, $"{blobs:N0} blobs, index lost", null, memory: false, token);
         Directory.Delete(made, recursive: true);
 
-        // A segment and a half: what is read again is what the newest segment holds.
+        // A segment and a half: recovery rescans only the newest segment.
         int large = context.Size(1500, 64);
         await FillAndKillAsync(made, large, LargeBlobBytes, token);
         await MeasureAsync(context, made, large, $"{large:N0} blobs of 1 MiB, kill -9", null, memory: false, token);
@@ -79,7 +79,7 @@ internal sealed class StartupCase : IEngineCase
         }
     }
 
-    /// <summary>Opening repairs what a crash left: each measurement has its own copy.</summary>
+    /// <summary>Opening performs crash recovery, so each measurement needs its own copy.</summary>
     private static async Task<(double Seconds, double HeapBytes)> OpenCopyAsync(
         EngineContext context, string made, int blobs, bool dropCaches, CancellationToken token)
     {

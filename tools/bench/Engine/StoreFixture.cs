@@ -14,7 +14,7 @@ internal static class StoreFixture
 {
     public const string Folder = "store";
 
-    // More callers than the log's batch needs to fill while it writes.
+    // More than enough writers to fill the log's next batch during a write.
     private const int Writers = 64;
 
     private static readonly PartitionId Partition = new(7);
@@ -48,7 +48,7 @@ internal static class StoreFixture
         return new BlobId(new DataCenterId(1), 1, 1, Partition, BlobKind.Simple, new Guid(uuid));
     }
 
-    /// <summary>Puts blobs of these numbers; <paramref name="done"/> hears of each.</summary>
+    /// <summary>Puts the blobs with these numbers and calls <paramref name="done"/> for each.</summary>
     public static async Task PutAsync(
         BlobStore store, int first, int count, int bytes, Action<int>? done, CancellationToken token)
     {

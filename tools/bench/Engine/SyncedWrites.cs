@@ -2,10 +2,10 @@ using Ambry.Disks;
 
 namespace Ambry.Bench.Engine;
 
-/// <summary>One fdatasync a write through the disk seam, without a log: what group commit has to beat.</summary>
+/// <summary>One fdatasync per write through the disk seam, without a log: the baseline for group commit.</summary>
 internal static class SyncedWrites
 {
-    /// <summary>Writes a second.</summary>
+    /// <summary>Writes per second.</summary>
     public static async Task<double> CountAsync(
         string folder, int blockBytes, TimeSpan length, TimeProvider time, CancellationToken token)
     {

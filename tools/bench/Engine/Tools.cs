@@ -2,17 +2,17 @@ using System.Diagnostics;
 
 namespace Ambry.Bench.Engine;
 
-/// <summary>The machine around the measurements.</summary>
+/// <summary>Operating system utilities for measurements.</summary>
 internal static class Tools
 {
-    /// <summary>Writes out what the page cache holds, for all disks.</summary>
+    /// <summary>Writes back the dirty pages of all disks.</summary>
     public static async Task SyncAsync(CancellationToken token)
     {
         using var process = Process.Start("sync");
         await process.WaitForExitAsync(token);
     }
 
-    /// <summary>Empties the page cache; false without the right to.</summary>
+    /// <summary>Empties the page cache; false without permission.</summary>
     public static async Task<bool> TryDropCachesAsync(CancellationToken token)
     {
         await SyncAsync(token);

@@ -4,7 +4,7 @@ using System.Xml.Linq;
 
 namespace Ambry.Bench.Listings;
 
-/// <summary>Sends signed requests to one bucket. An error answer throws. Thread safe.</summary>
+/// <summary>Sends signed requests to one bucket. An error response throws. Thread safe.</summary>
 internal sealed class BucketClient(S3Target target) : IDisposable
 {
     public const string Name = "listings";
@@ -41,8 +41,7 @@ internal sealed class BucketClient(S3Target target) : IDisposable
         return await ReadDocumentAsync(request, token);
     }
 
-    /// <summary>Returns the milliseconds that requests take together. Of an object they ask for the last 100 bytes.
-    /// </summary>
+    /// <summary>Returns the total milliseconds of the requests. Object requests ask for the last 100 bytes.</summary>
     public async Task<double> TimeAsync(HttpMethod method, string resource, int atOnce, CancellationToken token)
     {
         long begun = TimeProvider.System.GetTimestamp();

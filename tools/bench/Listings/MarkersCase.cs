@@ -2,7 +2,7 @@ using Ambry.Bench.S3;
 
 namespace Ambry.Bench.Listings;
 
-/// <summary>Lists 1,000 objects behind 200,000 delete markers, beside 1,000 behind none.</summary>
+/// <summary>Compares listing 1,000 objects after 200,000 delete markers and after none.</summary>
 internal static class MarkersCase
 {
     public const string Name = "markers";
@@ -18,7 +18,7 @@ internal static class MarkersCase
             await Filling.PutAsync(filled.Target, ListingsContext.Paths("mixed-live", objects), [1], token);
             await Filling.DeleteAsync(filled.Target, ListingsContext.Paths("mixed-gone", markers), token);
 
-            // Old markers are the subject: a stop flushes them and empties the caches.
+            // The case measures old markers: a stop flushes them and empties the caches.
             await filled.StopAsync("TERM");
         }
 

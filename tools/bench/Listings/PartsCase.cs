@@ -4,7 +4,7 @@ using Ambry.Bench.S3;
 
 namespace Ambry.Bench.Listings;
 
-/// <summary>Lists and reads 1,000 objects of 1,000 parts each, beside 1,000 objects without parts.</summary>
+/// <summary>Lists and reads 1,000 objects of 1,000 parts each, compared with 1,000 objects without parts.</summary>
 internal static class PartsCase
 {
     public const string Name = "parts";

@@ -3,9 +3,9 @@ using Ambry.Metadata;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// Durable commands a second: each writer commits a new name, waits for the answer, and commits the next.
+/// Durable commands per second: each writer commits a new key, waits for the result, and commits the next.
 /// </summary>
-/// <param name="open">What is loaded: one member, or a group.</param>
+/// <param name="open">Opens the store under test: one member or a Raft group.</param>
 internal sealed class CommandsCase(string name, OpenMetadata open) : IMetadataCase
 {
     private static readonly int[] Writers = [32, 256];
@@ -47,7 +47,7 @@ internal sealed class CommandsCase(string name, OpenMetadata open) : IMetadataCa
             var elapsed = context.Time.GetElapsedTime(start);
             var all = new Waits();
             Array.ForEach(waits, all.Add);
-            // The first round brings the code into shape.
+            // The first round warms up the JIT.
             if (round >= 0)
             {
                 rates.Add((next - first) / elapsed.TotalSeconds);

@@ -4,10 +4,10 @@ using Ambry.Metadata;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// Pages of 1,000 behind names chosen at random, over all shards: with growing numbers of names a page should cost the
-/// same. Beside them, pages of 1,000 common prefixes, each of which stands for 1,000 names.
+/// Lists pages of 1,000 keys after a random key, across all shards; the cost should not grow with the key count. Also
+/// lists pages of 1,000 common prefixes with 1,000 keys each.
 /// </summary>
-/// <param name="sizes">Numbers of names in a real run.</param>
+/// <param name="sizes">The key counts of a full run.</param>
 internal sealed class ListCase(string name, Func<MetadataContext, long[]> sizes) : IMetadataCase
 {
     private const int Page = 1000;
@@ -56,7 +56,8 @@ internal sealed class ListCase(string name, Func<MetadataContext, long[]> sizes)
             Name, $"{keys:N0} names, LIST of {folders:N0} common prefixes, processor time", "ms", [rolled.Processor]);
     }
 
-    /// <summary>Processor time is the mean of a page, in milliseconds: other work on the machine does not count.
+    /// <summary>
+    /// Also returns the mean CPU time per page in milliseconds, which excludes other work on the machine.
     /// </summary>
     private static async Task<(Waits Waits, double Processor)> TimeAsync(
         MetadataContext context, int rounds, Func<Task> once)

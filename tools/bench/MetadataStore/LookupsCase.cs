@@ -3,8 +3,7 @@ using Ambry.Metadata;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// Look-ups of names a second: of few names whose leaves are in memory, of all names, most of which are not, and of
-/// names that are not there.
+/// Key look-ups per second: for a few keys with cached leaves, for all keys (mostly uncached), and for absent keys.
 /// </summary>
 internal sealed class LookupsCase : IMetadataCase
 {

@@ -6,8 +6,8 @@ using Ambry.Metadata.Storage.Engine;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// `bench mapping-child`: the processes that the start-up case starts and kills. Each says on its standard output what
-/// its parent waits for.
+/// `bench mapping-child`: the processes that the start-up case starts and kills. Each reports to its parent on standard
+/// output.
 /// </summary>
 internal static class MetadataChildCommand
 {
@@ -34,7 +34,7 @@ internal static class MetadataChildCommand
     public static Child Start(string what, string folder, int shards, int keys) =>
         Child.StartVerb(Verb, what, "--dir", folder, "--shards", $"{shards}", "--keys", $"{keys}");
 
-    /// <summary>Commits names, tells how fast and what memory that took, and goes on until it is killed.</summary>
+    /// <summary>Commits keys, reports the rate and memory use, and continues until killed.</summary>
     private static async Task FillAsync(string dir, int shards, int keys, CancellationToken token)
     {
         var time = TimeProvider.System;
@@ -56,7 +56,7 @@ internal static class MetadataChildCommand
             token)));
     }
 
-    /// <summary>Opens a mapping, tells how long that took and what it replayed and holds, and closes it.</summary>
+    /// <summary>Opens a metadata store, reports the time, replay size and memory use, and closes it.</summary>
     private static async Task OpenAsync(string dir, int shards, CancellationToken token)
     {
         var time = TimeProvider.System;
@@ -70,7 +70,7 @@ internal static class MetadataChildCommand
             + $"{(long)processor.TotalMicroseconds}");
     }
 
-    /// <summary>A line of what Linux says of this process, in bytes; 0 elsewhere.</summary>
+    /// <summary>A field of this process's Linux status, in bytes; 0 on other systems.</summary>
     private static long Status(string name)
     {
         const string Path = "/proc/self/status";

@@ -3,7 +3,7 @@ using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.MetadataStore;
 
-/// <summary>`bench mapping`: the figures of names, and how they stand to their targets.</summary>
+/// <summary>`bench mapping`: measures the metadata store against its targets.</summary>
 internal static class MetadataCommand
 {
     private static readonly IMetadataCase[] Cases =

@@ -3,9 +3,9 @@ using Ambry.Metadata;
 
 namespace Ambry.Bench.MetadataStore;
 
-/// <summary>What the cases of one run share.</summary>
+/// <summary>The state shared by the cases of one run.</summary>
 /// <param name="Folder">An empty folder on the disk that is measured; removed at the end.</param>
-/// <param name="Keys">How many keys the cases load that are not told by the figure itself.</param>
+/// <param name="Keys">The key count for cases that do not define their own.</param>
 internal sealed record MetadataContext(
     string Folder, bool Quick, int Rounds, int Shards, int Keys, Report Report, TimeProvider Time)
 {
@@ -28,12 +28,12 @@ internal interface IMetadataCase
     Task RunAsync(MetadataContext context, CancellationToken token);
 }
 
-/// <summary>A mapping under load: one member, or however many stand behind the store.</summary>
+/// <summary>A metadata store under test, with one or more Raft members.</summary>
 internal interface IMetadataHost : IAsyncDisposable
 {
     IMetadataStore Store { get; }
 }
 
-/// <summary>Opens a mapping in a folder of its own; the second number is of its shards.</summary>
+/// <summary>Opens a metadata store with the given shard count in its own folder.</summary>
 internal delegate ValueTask<IMetadataHost> OpenMetadata(
     string folder, int shards, TimeProvider time, CancellationToken token);

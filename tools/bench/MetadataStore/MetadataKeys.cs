@@ -7,8 +7,7 @@ using Ambry.Protocol;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// The names that are loaded, in order of their numbers, a thousand in each folder; and what stands beside each: what
-/// a PUT of a photograph leaves.
+/// The test keys, ordered by number, a thousand per folder. Each has the metadata of an uploaded photograph.
 /// </summary>
 internal static class MetadataKeys
 {
@@ -21,11 +20,11 @@ internal static class MetadataKeys
     public static ObjectKey Of(long number) => new(Encoding.UTF8.GetBytes(string.Create(
         CultureInfo.InvariantCulture, $"photos/{number / InFolder:d6}/image-{number % InFolder:d4}.jpg")));
 
-    /// <summary>Begins with a folder that is not there.</summary>
+    /// <summary>A key in a nonexistent folder.</summary>
     public static ObjectKey Absent(long number) => new(Encoding.UTF8.GetBytes(string.Create(
         CultureInfo.InvariantCulture, $"photos/{number / InFolder:d6}/image-{number % InFolder:d4}.png")));
 
-    /// <summary>Goes through all numbers below a count, each once, in no order that a tree would like.</summary>
+    /// <summary>Permutes the numbers below a count, so that a tree gets no locality.</summary>
     public static long Scatter(long step, long count) => (long)((ulong)step * 2_654_435_761UL % (ulong)count);
 
     public static ObjectVersion Entry(long number)

@@ -7,12 +7,12 @@ using Ambry.Metadata.Storage.Engine;
 
 namespace Ambry.Bench.MetadataStore;
 
-/// <summary>Fills mappings.</summary>
+/// <summary>Fills metadata stores.</summary>
 internal static class MetadataLoad
 {
     private const string Bucket = "bench";
 
-    /// <summary>Names a shard takes at once when they do not go through commands.</summary>
+    /// <summary>The keys per shard batch in a bulk load.</summary>
     private const int BulkNames = 2000;
 
     public static async ValueTask<BucketRecord> BucketAsync(
@@ -33,7 +33,7 @@ internal static class MetadataLoad
         }
     }
 
-    /// <summary>Commits names in scattered order, by so many writers at once.</summary>
+    /// <summary>Commits keys in scattered order with concurrent writers.</summary>
     public static async Task CommitAllAsync(
         IMetadataStore store, BucketRecord bucket, int keys, int writers, CancellationToken token)
     {
@@ -50,8 +50,8 @@ internal static class MetadataLoad
     }
 
     /// <summary>
-    /// Puts names into the shards in their order, past the commands: the log gets one empty entry for some thousand of
-    /// them. For a state that is read only; folded at the end. Nobody else may write meanwhile.
+    /// Loads sorted keys directly into the shards, bypassing commands, and flushes at the end. The log gets one empty
+    /// entry per few thousand keys. Only for read-only state; concurrent writes are not allowed.
     /// </summary>
     public static async Task BulkAsync(SingleMember member, BucketRecord bucket, long keys, CancellationToken token)
     {

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Bench.MetadataStore;
 
-/// <summary>The mapping of a process that is its only member.</summary>
+/// <summary>An unreplicated metadata store.</summary>
 internal sealed class SingleMember : IMetadataHost
 {
     public const string Folder = "mapping";

@@ -4,9 +4,8 @@ using Ambry.Metadata;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// The worst wait of readers while writers load and the shards fold. A wait counts less the pauses of the garbage
-/// collector within it, which are shown by themselves; what the machine's other work does to it cannot be told apart,
-/// so the same reads without writers stand beside.
+/// The worst read latency during writes and shard flushes. Garbage collector pauses are subtracted and reported
+/// separately. Machine noise cannot be subtracted, so the same reads without writers are the baseline.
 /// </summary>
 internal sealed class StallCase : IMetadataCase
 {
@@ -109,7 +108,7 @@ internal sealed class StallCase : IMetadataCase
                 long begun = context.Time.GetTimestamp();
                 await once();
                 waits.Add(context.Time.GetElapsedTime(begun) - (GC.GetTotalPauseDuration() - paused));
-                // Readers that never rest would be what the others wait for, on two cores.
+                // On two cores, readers that never pause would themselves cause the stalls.
                 await Task.Delay(TimeSpan.FromMilliseconds(1), context.Time);
             }
 

@@ -4,9 +4,9 @@ using Ambry.Bench.Engine;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// What a mapping of many names takes after they were committed in scattered order by 64 writers: memory while that
-/// goes on and after, bytes on the disk, and the time to open it again, after a clean end and after SIGKILL under load.
-/// Each opening is a process of its own, whose code is compiled on the way as in a node that starts.
+/// The cost of a metadata store after 64 writers committed many keys in scattered order: memory during and after the
+/// load, disk space, and open time after a clean shutdown and after SIGKILL under load. Each open runs in a new
+/// process, so it includes JIT time like a real node start.
 /// </summary>
 internal sealed class StartupCase : IMetadataCase
 {
@@ -52,7 +52,7 @@ internal sealed class StartupCase : IMetadataCase
         List<double> seconds = [], processor = [], heap = [], entries = [];
         for (int round = 0; round < context.Rounds; round++)
         {
-            // Opening repairs what a crash left: each measurement has its own copy.
+            // Opening performs crash recovery, so each measurement needs its own copy.
             string copy = Path.Combine(context.Folder, "copy");
             using (var cp = Process.Start("cp", ["-r", made, copy]))
             {

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Ambry.Bench.MetadataStore;
 
 /// <summary>
-/// Three members and a client of them in this process, over real connections: they share its processors and its disk.
+/// Three Raft members and a client in this process, over real connections. They share its processors and disk.
 /// </summary>
 internal sealed class ThreeMembers : IMetadataHost
 {

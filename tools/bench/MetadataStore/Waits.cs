@@ -22,7 +22,7 @@ internal sealed class Waits
         _isSorted = false;
     }
 
-    /// <summary>In milliseconds; the part is from 0 to 1.</summary>
+    /// <summary>The latency in milliseconds at a quantile from 0 to 1.</summary>
     public double At(double part)
     {
         if (!_isSorted)

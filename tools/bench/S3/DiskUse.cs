@@ -3,12 +3,12 @@ using System.Globalization;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>What a folder takes of its disk, space that is reserved in it included.</summary>
+/// <summary>The disk usage of a folder, including preallocated space.</summary>
 internal static class DiskUse
 {
     public static async Task<double> MebibytesAsync(string folder, CancellationToken token)
     {
-        // A file that goes while du looks is a complaint and no fault.
+        // du warns about files deleted during its scan; that is not a failure.
         var start = new ProcessStartInfo("du", ["-s", "--block-size=1K", folder])
         {
             RedirectStandardOutput = true,

@@ -2,12 +2,12 @@ using System.Net;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>Sends each of many requests once: before something is measured, or because their number counts.</summary>
+/// <summary>Sends each of many requests once, for setup or when the exact count matters.</summary>
 internal static class Filling
 {
     private const int Connections = 64;
 
-    /// <summary>Who waits for a million sees that it goes on.</summary>
+    /// <summary>The interval of progress lines in long fills.</summary>
     private const int RequestsALine = 100_000;
 
     /// <summary>Puts each path once.</summary>

@@ -4,8 +4,7 @@ using Ambry.Bench.Engine;
 namespace Ambry.Bench.S3;
 
 /// <summary>
-/// GET of objects that lie in the page cache, each request with a signature, beside nginx with the same bytes in files
-/// and nothing to verify.
+/// Compares signed GETs of objects in the page cache with nginx serving the same bytes from files without verification.
 /// </summary>
 internal sealed class GetCase : IS3Case
 {

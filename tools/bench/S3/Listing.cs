@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>Lists a bucket in full, as a client does that wants all names: page after page.</summary>
+/// <summary>Lists all keys of a bucket, page by page.</summary>
 internal static class Listing
 {
     public static async Task<int> CountAsync(S3Target target, string bucket, CancellationToken token)

@@ -4,12 +4,12 @@ using Ambry.Bench.Engine;
 namespace Ambry.Bench.S3;
 
 /// <summary>One round of a load.</summary>
-/// <param name="Processor">Microseconds of the server's processor time for a request.</param>
-/// <param name="Allocated">Bytes that a request left to the garbage collector; 0 where nobody counts them.</param>
-/// <param name="Resident">Mebibytes of the server at the end.</param>
+/// <param name="Processor">Server CPU time per request, in microseconds.</param>
+/// <param name="Allocated">Bytes allocated per request; 0 when not measured.</param>
+/// <param name="Resident">The server's resident memory at the end, in MiB.</param>
 internal sealed record LoadSample(WrkResult Result, double Processor, double Allocated, double Resident);
 
-/// <summary>One load on one server, a sample from each round, of which the median counts.</summary>
+/// <summary>One load on one server: the median of one sample per round.</summary>
 internal sealed record LoadRow(string Load, string Server, int Connections)
 {
     public const string Head =

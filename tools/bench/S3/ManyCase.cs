@@ -3,10 +3,7 @@ using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>
-/// A bucket of a million small objects: listing it, what the process holds under load, and how long it takes to start
-/// again.
-/// </summary>
+/// <summary>A bucket of a million small objects: listing time, memory under load and restart time.</summary>
 internal sealed class ManyCase : IS3Case
 {
     private const string Folder = "many";
@@ -66,7 +63,7 @@ internal sealed class ManyCase : IS3Case
         await S3Loads.RunAsync(context, load, [.. asks], token, context.Measured(node));
     }
 
-    /// <summary>The median of a page of 1,000 keys behind a random one, in milliseconds.</summary>
+    /// <summary>The median time of a page of 1,000 keys after a random key, in milliseconds.</summary>
     private async Task<double> ListAsync(S3Context context, SingleNode node, int keys, CancellationToken token)
     {
         var ambry = context.Measured(node);

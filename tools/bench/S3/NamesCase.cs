@@ -5,7 +5,7 @@ internal sealed class NamesCase : IS3Case
 {
     private const int SmallBytes = 4 << 10;
 
-    // Deleted once each: more than a second of deletes.
+    // Each key is deleted once, so this must exceed one second's deletes.
     private const int DeletedASecond = 10_000;
 
     public string Name => "names";
@@ -15,7 +15,7 @@ internal sealed class NamesCase : IS3Case
         await using var node = await context.StartAsync(Name, token);
         var ambry = context.Measured(node);
 
-        // wrk waits for the bytes that an answer to HEAD announces, and of empty objects there are none.
+        // wrk waits for the body that a HEAD response declares, so use empty objects.
         var heads = Names.Ask("HEAD", "empty", 1000);
         await Filling.PutAsync(node.Target, heads.Select(ask => ask.Path), [], token);
         foreach (int connections in (int[])[1, 32, 256])
@@ -25,14 +25,14 @@ internal sealed class NamesCase : IS3Case
 
         await MixAsync(context, node.Target, ambry, token);
 
-        // One round: what is deleted is gone.
+        // Only one round, because it deletes its objects.
         int count = Math.Min(context.Keys, (int)(DeletedASecond * context.Length.TotalSeconds));
         var deletes = Names.Ask("DELETE", "gone", count);
         await Filling.PutAsync(node.Target, deletes.Select(ask => ask.Path), [], token);
         await S3Loads.RunAsync(context with { Rounds = 1 }, new LoadShape("DELETE", 32), deletes, token, ambry);
     }
 
-    /// <summary>45 GET, 15 PUT, 30 HEAD and 10 DELETE of a hundred; what is deleted was put a while before.</summary>
+    /// <summary>45% GET, 15% PUT, 30% HEAD and 10% DELETE; deletes target earlier puts.</summary>
     private static async Task MixAsync(S3Context context, S3Target target, Subject ambry, CancellationToken token)
     {
         var gets = Names.Ask("GET", "read", 1000);

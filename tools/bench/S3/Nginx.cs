@@ -5,7 +5,7 @@ using Ambry.Bench.Cluster;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>nginx with files in a folder: what the machine can give. A configuration and a port of its own.</summary>
+/// <summary>nginx serving a folder, as the machine's baseline. Uses its own configuration and port.</summary>
 internal sealed class Nginx : IAsyncDisposable
 {
     private static readonly string[] Places = ["/usr/sbin/nginx", "/usr/local/sbin/nginx", "/usr/bin/nginx"];
@@ -69,7 +69,7 @@ internal sealed class Nginx : IAsyncDisposable
         _process.Dispose();
     }
 
-    // Started by root, its workers would otherwise be nobody, who cannot read everywhere.
+    // Started by root, the workers would otherwise run as `nobody`, which cannot read every folder.
     private static string Configuration(string folder, string root, int port) => $$"""
         {{(Environment.UserName == "root" ? "user root;" : "")}}
         daemon off;

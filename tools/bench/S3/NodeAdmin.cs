@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>What operators ask a process.</summary>
+/// <summary>A client for a process's admin listener.</summary>
 internal sealed class NodeAdmin(Uri endpoint) : IDisposable
 {
-    // A round of compaction answers at its end; who asks has a limit of its own.
+    // A compaction request responds only when the round ends; callers set their own timeout.
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false })
     {
         BaseAddress = endpoint,
@@ -15,7 +15,7 @@ internal sealed class NodeAdmin(Uri endpoint) : IDisposable
     public async Task<NodeCounters> ReadAsync(CancellationToken token) =>
         NodeCounters.Parse(await _http.GetStringAsync(new Uri("/metrics", UriKind.Relative), token));
 
-    /// <summary>Compacts now. Bytes of the log that gave back; null while another round goes on.</summary>
+    /// <summary>Compacts now and returns the log bytes freed; null while another round is running.</summary>
     public async Task<long?> TryCompactAsync(CancellationToken token)
     {
         using var answer = await _http.PostAsync(new Uri("/compact", UriKind.Relative), null, token);

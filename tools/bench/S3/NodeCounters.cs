@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>What a process measured until now, summed over tags.</summary>
+/// <summary>A snapshot of a process's metrics, summed over tags.</summary>
 internal sealed class NodeCounters
 {
     private readonly Dictionary<string, double> _sums = [];
@@ -19,7 +19,7 @@ internal sealed class NodeCounters
 
     public double Flushes => Of("ambry_metadata_fold_duration_seconds_count");
 
-    /// <param name="text">As Prometheus reads it.</param>
+    /// <param name="text">In Prometheus text format.</param>
     public static NodeCounters Parse(string text)
     {
         var counters = new NodeCounters();

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>What a process and its children took so far, from /proc.</summary>
+/// <summary>The resource usage of a process and its children so far, from /proc.</summary>
 internal readonly record struct ProcessUse(TimeSpan Processor, double ResidentMebibytes)
 {
-    // The kernel counts in hundredths of a second for everybody who reads /proc.
+    // /proc always reports times in hundredths of a second.
     private const int TicksPerSecond = 100;
     private const double PagesPerMebibyte = 256;
 
-    // Numbers of fields behind the name, which is the second and may hold spaces.
+    // Field indexes after the process name, which is the second field and may contain spaces.
     private const int UserTicks = 11;
     private const int SystemTicks = 12;
     private const int ResidentPages = 21;

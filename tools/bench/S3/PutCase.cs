@@ -4,12 +4,12 @@ using Ambry.Bench.Engine;
 namespace Ambry.Bench.S3;
 
 /// <summary>
-/// PUTs that are answered when they are durable. Small ones beside what a single fdatasync takes on this disk, large
-/// ones beside dd, which writes zeros and syncs once.
+/// Durable PUTs. Small ones are compared with one fdatasync on this disk, large ones with dd, which writes zeros and
+/// syncs once.
 /// </summary>
 internal sealed class PutCase : IS3Case
 {
-    // 4,000 a second where one fdatasync takes 0.4 ms.
+    // 4,000 per second when one fdatasync takes 0.4 ms.
     private const double PutsInOneSync = 1.6;
 
     private const int SmallBytes = 4 << 10;
@@ -61,8 +61,8 @@ internal sealed class PutCase : IS3Case
     }
 
     /// <summary>
-    /// The floor writes new files, as a store does that appends. Over one file dd finds the memory that it used before
-    /// in the page cache; that is shown as well, without a target.
+    /// The baseline writes new files, like an appending store. When overwriting one file, dd reuses its pages in the
+    /// page cache; that is also shown, without a target.
     /// </summary>
     private async Task MeasureLargeAsync(S3Context context, Subject ambry, CancellationToken token)
     {
@@ -72,7 +72,7 @@ internal sealed class PutCase : IS3Case
         string folder = context.NewFolder("dd");
         for (int round = 0; round < context.Rounds; round++)
         {
-            // They stay to the end: memory that they gave back would be at hand for who writes next.
+            // Keep the files until the end: their freed pages would favour the next writer.
             string name = Path.Combine(folder, $"{round}-");
             double one = await CountCopiesAsync(context, _ => name, token);
             double many = await CountCopiesAsync(context, number => $"{name}{number}", token);
@@ -88,7 +88,7 @@ internal sealed class PutCase : IS3Case
         context.Report.Add(Name, "PUT 64 MiB, 4 connections / dd conv=fdatasync, one file", "×", toOne);
     }
 
-    /// <summary>Copies of 64 MiB a second.</summary>
+    /// <summary>The number of 64 MiB copies per second.</summary>
     private static async Task<double> CountCopiesAsync(
         S3Context context, Func<int, string> nameOf, CancellationToken token)
     {

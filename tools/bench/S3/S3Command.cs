@@ -4,7 +4,7 @@ using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>`bench s3`: `ambry dev` under load, and how it stands to its budget.</summary>
+/// <summary>`bench s3`: measures `ambry dev` under load against its budget.</summary>
 internal static class S3Command
 {
     private static readonly IS3Case[] Cases =
@@ -15,7 +15,7 @@ internal static class S3Command
 
     private static readonly TimeSpan LongLength = TimeSpan.FromMinutes(10);
 
-    /// <summary>It is looked at in quarters.</summary>
+    /// <summary>A long load is evaluated in quarters.</summary>
     private static readonly TimeSpan LongLengthMin = TimeSpan.FromSeconds(4);
 
     private static readonly Option<string> Dir = BenchOptions.Dir();

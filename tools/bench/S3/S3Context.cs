@@ -3,12 +3,12 @@ using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>What the cases of `bench s3` share.</summary>
+/// <summary>The state shared by the `bench s3` cases.</summary>
 /// <param name="Binary">The `ambry` that is measured.</param>
 /// <param name="Folder">On the disk to measure; deleted at the end.</param>
-/// <param name="Length">Of one load.</param>
-/// <param name="LongLength">Of a load that shows what minutes do.</param>
-/// <param name="Keys">Names in the bucket of the cases that ask for many.</param>
+/// <param name="Length">The duration of one load.</param>
+/// <param name="LongLength">The duration of a sustained load.</param>
+/// <param name="Keys">The key count for cases that need a large bucket.</param>
 internal sealed record S3Context(
     string Binary, string Folder, int Rounds, TimeSpan Length, TimeSpan LongLength, int Keys, Report Report)
 {
@@ -43,9 +43,9 @@ internal interface IS3Case
 }
 
 /// <summary>A server under load.</summary>
-/// <param name="Signer">Null where nobody checks signatures.</param>
+/// <param name="Signer">Null for a server that checks no signatures.</param>
 internal sealed record Subject(string Name, Uri Endpoint, int ProcessId, UrlSigner? Signer)
 {
-    /// <summary>Where it tells what it allocates; null for others.</summary>
+    /// <summary>The admin listener that reports allocations; null for other servers.</summary>
     public Uri? Admin { get; init; }
 }

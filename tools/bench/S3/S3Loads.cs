@@ -3,8 +3,7 @@ namespace Ambry.Bench.S3;
 /// <summary>Puts servers under the same load, each in turn, round after round.</summary>
 internal static class S3Loads
 {
-    /// <summary>Runs a load and keeps its rows in the context; the answer has them in the order of the servers.
-    /// </summary>
+    /// <summary>Runs a load, stores its rows in the context, and returns them in server order.</summary>
     public static async Task<IReadOnlyList<LoadRow>> RunAsync(
         S3Context context,
         LoadShape load,
@@ -29,7 +28,7 @@ internal static class S3Loads
         return rows;
     }
 
-    /// <summary>Bytes that no compression makes smaller, the same ones each time.</summary>
+    /// <summary>Deterministic, incompressible bytes.</summary>
     public static byte[] Content(int bytes)
     {
         byte[] content = new byte[bytes];
@@ -74,5 +73,5 @@ internal static class S3Loads
 }
 
 /// <summary>A load without its requests.</summary>
-/// <param name="BodyBytes">Of each PUT.</param>
+/// <param name="BodyBytes">The body size of each PUT.</param>
 internal sealed record LoadShape(string Name, int Connections, int BodyBytes = 0);

@@ -4,18 +4,18 @@ using Ambry.Bench.Engine;
 namespace Ambry.Bench.S3;
 
 /// <summary>
-/// The life of a million small objects: put, listed, overwritten, deleted. Then compaction is asked for until it finds
-/// nothing more, and the space has to be back.
+/// Puts, lists, overwrites and deletes a million small objects. Then compacts until no garbage is left and checks that
+/// the space is reclaimed.
 /// </summary>
 internal sealed class SpaceCase : IS3Case
 {
     private const string Folder = "space";
     private const int BodyBytes = 4 << 10;
 
-    /// <summary>Who deletes a million objects because a disk is full waits for it.</summary>
+    /// <summary>The target time for reclaiming: a user with a full disk is waiting for the space.</summary>
     private const double BackSeconds = 600;
 
-    /// <summary>Longer is "does not come back".</summary>
+    /// <summary>After this time the space counts as not reclaimed.</summary>
     private static readonly TimeSpan BackMax = TimeSpan.FromMinutes(30);
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
@@ -58,7 +58,8 @@ internal sealed class SpaceCase : IS3Case
     }
 
     /// <summary>
-    /// Compacts until a round that began with the disk as it is gives nothing back. Until when the disk's use fell.
+    /// Compacts until a round that started at the current disk usage frees nothing. Returns the time until usage
+    /// stopped falling.
     /// </summary>
     private static async Task<TimeSpan> GiveBackAsync(
         SingleNode node, string folder, double before, CancellationToken token)

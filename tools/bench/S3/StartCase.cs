@@ -3,7 +3,7 @@ using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>How soon a process serves an empty folder, and what it holds before anybody asks for anything.</summary>
+/// <summary>The start time on an empty folder, and the memory use before the first request.</summary>
 internal sealed class StartCase : IS3Case
 {
     private const int StartsARound = 5;

@@ -4,9 +4,9 @@ using Ambry.Bench.Engine;
 namespace Ambry.Bench.S3;
 
 /// <summary>
-/// Everyday requests for minutes, many of them overwriting or deleting, while compaction and the folds of the mapping
-/// go on: whether latency, memory and disk stay as they were. Small segments and no retention let compaction find as
-/// much in minutes as it finds otherwise in days.
+/// Checks that latency, memory and disk usage stay stable over minutes of everyday requests, with many overwrites and
+/// deletes, during compaction and metadata flushes. Small segments and zero retention give compaction days' worth of
+/// work in minutes.
 /// </summary>
 internal sealed class SteadyCase : IS3Case
 {
@@ -16,12 +16,12 @@ internal sealed class SteadyCase : IS3Case
     private const int Empty = 1000;
     private const int Hundreds = 200;
 
-    // What is deleted was put so many puts before.
+    // The number of puts between an object's put and its delete.
     private const int Lag = 100;
 
     private static readonly string[] Options = ["--deleted-retention", "0s", "--segment-size", "32MiB"];
 
-    /// <summary>The compiler's time is not the store's.</summary>
+    /// <summary>The warm-up excludes JIT time from the measurement.</summary>
     private static readonly TimeSpan WarmUpMax = TimeSpan.FromSeconds(10);
 
     public string Name => "steady";
@@ -52,8 +52,8 @@ internal sealed class SteadyCase : IS3Case
         new($"{name}: 45 GET, 15 PUT, 30 HEAD, 10 DELETE", Connections, SmallBytes);
 
     /// <summary>
-    /// A third of the puts overwrite what is read beside them, the others are deleted a while later. Nothing is asked
-    /// for that is not there, so that every error is one.
+    /// A third of the puts overwrite objects that are being read; the other objects are deleted later. No request
+    /// targets a missing object, so every error is real.
     /// </summary>
     private static async Task<IReadOnlyList<Ask>> PrepareAsync(S3Target target, CancellationToken token)
     {

@@ -4,8 +4,7 @@ using Ambry.Bench.Engine;
 namespace Ambry.Bench.S3;
 
 /// <summary>
-/// Looks at a process under load a hundred times or so, and asks it to compact again and again meanwhile. Read it when
-/// that has ended.
+/// Samples a loaded process about a hundred times and repeatedly triggers compaction. Read the results after it stops.
 /// </summary>
 internal sealed class SteadyWatch(SingleNode node, string folder, TimeSpan length)
 {
@@ -19,7 +18,7 @@ internal sealed class SteadyWatch(SingleNode node, string folder, TimeSpan lengt
 
     private readonly List<Look> _looks = [];
 
-    /// <summary>Until it is told to stop.</summary>
+    /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var admin = new NodeAdmin(node.Admin);
@@ -33,16 +32,16 @@ internal sealed class SteadyWatch(SingleNode node, string folder, TimeSpan lengt
         }
     }
 
-    /// <summary>By how much something grew from the first look to the last.</summary>
+    /// <summary>A counter's increase from the first sample to the last.</summary>
     public double Count(Func<NodeCounters, double> of) => of(_looks[^1].Counters) - of(_looks[0].Counters);
 
-    /// <summary>The median of a quarter, 0 to 3, in mebibytes.</summary>
+    /// <summary>The median resident memory in a quarter, 0 to 3, in MiB.</summary>
     public double Resident(int quarter) => Median(quarter, look => look.Resident);
 
-    /// <summary>The same of the disk.</summary>
+    /// <summary>The median disk usage in a quarter, in MiB.</summary>
     public double Disk(int quarter) => Median(quarter, look => look.Disk);
 
-    /// <summary>Seconds that the server had a request of a quarter.</summary>
+    /// <summary>The mean server time per request in a quarter, in seconds.</summary>
     public double MeanTime(int quarter)
     {
         var first = _looks[Math.Max(0, (_looks.Count * quarter / Quarters) - 1)].Counters;
@@ -89,7 +88,7 @@ internal sealed class SteadyWatch(SingleNode node, string folder, TimeSpan lengt
         }
     }
 
-    /// <param name="Resident">Mebibytes, as the disk.</param>
+    /// <param name="Resident">In MiB, like the disk usage.</param>
     private sealed record Look(TimeSpan At, double Resident, double Disk, NodeCounters Counters)
     {
         public override string ToString() =>

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>A certificate for the loopback that nobody has signed.</summary>
+/// <summary>A self-signed certificate for the loopback.</summary>
 internal static class TestCertificate
 {
     /// <summary>Writes two PEM files.</summary>

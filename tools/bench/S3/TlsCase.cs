@@ -2,7 +2,7 @@ using Ambry.Bench.Cluster;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>What TLS costs on connections that are kept: the same loads with and without, each in turn.</summary>
+/// <summary>The cost of TLS on persistent connections: alternates the same loads with and without it.</summary>
 internal sealed class TlsCase : IS3Case
 {
     private const int Connections = 32;
@@ -36,7 +36,9 @@ internal sealed class TlsCase : IS3Case
         }
     }
 
-    /// <summary>Filled without TLS, so that only wrk has to trust its certificate, which it does with any.</summary>
+    /// <summary>
+    /// Fills the store without TLS, so that only wrk, which accepts any certificate, has to trust this one.
+    /// </summary>
     private static async Task<SingleNode> StartSecureAsync(S3Context context, CancellationToken token)
     {
         string folder = context.NewFolder("tls");

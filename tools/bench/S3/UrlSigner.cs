@@ -24,7 +24,7 @@ internal sealed class UrlSigner
     }
 
     /// <summary>Path and query of a request's URL.</summary>
-    /// <param name="query">Parameters whose names begin with small letters.</param>
+    /// <param name="query">Parameters whose names begin with lower-case letters.</param>
     public string Sign(string method, string path, string query)
     {
         string all = $"X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential={_target.AccessKey}%2F"

@@ -3,13 +3,11 @@ using System.Globalization;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>
-/// Runs wrk, a load generator that takes little of the processor from who is measured, on one thread.
-/// </summary>
+/// <summary>Runs the load generator wrk on one thread; it takes little CPU from the server under test.</summary>
 internal static class Wrk
 {
-    // A request of one kind is made once; of many, each is put together when its turn comes, because a body for each
-    // would fill the memory.
+    // A single request is built once. With many, each is built when it is sent, because keeping a body for each would
+    // exhaust memory.
     private const string Script = """
         local heads, turn = {}, 0
 

@@ -1,6 +1,6 @@
 namespace Ambry.Bench.S3;
 
-/// <summary>What wrk counted. Latencies in milliseconds.</summary>
+/// <summary>The results of wrk. Latencies in milliseconds.</summary>
 internal sealed record WrkResult(
     long Requests, TimeSpan Elapsed, long Errors, double Median, double P99, double P999)
 {
