@@ -11,7 +11,7 @@ public sealed record GatewayOptions
     /// <summary>The account id of the default owner.</summary>
     public const string DefaultAccountId = "000000000000";
 
-    /// <summary>The one region that clients sign for. The default is what SDKs assume.</summary>
+    /// <summary>The only region that clients may sign for. The default matches that of the SDKs.</summary>
     public string Region { get; init; } = "us-east-1";
 
     /// <summary>

@@ -12,7 +12,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(10);
 
-    /// <summary>The longest that a cluster may stay unresponsive without cause.</summary>
+    /// <summary>The run fails when no client gets a response for this long.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(10);

@@ -72,7 +72,7 @@ internal sealed class AdminAccess(bool opensToThisMachine)
     }
 
     /// <summary>
-    /// Detects requests from web pages, which are never allowed. A mutating request carries an Origin. The browser
+    /// Detects requests made by web pages, which are rejected. A mutating request carries an Origin. The browser
     /// marks a plain load as cross-site; such loads could still keep the node busy.
     /// </summary>
     private static bool IsFromPage(HttpRequest request, AdminRoute route) =>

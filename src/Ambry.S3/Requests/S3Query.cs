@@ -49,7 +49,7 @@ public sealed class S3Query
         }
     }
 
-    /// <summary>Reads what follows the question mark.</summary>
+    /// <summary>Parses the text after the question mark.</summary>
     /// <exception cref="Errors.S3Exception">InvalidURI when it is malformed or has too many parameters.</exception>
     public static S3Query Parse(ReadOnlySpan<char> raw)
     {

@@ -6,7 +6,7 @@ namespace Ambry.S3.Requests;
 /// <param name="Host">The Host header as sent, with the port when it was given.</param>
 public sealed record S3Request(string Method, string Target, string Host, S3Headers Headers)
 {
-    /// <summary>The target without an authority; what signatures cover.</summary>
+    /// <summary>The target without an authority, as covered by signatures.</summary>
     internal string PathAndQuery
     {
         get

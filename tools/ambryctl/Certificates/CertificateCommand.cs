@@ -17,7 +17,7 @@ internal static class CertificateCommand
     private const string NodeCertificate = "node.pem";
     private const string NodeKey = "node.key";
 
-    /// <summary>Ten years for the CA; a node's lifetime is the longest it should keep one key.</summary>
+    /// <summary>Ten years for the CA; for a node, the longest it should keep one key.</summary>
     private const int AuthorityDays = 3650;
     private const int NodeDays = 825;
 

@@ -132,6 +132,7 @@ internal static class ShowText
         ? $"{disk.MountPath} {disk.State}"
         : $"{disk.MountPath} {disk.State} {Words.Bytes(disk.FreeBytes)} free";
 
+    /// <summary>Shows the state only when it is not the usual one.</summary>
     private static string Describe(ReplicaEntry replica) =>
         $"{replica.Hostname}:{replica.Port}{replica.MountPath}"
         + (replica.ReplicaState is ReplicaState.Standby or ReplicaState.Leader ? "" : $" {Word(replica.ReplicaState)}")
