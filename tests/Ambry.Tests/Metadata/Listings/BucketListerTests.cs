@@ -80,7 +80,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         for (int i = 0; i < 4000; i++)
         {
             var key = new ObjectKey(System.Text.Encoding.UTF8.GetBytes($"name/{i:d6}"));
-            shards[i % 16].Set(StateKeys.Object(ListingModel.Bucket, key), [1, (byte)EntryKind.Object]);
+            shards[i % 16].Set(StateKeys.Object(ListingModel.Bucket, key), [2, (byte)EntryKind.Object]);
         }
 
         var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, default, default);
@@ -99,7 +99,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         for (int i = 0; i < 4000; i++)
         {
             var key = new ObjectKey(System.Text.Encoding.UTF8.GetBytes($"name/{i:d6}"));
-            shards[3].Set(StateKeys.Object(ListingModel.Bucket, key), [1, (byte)EntryKind.Object]);
+            shards[3].Set(StateKeys.Object(ListingModel.Bucket, key), [2, (byte)EntryKind.Object]);
         }
 
         var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, default, default);
