@@ -66,13 +66,13 @@ internal sealed class PeerAdmission
             _places.Leave(visitor);
         }
 
-        socket.Dispose();
         if (refusal.Length > 0)
         {
             Refusals.Note(address, refusal);
             _services.Metrics?.ConnectionFailed(NetworkMetrics.Server);
         }
 
+        socket.Dispose();
         return null;
     }
 
