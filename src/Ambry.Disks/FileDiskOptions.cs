@@ -22,7 +22,7 @@ public sealed record FileDiskOptions
     public int QueuedCallsMax { get; init; } = 1024;
 
     /// <summary>
-    /// The read timeout: three times the kernel's command timeout before a link reset, and shorter than clients wait.
+    /// The read timeout: far above a healthy disk's latency, and shorter than clients wait.
     /// </summary>
     public TimeSpan ReadLimit { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -71,7 +71,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         await ClusterOpening.RunAsync(parts, setup, logger, token).ConfigureAwait(false);
         int count = parts.Caller.Directory.ShardCount;
         var shards = Enumerable.Range(0, count)
-            .Select(number => new CachedSystemShard(parts.ShardOf(number), parts.View));
+            .Select(number => new BucketRetryShard(parts.ShardOf(number), parts.View));
         var store = new ClusterMetadataStore(parts, [.. shards], setup, logger);
         Log.ClusterOpened(logger, count, parts.Caller.Directory.Members.Count);
         store.Start();

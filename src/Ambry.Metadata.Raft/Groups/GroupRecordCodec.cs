@@ -98,7 +98,7 @@ internal static class GroupRecordCodec
             start > 0 && count > 0 && bytes.Length == EntriesHeaderBytes + ((long)SlotBytes * count),
             record,
             "has not the entries it says");
-        var owningKey = new GroupRecord(record.Header.Lsn, record.Position, record.Part3.Length);
+        var container = new GroupRecord(record.Header.Lsn, record.Position, record.Part3.Length);
         var slots = new RaftLogSlot[count];
         long offset = 0;
         for (int i = 0; i < count; i++)
@@ -108,7 +108,7 @@ internal static class GroupRecordCodec
             int length = BinaryPrimitives.ReadInt32LittleEndian(slot[8..]);
             Require(
                 term >= 0 && length >= 0 && offset + length <= record.Part3.Length, record, "has a false entry");
-            slots[i] = new RaftLogSlot(owningKey, term, (int)offset, length, slot[12]);
+            slots[i] = new RaftLogSlot(container, term, (int)offset, length, slot[12]);
             offset += length;
         }
 

@@ -305,16 +305,16 @@ internal sealed class RaftLog : IRaftLog
 
         var append = new LogAppend(NodeLogKind.Entries, header, Part3: payload);
         var record = await WriteAsync(append, token);
-        var owningKey = new GroupRecord(record.Lsn, record.Position, payload.Length);
+        var container = new GroupRecord(record.Lsn, record.Position, payload.Length);
         var slots = new RaftLogSlot[entries.Count];
         offset = 0;
         for (int i = 0; i < slots.Length; i++)
         {
-            slots[i] = new RaftLogSlot(owningKey, entries[i].Term, offset, entries[i].Payload.Length, entries[i].Kind);
+            slots[i] = new RaftLogSlot(container, entries[i].Term, offset, entries[i].Payload.Length, entries[i].Kind);
             offset += slots[i].Length;
         }
 
-        _node.Cache.Add(owningKey, payload);
+        _node.Cache.Add(container, payload);
         lock (_gate)
         {
             _state.Put(startIndex, slots);

@@ -19,7 +19,7 @@ internal sealed class SystemView(
     private const int MaxFullReads = 8;
 
     private readonly Lock _gate = new();
-    private readonly CatchUpPermits _turns = new();
+    private readonly CatchUpRounds _turns = new();
     private ulong _position;
 
     // Incremented on every change of the cache.

@@ -20,7 +20,7 @@ internal sealed class GarbagePolicy(
     private const int OwningKeyBlobsMax = 10_000;
 
     private readonly BlobFacts _facts = new(router);
-    private readonly Dictionary<(uint Bucket, ObjectKey Key), OwningKey> _owningKeys = [];
+    private readonly Dictionary<(uint Bucket, ObjectKey Key), KeyReferences> _owningKeys = [];
 
     /// <param name="isFinal">Rereads all mutable state; used before a deletion.</param>
     public async ValueTask<ScannedBlob> DecideAsync(CatalogueBlob blob, bool isFinal, CancellationToken token)
@@ -120,7 +120,7 @@ internal sealed class GarbagePolicy(
     private async ValueTask<GarbageScanResult> AskCompositesAsync(
         BlobId blob, ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
     {
-        var owningKey = await OwningKeyOfAsync(blobMetadata, isFinal, token);
+        var owningKey = await ReferencesOfAsync(blobMetadata, isFinal, token);
         if (owningKey.Error != MetadataError.None)
         {
             return GarbageScanResult.MappingUnavailable;
@@ -146,7 +146,7 @@ internal sealed class GarbagePolicy(
     /// The references at a key, queried once for many chunks of an object. The result is valid for all blobs whose
     /// commit deadline had passed by then.
     /// </summary>
-    private async ValueTask<OwningKey> OwningKeyOfAsync(
+    private async ValueTask<KeyReferences> ReferencesOfAsync(
         ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
     {
         var at = (blobMetadata.BucketId, new ObjectKey(blobMetadata.Key));
@@ -158,7 +158,7 @@ internal sealed class GarbagePolicy(
         var askedAt = time.GetUtcNow();
         var referenceIds = await metadataStore.ListReferencesAsync(
             new BucketId(blobMetadata.BucketId), at.Item2, token);
-        var owningKey = new OwningKey(
+        var owningKey = new KeyReferences(
             referenceIds.Error, askedAt, [.. referenceIds.Blobs.Where(blob => blob.Kind == BlobKind.Composite)]);
         if (_owningKeys.Count >= OwningKeysMax)
         {
@@ -173,5 +173,5 @@ internal sealed class GarbagePolicy(
         return owningKey;
     }
 
-    private sealed record OwningKey(MetadataError Error, DateTimeOffset AskedAt, IReadOnlyList<BlobId> Composites);
+    private sealed record KeyReferences(MetadataError Error, DateTimeOffset AskedAt, IReadOnlyList<BlobId> Composites);
 }

@@ -10,7 +10,7 @@ namespace Ambry.Router;
 internal sealed class OperationTracker
 {
     private readonly IReadOnlyList<Replica> _pool;
-    private readonly DataCenterId? _notFoundVotes;
+    private readonly DataCenterId? _votingDataCenter;
     private readonly int _absencesNeeded;
     private readonly bool _includeDeleted;
     private int _next;
@@ -40,7 +40,7 @@ internal sealed class OperationTracker
         if (originReplicas > 0)
         {
             // An acknowledged put is on w of the origin's n replicas, so n - w + 1 of them cannot all lack it.
-            _notFoundVotes = origin;
+            _votingDataCenter = origin;
             _absencesNeeded = originReplicas - Math.Min(putSuccessTarget, originReplicas) + 1;
         }
         else
@@ -110,7 +110,7 @@ internal sealed class OperationTracker
                 break;
             case PeerError.NotFound:
                 bool counts = ReplicaEligibility.MayVoteNotFound(replica.State)
-                    && (_notFoundVotes is null || replica.DataCenter == _notFoundVotes);
+                    && (_votingDataCenter is null || replica.DataCenter == _votingDataCenter);
                 _absences += counts ? 1 : 0;
                 break;
             case PeerError.Corrupt:

@@ -48,7 +48,7 @@ internal sealed class PartitionComparison(
     {
         HashSet<BlobId> ids = [.. Different.Keys];
         Dictionary<BlobId, BlobState[]> states = [];
-        await FlushAsync(states, ids.Contains, int.MaxValue, token);
+        await CollectAsync(states, ids.Contains, int.MaxValue, token);
         Different = [];
         DifferentCount = 0;
         Collect(states, now);
@@ -62,7 +62,7 @@ internal sealed class PartitionComparison(
         for (uint pass = 0; pass < passes; pass++)
         {
             Dictionary<BlobId, BlobState[]> states = [];
-            if (!await FlushAsync(states, id => (uint)id.GetHashCode() % passes == pass, maxIds, token))
+            if (!await CollectAsync(states, id => (uint)id.GetHashCode() % passes == pass, maxIds, token))
             {
                 return false;
             }
@@ -74,7 +74,7 @@ internal sealed class PartitionComparison(
     }
 
     /// <summary>False when the ids exceed the memory limit.</summary>
-    private async Task<bool> FlushAsync(
+    private async Task<bool> CollectAsync(
         Dictionary<BlobId, BlobState[]> states, Func<BlobId, bool> isWanted, int most, CancellationToken token)
     {
         for (int replica = 0; replica < admins.Count; replica++)

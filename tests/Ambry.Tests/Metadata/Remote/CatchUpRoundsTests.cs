@@ -6,12 +6,12 @@ using Xunit;
 
 namespace Ambry.Tests.Metadata.Remote;
 
-public sealed class CatchUpPermitsTests
+public sealed class CatchUpRoundsTests
 {
     [Fact]
     public async Task Who_comes_while_a_question_is_under_way_shares_the_next_one()
     {
-        var permits = new CatchUpPermits();
+        var permits = new CatchUpRounds();
         var asked = new List<TaskCompletionSource<MetadataError>>();
         var first = AskAsync();
         await Eventually.ShouldBeTrueAsync(() => Count() == 1, "The first question is sent.");
@@ -52,7 +52,7 @@ public sealed class CatchUpPermitsTests
     [Fact]
     public async Task A_question_that_fails_does_not_stop_the_next()
     {
-        var permits = new CatchUpPermits();
+        var permits = new CatchUpRounds();
 
         await Should.ThrowAsync<IOException>(() => permits.RunAsync(
             () => throw new IOException("x"), CancellationToken.None).AsTask().InTimeAsync());

@@ -7,7 +7,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// Refreshes the bucket cache and retries once when a shard reports a closed bucket. Another process may have closed
 /// the bucket briefly to check that it is empty, or recreated it.
 /// </summary>
-internal sealed class CachedSystemShard(IShard shard, SystemView view) : IShard
+internal sealed class BucketRetryShard(IShard shard, SystemView view) : IShard
 {
     public int Number => shard.Number;
 

@@ -4,7 +4,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// Coalesces callers into shared requests. A response is valid for all callers that arrived before the request was
 /// sent. One request is in flight at a time; later callers share the next. Thread safe; guarded by <c>_gate</c>.
 /// </summary>
-internal sealed class CatchUpPermits
+internal sealed class CatchUpRounds
 {
     private readonly Lock _gate = new();
     private Task<MetadataError> _current = Task.FromResult(MetadataError.None);
