@@ -19,9 +19,6 @@ internal static class KestrelSettings
     // its next slice.
     private const long ResponseBufferBytesMax = 128 * 1024;
 
-    // How far a client may send ahead of the body's reader. Small, because many clients upload at once.
-    private const long RequestBufferBytesMax = 256 * 1024;
-
     // A window of 1 MiB per stream lets an upload saturate a high-latency link. The connection window holds several, so
     // that a stalled stream does not block the others.
     private const int StreamWindowBytes = 1024 * 1024;
@@ -42,7 +39,6 @@ internal static class KestrelSettings
         limits.MaxRequestHeaderCount = HeadersMax;
         limits.MaxRequestHeadersTotalSize = HeadersBytesMax;
         limits.MaxResponseBufferSize = ResponseBufferBytesMax;
-        limits.MaxRequestBufferSize = RequestBufferBytesMax;
         limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
         limits.Http2.InitialConnectionWindowSize = ConnectionWindowBytes;
         limits.Http2.MaxRequestHeaderFieldSize = RequestLineBytesMax;
