@@ -66,16 +66,18 @@ public sealed class BenchTests
     }
 
     /// <summary>The cases fail by themselves when a request fails or a deleted version is listed.</summary>
-    [Fact]
-    public async Task Many_parts_versions_and_delete_markers_are_listed_and_deleted()
+    [Theory]
+    [InlineData("parts", "32 listings at once, with / without")]
+    [InlineData("versions", "start after kill -9")]
+    [InlineData("markers", "listing, with / without")]
+    public async Task Many_parts_versions_and_delete_markers_are_listed_and_deleted(string only, string figure)
     {
+        string ambry = Built("src/Ambry.Host", "ambry");
         (int exit, string output) = await RunAsync(
-            "listings", "--quick", "--dir", Path.GetTempPath(), "--binary", Built("src/Ambry.Host", "ambry"));
+            "listings", "--quick", "--only", only, "--dir", Path.GetTempPath(), "--binary", ambry);
 
         exit.ShouldBe(0, output);
-        output.ShouldContain("| parts | 32 listings at once, with / without |");
-        output.ShouldContain("| versions | start after kill -9 |");
-        output.ShouldContain("| markers | listing, with / without |");
+        output.ShouldContain($"| {only} | {figure} |");
     }
 
     [Theory]

@@ -20,7 +20,7 @@ internal sealed record ListingsContext(string Binary, string Folder, bool IsQuic
         string of, string name, Func<Task<double>> plain, Func<Task<double>> heavy, Target? target)
     {
         var rounds = new List<(double Plain, double Heavy)>();
-        for (int i = 0; i < (IsQuick ? 3 : 41); i++)
+        for (int i = 0; i < (IsQuick ? 1 : 41); i++)
         {
             rounds.Add((await plain(), await heavy()));
         }

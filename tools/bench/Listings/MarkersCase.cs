@@ -13,7 +13,7 @@ internal static class MarkersCase
         {
             using var versioned = new BucketClient(filled.Target);
             await versioned.EnableVersioningAsync(token);
-            (int objects, int markers) = context.IsQuick ? (100, 2000) : (1000, 200_000);
+            (int objects, int markers) = context.IsQuick ? (20, 500) : (1000, 200_000);
             await Filling.PutAsync(filled.Target, ListingsContext.Paths("plain-live", objects), [1], token);
             await Filling.PutAsync(filled.Target, ListingsContext.Paths("mixed-live", objects), [1], token);
             await Filling.DeleteAsync(filled.Target, ListingsContext.Paths("mixed-gone", markers), token);

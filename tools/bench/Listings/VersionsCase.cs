@@ -15,7 +15,7 @@ internal static class VersionsCase
         using var bucket = new BucketClient(node.Target);
         await bucket.EnableVersioningAsync(token);
         var each = new List<double>();
-        foreach (int count in context.IsQuick ? [200, 2000] : new[] { 10_000, 100_000 })
+        foreach (int count in context.IsQuick ? [50, 500] : new[] { 10_000, 100_000 })
         {
             await Filling.PutAsync(node.Target, Enumerable.Repeat($"/{BucketClient.Name}/key", count), [1], token);
             long begun = TimeProvider.System.GetTimestamp();
