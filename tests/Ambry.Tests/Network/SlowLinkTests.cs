@@ -6,6 +6,9 @@ using Xunit;
 namespace Ambry.Tests.Network;
 
 /// <summary>A link that is slow, or has much to carry, makes requests slower and fails none.</summary>
+/// <remarks>These run alone: a pause of the process that other tests cause looks like a stalled link.</remarks>
+[CollectionDefinition(nameof(SlowLinkTests), DisableParallelization = true)]
+[Collection(nameof(SlowLinkTests))]
 public sealed class SlowLinkTests
 {
     private const int Mebi = 1024 * 1024;
@@ -58,7 +61,7 @@ public sealed class SlowLinkTests
     public async Task A_put_that_is_withdrawn_half_way_harms_no_other_on_its_connection(bool isWaiting)
     {
         await using var kit = new NetworkKit();
-        using var relay = new SlowRelay(kit.Node.Port, 16 * Mebi);
+        using var relay = new SlowRelay(kit.Node.Port, 3 * Mebi);
         TcpPeerClient client = kit.Client(options => options with
         {
             BulkConnections = 1,

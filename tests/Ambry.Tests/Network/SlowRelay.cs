@@ -9,6 +9,9 @@ internal sealed class SlowRelay : IDisposable
 {
     private const int BlockBytes = 16 * 1024;
 
+    /// <summary>Holds two segments of the loopback, and little of a content.</summary>
+    private const int SocketBufferBytes = 128 * 1024;
+
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly SemaphoreSlim _link = new(1, 1);
     private readonly CancellationTokenSource _stopping = new();
@@ -24,7 +27,7 @@ internal sealed class SlowRelay : IDisposable
         _bytesPerSecond = bytesPerSecond;
 
         // What stands in this relay's own memory has arrived for the sender's system.
-        _listener.Server.ReceiveBufferSize = BlockBytes;
+        _listener.Server.ReceiveBufferSize = SocketBufferBytes;
         _listener.Start();
         _ = AcceptAsync();
     }
@@ -60,10 +63,10 @@ internal sealed class SlowRelay : IDisposable
 
     private async Task RelayAsync(TcpClient near)
     {
-        using var far = new TcpClient { NoDelay = true, SendBufferSize = BlockBytes };
+        using var far = new TcpClient { NoDelay = true, SendBufferSize = SocketBufferBytes };
         using (near)
         {
-            near.SendBufferSize = BlockBytes;
+            near.SendBufferSize = SocketBufferBytes;
             await far.ConnectAsync(IPAddress.Loopback, _target);
             await Task.WhenAny(
                 CopyAsync(near.GetStream(), far.GetStream()), CopyAsync(far.GetStream(), near.GetStream()));
@@ -93,7 +96,8 @@ internal sealed class SlowRelay : IDisposable
         await _link.WaitAsync(_stopping.Token);
         try
         {
-            _freeAt = Math.Max(_freeAt, _clock.Elapsed.TotalSeconds) + ((double)bytes / _bytesPerSecond);
+            // A tick comes late. The link makes up for that, or it would carry one block a tick at any rate.
+            _freeAt = Math.Max(_freeAt, _clock.Elapsed.TotalSeconds - 0.01) + ((double)bytes / _bytesPerSecond);
             while (_clock.Elapsed.TotalSeconds < _freeAt)
             {
                 await _ticks.WaitForNextTickAsync(_stopping.Token);

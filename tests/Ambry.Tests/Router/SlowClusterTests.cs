@@ -13,6 +13,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Router;
 
 /// <summary>Router, peer client and listeners together, with the limits that a cluster has, over slow links.</summary>
+[Collection(nameof(SlowLinkTests))]
 public class SlowClusterTests(ITestOutputHelper output)
 {
     private const int Mebi = 1024 * 1024;
