@@ -19,22 +19,30 @@ internal sealed class TransportPool : MemoryPool<byte>
     /// <summary>16 MiB per core that serves sockets: the in-flight data of 32 large downloads on two cores.</summary>
     internal const int LargeMax = 256;
 
+    /// <summary>
+    /// Free small blocks that are kept: 32 MiB. Slow clients hold theirs for seconds. The shared pool keeps a few
+    /// dozen, so the collector would copy every other one through its generations and stop all requests meanwhile.
+    /// </summary>
+    internal const int SmallKeptMax = 8192;
+
     private readonly Lock _gate = new();
     private readonly Stack<Block> _free = new();
+    private readonly Stack<Block> _freeSmall = new();
     private int _made;
 
     public override int MaxBufferSize => LargeBytes;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1) =>
-        minBufferSize <= LargeBytes && TryTake() is { } block
-            ? block
-            : Shared.Rent(Math.Max(minBufferSize, SmallBytes));
+        minBufferSize <= LargeBytes && TryTake() is { } block ? block
+        : minBufferSize <= SmallBytes ? TakeSmall()
+        : Shared.Rent(minBufferSize);
 
     protected override void Dispose(bool disposing)
     {
         lock (_gate)
         {
             _free.Clear();
+            _freeSmall.Clear();
         }
     }
 
@@ -44,7 +52,7 @@ internal sealed class TransportPool : MemoryPool<byte>
         {
             // Reuse the most recently returned block: it may still be in a CPU cache.
             Block? block = _free.TryPop(out Block? last) ? last
-                : _made < LargeMax ? new Block(this)
+                : _made < LargeMax ? new Block(this, LargeBytes)
                 : null;
             _made += last is null && block is not null ? 1 : 0;
             block?.Take();
@@ -52,19 +60,39 @@ internal sealed class TransportPool : MemoryPool<byte>
         }
     }
 
+    private Block TakeSmall()
+    {
+        Block? block;
+        lock (_gate)
+        {
+            _freeSmall.TryPop(out block);
+        }
+
+        block ??= new Block(this, SmallBytes);
+        block.Take();
+        return block;
+    }
+
     private void Return(Block block)
     {
         lock (_gate)
         {
-            _free.Push(block);
+            if (block.Memory.Length == LargeBytes)
+            {
+                _free.Push(block);
+            }
+            else if (_freeSmall.Count < SmallKeptMax)
+            {
+                _freeSmall.Push(block);
+            }
         }
     }
 
     /// <summary>Rented to one owner at a time.</summary>
-    private sealed class Block(TransportPool pool) : IMemoryOwner<byte>
+    private sealed class Block(TransportPool pool, int bytes) : IMemoryOwner<byte>
     {
         // Pinned, so that the garbage collector never moves a buffer that system calls use.
-        private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(LargeBytes, pinned: true);
+        private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(bytes, pinned: true);
         private int _isLent;
 
         public Memory<byte> Memory => _bytes;

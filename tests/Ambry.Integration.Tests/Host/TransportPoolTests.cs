@@ -40,6 +40,18 @@ public sealed class TransportPoolTests
     }
 
     [Fact]
+    public void Small_blocks_are_used_again_up_to_a_bound()
+    {
+        const int Kept = TransportPool.LargeMax + TransportPool.SmallKeptMax;
+        using var pool = new TransportPool();
+        var first = Enumerable.Range(0, Kept + 10).Select(_ => pool.Rent()).ToList();
+        var known = first.Select(block => block.Memory).ToHashSet();
+        first.ForEach(block => block.Dispose());
+
+        Enumerable.Range(0, Kept + 10).Count(_ => known.Remove(pool.Rent().Memory)).ShouldBe(Kept);
+    }
+
+    [Fact]
     public void A_block_that_is_given_back_twice_has_one_owner()
     {
         using var pool = new TransportPool();
