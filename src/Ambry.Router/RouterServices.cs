@@ -33,4 +33,15 @@ internal sealed record RouterServices(
     public Hedging Hedging { get; } = new(Options);
 
     public NotFoundCache NotFounds { get; } = new(Options, Time);
+
+    /// <summary>
+    /// Reads whole chunks while memory is plentiful, which needs the fewest requests. Blocks shrink as usage grows, so
+    /// that hundreds of concurrent clients fit without reclaiming each other's memory.
+    /// </summary>
+    public int GetReadStepMax() => Budget.EighthsInUse switch
+    {
+        < 2 => BlobLimits.MaxContentBytes,
+        < 7 => Options.ReadBlockBytesMin,
+        _ => Math.Max(1, Options.ReadBlockBytesMin / 16),
+    };
 }

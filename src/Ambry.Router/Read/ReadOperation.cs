@@ -68,17 +68,6 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
         return new BlobPartsResult(list.Error, list.Parts);
     }
 
-    /// <summary>
-    /// Reads whole chunks while memory is plentiful, which needs the fewest requests. Blocks shrink as usage grows, so
-    /// that hundreds of concurrent clients fit without reclaiming each other's memory.
-    /// </summary>
-    private int GetStepMax() => services.Budget.EighthsInUse switch
-    {
-        < 2 => BlobLimits.MaxContentBytes,
-        < 7 => services.Options.ReadBlockBytesMin,
-        _ => Math.Max(1, services.Options.ReadBlockBytesMin / 16),
-    };
-
     private void Remember(BlobId id, bool isAbsent)
     {
         if (isAbsent)
@@ -90,7 +79,7 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
     private async ValueTask<OpenBlobResult> OpenSimpleAsync(
         BlobId id, long offset, long length, bool includeDeleted, CancellationToken token)
     {
-        int wanted = (int)Math.Min(length, GetStepMax());
+        int wanted = (int)Math.Min(length, services.GetReadStepMax());
         if (!await services.Budget.ReserveAsync(wanted, token))
         {
             return new OpenBlobResult(RouterError.Busy, null);
@@ -134,7 +123,7 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
         }
 
         var cursor = new CompositeCursor(
-            fetcher, list.Parts, offset - list.SkippedBytes, end - list.SkippedBytes, GetStepMax);
+            fetcher, list.Parts, offset - list.SkippedBytes, end - list.SkippedBytes, services.GetReadStepMax);
         var reader = new CompositeBlobReader(services, fetcher, cursor);
         RouterError error = RouterError.Internal;
         try

@@ -75,6 +75,10 @@ internal sealed class SimpleBlobReader(
         return _rest?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
-    private CompositeBlobReader ReadFrom(long next, int stepBytes) => new(
-        services, fetcher, new CompositeCursor(fetcher, [new BlobPart(id, end)], next, end, () => stepBytes));
+    private CompositeBlobReader ReadFrom(long next, int stepBytes)
+    {
+        var cursor = new CompositeCursor(
+            fetcher, [new BlobPart(id, end)], next, end, () => Math.Min(stepBytes, services.GetReadStepMax()));
+        return new CompositeBlobReader(services, fetcher, cursor);
+    }
 }

@@ -69,6 +69,23 @@ public sealed class LentBlockTests
         await world.ShouldSoonHoldNothingAsync();
     }
 
+    [Fact]
+    public async Task The_rest_of_a_simple_blob_comes_in_small_blocks_while_memory_is_short()
+    {
+        var world = new RouterWorld(configure: UseRealChunks);
+        BlobId id = await world.PutAsync(RouterWorld.Bytes(4 * Mebi));
+        await world.ShouldSoonHoldNothingAsync();
+        while (world.Router.BytesInUse < world.Options.MemoryBudgetBytes / 8 * 7)
+        {
+            (await world.Router.OpenReadAsync(id, 0, Mebi, ReadScope.Live, default)).Error.ShouldBe(RouterError.None);
+        }
+
+        await using var reader = (await world.Router.OpenReadAsync(id, 0, 4 * Mebi, ReadScope.Live, default)).Reader!;
+
+        (await reader.ReadAsync(default)).Length.ShouldBe(64 * Kibi);
+        (await reader.ReadAsync(default)).Length.ShouldBe(64 * Kibi);
+    }
+
     /// <summary>Eight whole chunks.</summary>
     private static void UseRealChunks(RouterOptions options)
     {
