@@ -56,7 +56,9 @@ internal static class ProjectTable
 
         // Disks, because a server hands the disks to its stores.
         new("Server", ["Protocol", "Disks", "Log", "Store", "ClusterMap", "Replication"], []),
-        new("Gateway", ["S3", "Objects", "Protocol", "Access"], []) { UsesAspNet = true },
+
+        // Metadata, for its records. LayoutTests keeps the store itself out of reach.
+        new("Gateway", ["S3", "Objects", "Metadata", "Protocol", "Access"], []) { UsesAspNet = true },
 
         // Gateway, Objects and S3, for ranges, conditions and sending content to slow clients.
         new("Handles", ["Protocol", "Access", "Router", "Objects", "S3", "Gateway"], []) { UsesAspNet = true },
