@@ -108,7 +108,8 @@ public sealed class LayoutTests
         // Everyone else is handed a peer client, and the simulator hands out one without a network. The host opens the
         // sockets of its HTTP listeners.
         "System.Net.Sockets" => row.Name is "Network" or "Host",
-        _ when assembly.StartsWith("DotNext", StringComparison.Ordinal) => ProjectTable.Allows(row.Packages, assembly),
+        _ when ProjectTable.Allows(["DotNext*", "Microsoft.IdentityModel.*", "YamlDotNet"], assembly) =>
+            ProjectTable.Allows(row.Packages, assembly),
         _ when assembly.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) =>
             row.UsesAspNet || ProjectTable.Allows(row.Packages, assembly),
         _ when assembly.StartsWith("Microsoft.Extensions", StringComparison.Ordinal) =>

@@ -62,11 +62,21 @@ internal static class ProjectTable
 
         // Gateway, Objects and S3, for ranges, conditions and sending content to slow clients.
         new("Handles", ["Protocol", "Access", "Router", "Objects", "S3", "Gateway"], []) { UsesAspNet = true },
+
+        // Gateway, for reading requests and logging refused signatures as the S3 endpoint does.
+        new(
+            "Identity",
+            ["Protocol", "Access", "Metadata", "S3", "Gateway"],
+            ["Microsoft.IdentityModel.*", "YamlDotNet"])
+        {
+            UsesAspNet = true,
+        },
         new(
             "Host",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
+                "Identity",
             ],
             ["System.CommandLine"])
         {
