@@ -25,7 +25,7 @@ internal static class CommandLine
         var parsed = root.Parse(implied ? ["dev", .. args] : args, configuration);
         if (UsageErrors.Find(parsed) is { } error)
         {
-            await ProcessLife.SayAsync($"{error} Try 'ambry --help'.");
+            await ProcessLife.PrintErrorAsync($"{error} Try 'ambry --help'.");
             return UsageError;
         }
 

@@ -14,18 +14,18 @@ internal static class ProcessLife
     /// <summary>Serves until a signal arrives.</summary>
     /// <param name="serve">Returns false when the drain had to abort requests.</param>
     /// <param name="seeWhere">How to get the details of a failure, as a sentence.</param>
-    /// <param name="isSecondTermPatient">Whether a second SIGTERM also waits for the drain; service managers repeat the
+    /// <param name="ignoresSecondTerm">Whether a second SIGTERM also waits for the drain; service managers repeat the
     /// signal. A second SIGINT comes from a person and ends the process immediately.</param>
     public static async Task<int> RunAsync(
         Func<CancellationToken, Task<bool>> serve,
         TimeSpan drainLimit,
         string seeWhere,
-        bool isSecondTermPatient,
+        bool ignoresSecondTerm,
         CancellationToken token)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-        using var terminate = OnSignal(PosixSignal.SIGTERM, stop, isSecondTermPatient);
-        using var interrupt = OnSignal(PosixSignal.SIGINT, stop, isSecondPatient: false);
+        using var terminate = OnSignal(PosixSignal.SIGTERM, stop, ignoresSecondTerm);
+        using var interrupt = OnSignal(PosixSignal.SIGINT, stop, ignoresRepeats: false);
         try
         {
             if (await serve(stop.Token))
@@ -33,7 +33,7 @@ internal static class ProcessLife
                 return 0;
             }
 
-            await SayAsync($"requests still under way after {drainLimit.TotalSeconds:0.#} s were cut off.");
+            await PrintErrorAsync($"requests still under way after {drainLimit.TotalSeconds:0.#} s were cut off.");
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -42,12 +42,12 @@ internal static class ProcessLife
         }
         catch (StartupException fault)
         {
-            await SayAsync(fault.Message);
+            await PrintErrorAsync(fault.Message);
         }
         catch (Exception fault)
         {
             // This is the top-level handler: report the failure and exit.
-            await SayAsync($"{fault.GetType().Name}: {fault.Message} {seeWhere}");
+            await PrintErrorAsync($"{fault.GetType().Name}: {fault.Message} {seeWhere}");
         }
 
         return Failed;
@@ -60,7 +60,7 @@ internal static class ProcessLife
         await stopped.Task;
     }
 
-    public static Task SayAsync(string line)
+    public static Task PrintErrorAsync(string line)
     {
         PlainText plain = line.ReplaceLineEndings(" ");
         return Console.Error.WriteLineAsync($"ambry: {plain}");
@@ -68,10 +68,10 @@ internal static class ProcessLife
 
     /// <summary>The first signal starts the drain. A repeated one ends the process unless it is set to wait.</summary>
     private static PosixSignalRegistration OnSignal(
-        PosixSignal signal, CancellationTokenSource stop, bool isSecondPatient) =>
+        PosixSignal signal, CancellationTokenSource stop, bool ignoresRepeats) =>
         PosixSignalRegistration.Create(signal, context =>
         {
-            context.Cancel = isSecondPatient || !stop.IsCancellationRequested;
+            context.Cancel = ignoresRepeats || !stop.IsCancellationRequested;
             stop.Cancel();
         });
 }

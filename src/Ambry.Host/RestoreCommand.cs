@@ -66,7 +66,7 @@ internal static class RestoreCommand
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or CorruptRecordException
             or StartupException)
         {
-            await ProcessLife.SayAsync(fault.Message);
+            await ProcessLife.PrintErrorAsync(fault.Message);
         }
         catch (OperationCanceledException)
         {

@@ -1,4 +1,4 @@
-using Ambry.Host.Embedded;
+using Ambry.Host.Dev;
 using Ambry.Log;
 using Ambry.Tests.S3.Auth;
 using BenchmarkDotNet.Attributes;

@@ -1,6 +1,6 @@
 using Ambry.Host.Admin;
+using Ambry.Host.Components;
 using Ambry.Host.Handles;
-using Ambry.Host.Parts;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;

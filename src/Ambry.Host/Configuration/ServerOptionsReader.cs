@@ -1,7 +1,7 @@
 using System.Net;
 using Ambry.Host.Admin;
+using Ambry.Host.Components;
 using Ambry.Host.Handles;
-using Ambry.Host.Parts;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Replication;

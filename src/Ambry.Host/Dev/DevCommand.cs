@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Ambry.Host.Admin;
-using Ambry.Host.Embedded;
 using Ambry.Log;
 
 namespace Ambry.Host.Dev;

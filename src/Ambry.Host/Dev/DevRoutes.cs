@@ -1,5 +1,4 @@
 using Ambry.Host.Admin;
-using Ambry.Host.Embedded;
 using Ambry.Host.Metrics;
 using Ambry.Server;
 

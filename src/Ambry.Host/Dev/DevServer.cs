@@ -1,8 +1,7 @@
 using System.Diagnostics.Metrics;
 using Ambry.Host.Admin;
-using Ambry.Host.Embedded;
+using Ambry.Host.Components;
 using Ambry.Host.Metrics;
-using Ambry.Host.Parts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -23,7 +22,7 @@ internal static class DevServer
         stop => ServeAsync(options, stop),
         options.DrainLimit,
         "Run it with --verbose to see where.",
-        isSecondTermPatient: false,
+        ignoresSecondTerm: false,
         token);
 
     /// <summary>False when the drain had to abort requests.</summary>
@@ -69,7 +68,7 @@ internal static class DevServer
             await RequireFreeAsync(options.Listen, stop);
         }
 
-        bool isNewStore = !Path.Exists(Path.Combine(options.DataFolder, EmbeddedLayoutFile.FileName));
+        bool isNewStore = !Path.Exists(Path.Combine(options.DataFolder, DevLayout.FileName));
         bool drained;
         var meters = front.Services.GetRequiredService<IMeterFactory>();
         await using (store = await EmbeddedStore.OpenAsync(ToEmbedded(options), logs, meters, stop))

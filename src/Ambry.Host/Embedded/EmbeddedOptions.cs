@@ -1,7 +1,7 @@
 using Ambry.Log;
 using Ambry.Metadata;
 
-namespace Ambry.Host.Embedded;
+namespace Ambry.Host.Dev;
 
 /// <summary>The settings of an embedded store. Immutable.</summary>
 internal sealed record EmbeddedOptions

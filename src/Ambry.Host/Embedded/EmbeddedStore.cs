@@ -2,10 +2,10 @@ using System.Diagnostics.Metrics;
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Gateway;
+using Ambry.Host.Components;
 using Ambry.Host.Credentials;
 using Ambry.Host.Jobs;
 using Ambry.Host.MetadataStore;
-using Ambry.Host.Parts;
 using Ambry.Host.Settings;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
@@ -15,7 +15,7 @@ using Ambry.Router;
 using Ambry.Server;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Embedded;
+namespace Ambry.Host.Dev;
 
 /// <summary>
 /// A complete store in one process and folder: metadata store, storage node, router, objects, gateway and their
@@ -87,7 +87,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
         Credentials = await RootCredentials.LoadAsync(disk, Environment.GetEnvironmentVariable, token);
         var ring = new KeyRingFile(disk, configured: null, Environment.GetEnvironmentVariable);
         Seal = new SecretSeal(await ring.ReadOrMakeAsync(token), isAlone: true);
-        var view = await EmbeddedLayoutFile.LoadAsync(disk, token);
+        var view = await DevLayout.LoadAsync(disk, token);
         var metadataStore = new MetadataOptions
         {
             Durability = options.Durability,
@@ -102,7 +102,7 @@ internal sealed class EmbeddedStore : IAsyncDisposable
         // 1.5 times the request memory budget, because allocations do not fill the slabs completely.
         var pool = new ContentPool(routing.MemoryBudgetBytes * 3 / 2);
         var setup = new StorageNodeSetup(
-            view, EmbeddedLayoutFile.Node, ToStorage(options), ids, time, logs.CreateLogger<StorageNode>())
+            view, DevLayout.Node, ToStorage(options), ids, time, logs.CreateLogger<StorageNode>())
         {
             Meters = meters,
             Pool = pool,
@@ -136,13 +136,13 @@ internal sealed class EmbeddedStore : IAsyncDisposable
     {
         _parts.Own(disk.TryLock(LockFile)
             ?? throw new StartupException($"{options.DataFolder} is held by another ambry process."));
-        if (!disk.FileExists(EmbeddedLayoutFile.FileName))
+        if (!disk.FileExists(DevLayout.FileName))
         {
-            NewStoreRoom.Require(disk, options.SegmentBytes, MetadataSegmentBytes);
+            NewStoreSpace.Require(disk, options.SegmentBytes, MetadataSegmentBytes);
         }
 
         // Create it through the data folder's disk: the mount path's own disk would not know the folder's permissions.
-        disk.CreateDirectory(EmbeddedLayoutFile.MountPath.TrimStart('/'));
+        disk.CreateDirectory(DevLayout.MountPath.TrimStart('/'));
     }
 
     private static StorageNodeOptions ToStorage(EmbeddedOptions options) => new()

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Ambry.Disks;
+using Ambry.Host.Components;
 using Ambry.Host.Configuration;
-using Ambry.Host.Parts;
 using Ambry.Host.Settings;
 using Ambry.Log;
 using Ambry.Metadata;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Ambry.Host.Embedded;
+using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 
 namespace Ambry.Host.Metrics;

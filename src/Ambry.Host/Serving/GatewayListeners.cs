@@ -1,6 +1,6 @@
+using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Handles;
-using Ambry.Host.Parts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;

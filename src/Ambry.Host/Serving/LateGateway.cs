@@ -1,6 +1,6 @@
 using System.Text;
+using Ambry.Host.Components;
 using Ambry.Host.MetadataStore;
-using Ambry.Host.Parts;
 using Ambry.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,5 @@
+using Ambry.Host.Components;
 using Ambry.Host.Configuration;
-using Ambry.Host.Parts;
 using Ambry.Network;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;

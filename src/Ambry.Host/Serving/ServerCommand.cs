@@ -47,13 +47,13 @@ internal static class ServerCommand
         }
         catch (StartupException fault)
         {
-            await ProcessLife.SayAsync(fault.Message);
+            await ProcessLife.PrintErrorAsync(fault.Message);
             return Failed;
         }
 
         foreach (string fault in read.Faults)
         {
-            await ProcessLife.SayAsync($"{file}: {fault}");
+            await ProcessLife.PrintErrorAsync($"{file}: {fault}");
         }
 
         if (read.Options is not { } options)

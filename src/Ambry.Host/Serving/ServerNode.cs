@@ -3,11 +3,11 @@ using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Gateway;
 using Ambry.Host.Cluster;
+using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
 using Ambry.Host.Jobs;
 using Ambry.Host.MetadataStore;
-using Ambry.Host.Parts;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Network;
@@ -56,7 +56,7 @@ internal sealed class ServerNode : IAsyncDisposable
         _layer = layer;
         _logs = logs;
         _meters = meters;
-        _parts = new ComponentLifetime(logs.CreateLogger("Ambry.Host.Parts"));
+        _parts = new ComponentLifetime(logs.CreateLogger("Ambry.Host.Components"));
         _content = new ContentPool(
             (options.Node is null ? 0 : PeerContentBytes)
             + (options.Has(NodeRole.Gateway) ? options.RouterMemoryBytes : 0));

@@ -24,7 +24,7 @@ internal static class ServerProcess
         stop => ServeAsync(options, layer, stop),
         options.DrainLimit,
         "Set logLevel to debug to see where.",
-        isSecondTermPatient: true,
+        ignoresSecondTerm: true,
         token);
 
     /// <summary>False when the drain had to abort requests.</summary>

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Ambry.Host.Parts;
+using Ambry.Host.Components;
 
 namespace Ambry.Integration.Tests.Host;
 

@@ -5,7 +5,7 @@ using Ambry.Host;
 using Ambry.Host.Admin;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
-using Ambry.Host.Embedded;
+using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -35,7 +35,7 @@ public sealed class EditedFilesTests : IDisposable
         """;
 
     private static readonly string Map = Encoding.UTF8.GetString(
-        EmbeddedLayout.Create(EmbeddedLayoutFile.DataCenter, EmbeddedLayoutFile.Node, "/d", 1, 1L << 40).ToJson());
+        EmbeddedLayout.Create(DevLayout.DataCenter, DevLayout.Node, "/d", 1, 1L << 40).ToJson());
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-edited-").FullName;
 

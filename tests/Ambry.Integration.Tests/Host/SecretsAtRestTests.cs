@@ -4,7 +4,7 @@ using System.Text.Json;
 using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Credentials;
-using Ambry.Host.Embedded;
+using Ambry.Host.Dev;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;

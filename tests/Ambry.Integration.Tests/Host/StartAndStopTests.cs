@@ -1,5 +1,5 @@
 using Ambry.Host;
-using Ambry.Host.Embedded;
+using Ambry.Host.Dev;
 using Ambry.Integration.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -142,7 +142,7 @@ public sealed class StartAndStopTests
     /// <summary>A cluster map that is far too long is no fault of the disk.</summary>
     private static async Task<string> SpoilAsync(string folder)
     {
-        var file = Path.Combine(folder, EmbeddedLayoutFile.FileName);
+        var file = Path.Combine(folder, DevLayout.FileName);
         await File.WriteAllBytesAsync(file, new byte[(1024 * 1024) + 1]);
         return file;
     }

@@ -12,7 +12,7 @@ using Ambry.S3.Auth;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Parts;
+namespace Ambry.Host.Components;
 
 /// <summary>Assembles the S3 gateway and its background work over a metadata store and a router.</summary>
 internal static class S3Component

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Numerics;
 using Ambry.Protocol;
 
-namespace Ambry.Host.Parts;
+namespace Ambry.Host.Components;
 
 /// <summary>
 /// The process-wide slab allocator for content; a slab fits the largest buffer. The shared pool caches every size per

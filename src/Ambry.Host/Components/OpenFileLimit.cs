@@ -1,7 +1,7 @@
 using Ambry.Disks;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Parts;
+namespace Ambry.Host.Components;
 
 /// <summary>Checks the open file limit against the process's needs.</summary>
 internal static class OpenFileLimit

@@ -1,11 +1,11 @@
 using Ambry.Disks;
 
-namespace Ambry.Host.Embedded;
+namespace Ambry.Host.Dev;
 
 /// <summary>
 /// The minimum disk space for a new store. With less it would accept no upload, or never recover from being full. Pure.
 /// </summary>
-internal static class NewStoreRoom
+internal static class NewStoreSpace
 {
     private const long Megabyte = 1_000_000;
 
@@ -35,7 +35,7 @@ internal static class NewStoreRoom
     /// new segment before it frees an old one.
     /// </summary>
     public static long BytesFor(long segmentBytes, long metadataSegmentBytes) =>
-        ((EmbeddedLayoutFile.PartitionCount + 1) * segmentBytes) + (2 * metadataSegmentBytes) + RestBytes;
+        ((DevLayout.PartitionCount + 1) * segmentBytes) + (2 * metadataSegmentBytes) + RestBytes;
 
     private static long InMegabytes(long bytes) => (bytes + Megabyte - 1) / Megabyte;
 }

@@ -2,13 +2,13 @@ using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Protocol;
 
-namespace Ambry.Host.Embedded;
+namespace Ambry.Host.Dev;
 
 /// <summary>
 /// The layout of an embedded store, created at first start and stored in the data folder. Later versions with other
 /// defaults thus open the folder unchanged, and the store can join a cluster.
 /// </summary>
-internal static class EmbeddedLayoutFile
+internal static class DevLayout
 {
     public const string FileName = "cluster-map.json";
 

@@ -1,7 +1,7 @@
 using Ambry.Server;
 using Ambry.Store.Compaction;
 
-namespace Ambry.Host.Parts;
+namespace Ambry.Host.Components;
 
 /// <summary>The settings for background work on a node's disks. Rates are per disk and second.</summary>
 /// <param name="CompactionBytesPerSecond">The compaction rate limit; 0 for no limit.</param>

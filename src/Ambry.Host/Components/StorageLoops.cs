@@ -1,7 +1,7 @@
 using Ambry.Server;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Parts;
+namespace Ambry.Host.Components;
 
 /// <summary>
 /// Runs the workers of a storage node. When its disks change, starts loops for new workers and stops those of removed

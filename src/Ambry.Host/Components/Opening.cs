@@ -1,4 +1,4 @@
-namespace Ambry.Host.Parts;
+namespace Ambry.Host.Components;
 
 /// <summary>Opens a folder's components. On failure, closes them all and reports a one-line reason.</summary>
 internal static class Opening

@@ -1,10 +1,10 @@
 using Ambry.Host;
-using Ambry.Host.Embedded;
+using Ambry.Host.Dev;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Host;
 
-public sealed class NewStoreRoomTests
+public sealed class NewStoreSpaceTests
 {
     private const long MetadataStore = 32L << 20;
 
@@ -13,12 +13,12 @@ public sealed class NewStoreRoomTests
     {
         var disk = new SimDisk { CapacityBytes = 48_000_000 };
 
-        Should.Throw<StartupException>(() => NewStoreRoom.Require(disk, 128L << 20, MetadataStore)).Message
+        Should.Throw<StartupException>(() => NewStoreSpace.Require(disk, 128L << 20, MetadataStore)).Message
             .ShouldBe("the disk of simulated is too small: a new store needs about 755 MB, there are 48.");
 
         disk.CapacityBytes = 200_000_000;
-        Should.Throw<StartupException>(() => NewStoreRoom.Require(disk, 128L << 20, MetadataStore)).Message
+        Should.Throw<StartupException>(() => NewStoreSpace.Require(disk, 128L << 20, MetadataStore)).Message
             .ShouldEndWith("there are 200. Or start it with --segment-size 8MiB: then 126 MB will do.");
-        Should.NotThrow(() => NewStoreRoom.Require(disk, 8L << 20, MetadataStore));
+        Should.NotThrow(() => NewStoreSpace.Require(disk, 8L << 20, MetadataStore));
     }
 }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Parts;
+namespace Ambry.Host.Components;
 
 /// <summary>
 /// Owns a process's components, in opening order, and their background loops. Dispose stops all loops together, then
