@@ -31,7 +31,7 @@ internal static class CommandLine
 
         return await parsed.InvokeAsync(new InvocationConfiguration
         {
-            // The drain logic handles signals, see DevServer.
+            // The drain logic handles signals, see ProcessLife.
             ProcessTerminationTimeout = null,
         });
     }

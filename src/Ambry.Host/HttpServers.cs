@@ -149,7 +149,7 @@ internal static class HttpServers
         }
     }
 
-    /// <summary>Leaves SIGTERM and SIGINT to <see cref="Dev.DevServer"/>, which drains two servers in order.</summary>
+    /// <summary>Leaves SIGTERM and SIGINT to <see cref="ProcessLife"/>, so that listeners drain in order.</summary>
     private sealed class SilentLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

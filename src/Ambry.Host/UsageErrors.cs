@@ -59,7 +59,8 @@ internal static class UsageErrors
     {
         for (CommandResult? level = command; level is not null; level = level.Parent as CommandResult)
         {
-            foreach (Option option in level.Command.Options.Where(option => level == command || option.Recursive))
+            IEnumerable<Option> listed = level.Command.Options.Where(option => !option.Hidden);
+            foreach (Option option in listed.Where(option => level == command || option.Recursive))
             {
                 yield return option.Name;
             }

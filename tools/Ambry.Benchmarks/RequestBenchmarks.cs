@@ -1,4 +1,5 @@
 using Ambry.Host.Dev;
+using Ambry.Host.Serving;
 using Ambry.Log;
 using Ambry.Tests.S3.Auth;
 using BenchmarkDotNet.Attributes;
@@ -19,23 +20,21 @@ public class RequestBenchmarks
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-benchmarks-").FullName;
     private readonly MemoryStream _body = new(new byte[4096], writable: false);
     private readonly Dictionary<string, HttpRequestFeature> _requests = [];
-    private EmbeddedStore? _store;
+    private ServerNode? _store;
 
     [GlobalSetup]
     public async Task OpenAsync()
     {
-        var options = new EmbeddedOptions
+        var defaults = DevDefaults.For(_folder);
+        var options = defaults with
         {
-            DataFolder = _folder,
-            Region = RequestSamples.Region,
+            S3 = defaults.S3! with { Region = RequestSamples.Region },
             Durability = DurabilityMode.Interval,
-            SegmentBytes = EmbeddedOptions.SegmentBytesMin,
-            DeletedRetention = TimeSpan.FromDays(1),
-            CompactionBytesPerSecond = 0,
-            ScrubBytesPerSecond = 0,
+            SegmentBytes = DevLayout.SegmentBytesMin,
+            Storage = defaults.Storage with { ScrubBytesPerSecond = 0 },
         };
-        _store = await EmbeddedStore.OpenAsync(options, NullLoggerFactory.Instance, meters: null, default);
-        var keys = _store.Credentials;
+        _store = await ServerNode.OpenAsync(options, disk => disk, NullLoggerFactory.Instance, meters: null, default);
+        var keys = _store.Secrets.Root!;
         var now = TimeProvider.System.GetUtcNow();
         var signer = new RequestSigner(keys.AccessKey, keys.SecretKey, RequestSamples.Region, now)
         {
@@ -93,7 +92,7 @@ public class RequestBenchmarks
         features.Set<IHttpResponseFeature>(new HttpResponseFeature());
         features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(Stream.Null));
         var context = new DefaultHttpContext(features);
-        await _store!.Gateway.InvokeAsync(context);
+        await _store!.Gateway!.InvokeAsync(context);
         await context.Response.CompleteAsync();
         return context.Response.StatusCode == StatusCodes.Status200OK
             ? StatusCodes.Status200OK

@@ -24,6 +24,7 @@ internal sealed class ClusterMapStore : IDisposable
     private volatile byte[] _json;
     private volatile string? _splitFault;
     private volatile string? _followFault;
+    private bool _isFixed;
 
     private ClusterMapStore(IDisk disk, ClusterView first, ILogger logger)
     {
@@ -40,6 +41,10 @@ internal sealed class ClusterMapStore : IDisposable
 
     /// <summary>The current map in its wire format.</summary>
     public ReadOnlyMemory<byte> Json => _json;
+
+    /// <summary>Wraps the stored map of a node without peers, which refuses every change.</summary>
+    public static ClusterMapStore Fixed(IDisk disk, ClusterView view, ILogger logger) =>
+        new(disk, view, logger) { _isFixed = true };
 
     /// <summary>Opens and stores the newer of the stored map and the operator's map.</summary>
     /// <exception cref="StartupException">Neither exists, or one is invalid.</exception>
@@ -97,6 +102,11 @@ internal sealed class ClusterMapStore : IDisposable
         {
             ClusterView present = Live.Current;
             long version = present.Layout.Version;
+            if (_isFixed)
+            {
+                return new MapAnswer(MapResult.Invalid, version, 0, ["the map of 'ambry dev' cannot be changed"]);
+            }
+
             if (!TryParse(json, present, out ClusterView? next, out IReadOnlyList<string> faults))
             {
                 Log.MapRefused(_logger, source, string.Join("; ", faults));

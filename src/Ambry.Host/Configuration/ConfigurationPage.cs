@@ -6,7 +6,11 @@ namespace Ambry.Host.Configuration;
 internal static class ConfigurationPage
 {
     private const string Introduction = """
-        `ambry dev` has no file: `ambry dev --help` lists its options. `ambry server --config node.json` reads one JSON
+        `ambry dev` is `ambry server` with all roles, no peers, 4 metadata shards and 256 MiB of `router.memory`. It has
+        no file; `ambry dev --help` lists its flags. A flag is its key in kebab case without a leading `s3`, such as
+        `--metadata-cache` and `--tls-key`. `--data` is `dataDir`, and `--verbose` sets `logLevel` to `debug`.
+
+        `ambry server --config node.json` reads one JSON
         object with the keys below, a dot standing for an object in an object. Everything that is wrong with it, unknown
         keys too, is listed at once, nothing is opened, and the exit code is 1. A key that is `null` counts as left out;
         relative paths start where the file lies. Bytes are written `"64MiB"`, durations `"30s"`, `"12h"`, `"7d"`.

@@ -1,5 +1,6 @@
 using Ambry.Host.Admin;
 using Ambry.Host.Components;
+using Ambry.Host.Dev;
 using Ambry.Host.Handles;
 using Ambry.Log;
 using Ambry.Network;
@@ -8,15 +9,21 @@ using Ambry.Replication;
 
 namespace Ambry.Host.Configuration;
 
-/// <summary>The validated options of `ambry server`. Immutable; contains secrets, so it is never logged.</summary>
-internal sealed class ServerOptions
+/// <summary>The validated options of a process. Immutable; contains secrets, so it is never logged.</summary>
+internal sealed record ServerOptions
 {
+    /// <summary>
+    /// Whether this is `ambry dev`: the node has no peers, and creates its cluster map, its disk and its admin token in
+    /// the data folder.
+    /// </summary>
+    public bool IsDev { get; init; }
+
     public required IReadOnlyList<NodeRole> Roles { get; init; }
 
     /// <summary>This node's id in the cluster map and among the Raft members; null when it has none.</summary>
     public DataNodeId? Node { get; init; }
 
-    /// <summary>Where peers connect; null without a <see cref="Node"/>.</summary>
+    /// <summary>Where peers connect; null without a <see cref="Node"/> or without peers.</summary>
     public ListenAddress? PeerListen { get; init; }
 
     public required DataCenterId DataCenter { get; init; }
@@ -73,6 +80,12 @@ internal sealed class ServerOptions
         PeerListen is not null && PeerTls is null && ClusterSecret is not { IsRequired: true };
 
     public bool Has(NodeRole role) => Roles.Contains(role);
+
+    /// <summary>The key or its flag, whichever the operator of this process uses.</summary>
+    public string NameOf(SettingsKey key) => IsDev ? DevFlags.NameOf(key) : key.Name;
+
+    /// <summary>A record would print its secrets.</summary>
+    public override string ToString() => nameof(ServerOptions);
 }
 
 /// <summary>The S3 listener settings of a process.</summary>

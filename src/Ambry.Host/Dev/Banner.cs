@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Ambry.Host.Configuration;
 using Ambry.Log;
 using Ambry.Protocol;
 
@@ -10,19 +11,20 @@ internal static class Banner
 {
     /// <param name="isTerminal">Whether output is a terminal. The secret is printed only there, and only once.</param>
     public static string Render(
-        DevOptions options, RootCredentials credentials, TimeSpan startup, bool isTerminal, bool isNewStore = false)
+        ServerOptions options, RootCredentials credentials, TimeSpan startup, bool isTerminal, bool isNewStore = false)
     {
+        S3Options s3 = options.S3!;
         var text = new StringBuilder();
         string keys = Path.Combine(options.DataFolder, RootCredentials.FileName);
         PlainText origin = credentials.FromEnvironment
             ? $"from {RootCredentials.AccessKeyVariable} and {RootCredentials.SecretKeyVariable}"
             : $"kept in {keys}";
         PlainText folder = options.DataFolder;
-        ShellArgument url = options.Listen.ClientUrl;
-        ShellArgument region = options.Region;
+        ShellArgument url = s3.Listen.ClientUrl;
+        ShellArgument region = s3.Region;
         ShellArgument accessKey = credentials.AccessKey;
         text.AppendLine(CultureInfo.InvariantCulture, $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).");
-        text.AppendLine(CultureInfo.InvariantCulture, $"  S3          {options.Listen.Url}");
+        text.AppendLine(CultureInfo.InvariantCulture, $"  S3          {s3.Listen.Url}");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Admin       {options.Admin.Url}/health/ready");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Data        {folder}");
         if (isNewStore)
@@ -32,7 +34,7 @@ internal static class Banner
 
         text.AppendLine(CultureInfo.InvariantCulture, $"  Durability  {Describe(options.Durability)}");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Root keys   {origin}");
-        PlainText token = options.AdminToken is null
+        PlainText token = options.AdminTokens.Count == 0
             ? $"kept in {Path.Combine(options.DataFolder, AdminTokenFile.FileName)}"
             : $"from {Admin.AdminToken.Variable}";
         text.AppendLine(CultureInfo.InvariantCulture, $"  Admin token {token}");
@@ -45,7 +47,7 @@ internal static class Banner
             $"  export AWS_SECRET_ACCESS_KEY={SecretOf(credentials, keys, isTerminal)}");
         text.AppendLine("  aws s3 mb s3://first");
         text.AppendLine("  echo hello | aws s3 cp - s3://first/hello.txt");
-        if (options.Listen.IsSecure)
+        if (s3.Listen.IsSecure)
         {
             text.AppendLine();
             text.AppendLine("If a private authority signed the certificate, first set AWS_CA_BUNDLE to its PEM file.");

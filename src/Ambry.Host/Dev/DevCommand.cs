@@ -1,11 +1,14 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Ambry.Host.Admin;
+using Ambry.Host.Components;
+using Ambry.Host.Configuration;
+using Ambry.Host.Serving;
 using Ambry.Log;
 
 namespace Ambry.Host.Dev;
 
-/// <summary>The command line of `ambry dev`.</summary>
+/// <summary>The command line of `ambry dev`: flags that override <see cref="DevDefaults"/>.</summary>
 internal static class DevCommand
 {
     private static readonly Option<string> Data = new("--data")
@@ -15,27 +18,27 @@ internal static class DevCommand
         DefaultValueFactory = _ => "./ambry-data",
     };
 
-    private static readonly Option<string> Listen = new("--listen")
+    private static readonly Option<string> Listen = new(DevFlags.NameOf(ServerSettings.S3Listen))
     {
         Description = "Where S3 clients connect.",
         HelpName = "HOST:PORT",
         DefaultValueFactory = _ => "127.0.0.1:9000",
     };
 
-    private static readonly Option<string?> TlsCertificate = new("--tls-certificate")
+    private static readonly Option<string?> TlsCertificate = new(DevFlags.NameOf(ServerSettings.S3Certificate))
     {
         Description = "PEM file with the certificate of the S3 listener, and the chain to its authority behind it. "
             + "With it clients connect with TLS, over HTTP/1.1 or HTTP/2.",
         HelpName = "FILE",
     };
 
-    private static readonly Option<string?> TlsKey = new("--tls-key")
+    private static readonly Option<string?> TlsKey = new(DevFlags.NameOf(ServerSettings.S3Key))
     {
         Description = "PEM file with the private key of that certificate.",
         HelpName = "FILE",
     };
 
-    private static readonly Option<string> Admin = new("--admin")
+    private static readonly Option<string> Admin = new(DevFlags.NameOf(ServerSettings.Admin))
     {
         Description = "Where health checks and operators connect. Operators show the token of "
             + $"{AdminToken.Variable}, else that in {AdminTokenFile.FileName} in the data folder; without the variable "
@@ -44,39 +47,39 @@ internal static class DevCommand
         DefaultValueFactory = _ => "127.0.0.1:9001",
     };
 
-    private static readonly Option<string?> AdminTlsCertificate = new("--admin-tls-certificate")
+    private static readonly Option<string?> AdminTlsCertificate = new(DevFlags.NameOf(ServerSettings.AdminCertificate))
     {
         Description = "PEM file with the certificate of the admin listener, as --tls-certificate is that of the S3 "
             + "listener.",
         HelpName = "FILE",
     };
 
-    private static readonly Option<string?> AdminTlsKey = new("--admin-tls-key")
+    private static readonly Option<string?> AdminTlsKey = new(DevFlags.NameOf(ServerSettings.AdminKey))
     {
         Description = "PEM file with the private key of that certificate.",
         HelpName = "FILE",
     };
 
-    private static readonly Option<string> Region = new("--region")
+    private static readonly Option<string> Region = new(DevFlags.NameOf(ServerSettings.S3Region))
     {
         Description = "Region that signatures must name.",
         HelpName = "NAME",
-        DefaultValueFactory = _ => "us-east-1",
+        DefaultValueFactory = _ => ServerSettings.S3Region.Absent!,
     };
 
-    private static readonly Option<string[]> Domain = new("--domain")
+    private static readonly Option<string[]> Domain = new(DevFlags.NameOf(ServerSettings.S3Domains))
     {
         Description = "Host name whose sub-domains are buckets (virtual-host style); may be repeated.",
         HelpName = "NAME",
     };
 
-    private static readonly Option<string[]> CorsOrigin = new("--cors-origin")
+    private static readonly Option<string[]> CorsOrigin = new(DevFlags.NameOf(ServerSettings.S3CorsOrigins))
     {
         Description = "Origin whose pages may use buckets without CORS rules of their own, or '*'; may be repeated.",
         HelpName = "ORIGIN",
     };
 
-    private static readonly Option<DurabilityMode> Durability = new("--durability")
+    private static readonly Option<DurabilityMode> Durability = new(DevFlags.NameOf(ServerSettings.Durability))
     {
         Description = "When a write is answered: 'group' after an fdatasync that concurrent writes share, 'each' after "
             + "one of its own, 'interval' from the page cache (a power cut loses the last seconds).",
@@ -85,37 +88,32 @@ internal static class DevCommand
         CustomParser = ParseDurability,
     };
 
-    private static readonly Option<string> SegmentSize = Bytes(
-        "--segment-size",
-        "Space that each partition takes of the disk at a time, and gives back at a time; 8MiB to 1GiB.",
-        "128MiB");
+    private static readonly Option<string> SegmentSize = Quantified(
+        ServerSettings.SegmentSize,
+        "Space that each partition takes of the disk at a time, and gives back at a time; 8MiB to 1GiB.");
 
-    private static readonly Option<string> DeletedRetention = new("--deleted-retention")
-    {
-        Description = "How long the space of deleted objects is kept before it may be given back, such as 0s or 7d.",
-        HelpName = "DURATION",
-        DefaultValueFactory = _ => "7d",
-    };
+    private static readonly Option<string> DeletedRetention = Quantified(
+        ServerSettings.DeletedRetention,
+        "How long the space of deleted objects is kept before it may be given back, such as 0s or 7d.");
 
-    private static readonly Option<string> CompactionRate = Bytes(
-        "--compaction-rate", "Bytes a second that compaction copies at most; 0 knows no limit.", "10MiB");
+    private static readonly Option<string> CompactionRate = Quantified(
+        ServerSettings.CompactionRate, "Bytes a second that compaction copies at most; 0 for no limit.");
 
-    private static readonly Option<string> ScrubRate = Bytes(
-        "--scrub-rate", "Bytes a second of stored data whose checksums are verified; 0 verifies none.", "1MiB");
+    private static readonly Option<string> ScrubRate = Quantified(
+        ServerSettings.ScrubRate, "Bytes a second of stored data whose checksums are verified; 0 verifies none.");
 
-    private static readonly Option<string> NameCache = Bytes(
-        "--name-cache",
-        "Memory for names that were read lately, about 150 bytes each; more suits many millions of objects.",
-        "40MiB");
+    private static readonly Option<string> MetadataCache = Quantified(
+        ServerSettings.MetadataCache,
+        "Memory for recently read keys, about 150 bytes each; more suits many millions of objects.");
 
-    private static readonly Option<string> AbandonedUploadsAfter = new("--abandoned-uploads-after")
-    {
-        Description = "After how long without a new part a multipart upload is aborted, such as 7d; 0s for never.",
-        HelpName = "DURATION",
-        DefaultValueFactory = _ => "0s",
-    };
+    /// <summary>The former name of <see cref="MetadataCache"/>.</summary>
+    private static readonly Option<string> NameCache = new("--name-cache") { Hidden = true };
 
-    private static readonly Option<bool> HardDelete = new("--hard-delete")
+    private static readonly Option<string> AbandonedUploadsAfter = Quantified(
+        ServerSettings.S3AbandonedUploadsAfter,
+        "After how long without a new part a multipart upload is aborted, such as 7d; 0s for never.");
+
+    private static readonly Option<bool> HardDelete = new(DevFlags.NameOf(ServerSettings.HardDelete))
     {
         Description = "Overwrite deleted content with zeros once its retention is over.",
     };
@@ -130,7 +128,7 @@ internal static class DevCommand
         var command = new Command("dev", "Run everything in one process on one disk (the default verb).")
         {
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
-            CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, NameCache,
+            CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
             AbandonedUploadsAfter, HardDelete, Verbose,
         };
         AddPairCheck(command, TlsCertificate, TlsKey);
@@ -138,14 +136,26 @@ internal static class DevCommand
         AddAddressCheck(Listen);
         AddAddressCheck(Admin);
         AddTokenCheck();
-        AddBytesCheck(SegmentSize, EmbeddedOptions.SegmentBytesMin, EmbeddedOptions.SegmentBytesMax);
+        AddBytesCheck(SegmentSize, DevLayout.SegmentBytesMin, DevLayout.SegmentBytesMax);
         AddBytesCheck(CompactionRate, 0, long.MaxValue);
         AddBytesCheck(ScrubRate, 0, long.MaxValue);
+        AddBytesCheck(MetadataCache, 0, long.MaxValue);
         AddBytesCheck(NameCache, 0, long.MaxValue);
         AddDurationCheck(DeletedRetention);
         AddDurationCheck(AbandonedUploadsAfter);
-        command.SetAction((parsed, token) => DevServer.RunAsync(Read(parsed), token));
+        command.SetAction((parsed, token) => RunAsync(Read(parsed), token));
         return command;
+    }
+
+    private static Task<int> RunAsync(ServerOptions options, CancellationToken token)
+    {
+        bool isNewStore = !DevFolder.HoldsStore(options.DataFolder);
+        var process = new ServerProcess(options)
+        {
+            OnReady = (node, startup) => Console.Out.WriteAsync(Banner.Render(
+                options, node.Secrets.Root!, startup, isTerminal: !Console.IsOutputRedirected, isNewStore)),
+        };
+        return process.RunAsync(token);
     }
 
     private static DurabilityMode ParseDurability(ArgumentResult result)
@@ -185,11 +195,11 @@ internal static class DevCommand
         }
     });
 
-    private static Option<string> Bytes(string name, string description, string value) => new(name)
+    private static Option<string> Quantified(SettingsKey key, string description) => new(DevFlags.NameOf(key))
     {
         Description = description,
-        HelpName = "BYTES",
-        DefaultValueFactory = _ => value,
+        HelpName = key.Type.ToUpperInvariant(),
+        DefaultValueFactory = _ => key.Default!.Trim('"'),
     };
 
     private static void AddBytesCheck(Option<string> option, long least, long most) => option.Validators.Add(result =>
@@ -223,34 +233,45 @@ internal static class DevCommand
             ? new TlsFiles(Path.GetFullPath(file), Path.GetFullPath(parsed.GetValue(key)!))
             : null;
 
-    private static DevOptions Read(ParseResult parsed)
+    private static ServerOptions Read(ParseResult parsed)
     {
-        ListenAddress.TryParse(parsed.GetValue(Listen)!, out var listen, out _);
+        ServerOptions defaults = DevDefaults.For(Path.GetFullPath(parsed.GetValue(Data)!));
         ListenAddress.TryParse(parsed.GetValue(Admin)!, out var admin, out _);
         Quantity.TryParseDuration(parsed.GetValue(DeletedRetention)!, out TimeSpan retention);
-        TlsFiles? tls = ReadTls(parsed, TlsCertificate, TlsKey);
         TlsFiles? adminTls = ReadTls(parsed, AdminTlsCertificate, AdminTlsKey);
-        Quantity.TryParseDuration(parsed.GetValue(AbandonedUploadsAfter)!, out TimeSpan abandoned);
-        return new DevOptions
+        string? token = AdminToken.Read(Environment.GetEnvironmentVariable);
+        Option<string> cache = parsed.GetResult(NameCache) is null ? MetadataCache : NameCache;
+        return defaults with
         {
-            DataFolder = Path.GetFullPath(parsed.GetValue(Data)!),
-            Listen = listen! with { IsSecure = tls is not null },
-            Tls = tls,
+            S3 = ReadS3(parsed, defaults.S3!),
             Admin = admin! with { IsSecure = adminTls is not null },
             AdminTls = adminTls,
-            AdminToken = AdminToken.Read(Environment.GetEnvironmentVariable),
+            AdminTokens = token is null ? [] : [AdminTokenSetting.First(token)],
+            Durability = parsed.GetValue(Durability),
+            SegmentBytes = ReadBytes(parsed, SegmentSize),
+            Storage = new StorageSettings(
+                retention,
+                ReadBytes(parsed, CompactionRate),
+                ReadBytes(parsed, ScrubRate),
+                parsed.GetValue(HardDelete)),
+            MetadataStore = defaults.MetadataStore with { CacheBytes = ReadBytes(parsed, cache) },
+            LogLevel = parsed.GetValue(Verbose) ? LogVerbosity.Debug : defaults.LogLevel,
+        };
+    }
+
+    private static S3Options ReadS3(ParseResult parsed, S3Options defaults)
+    {
+        ListenAddress.TryParse(parsed.GetValue(Listen)!, out var listen, out _);
+        Quantity.TryParseDuration(parsed.GetValue(AbandonedUploadsAfter)!, out TimeSpan abandoned);
+        TlsFiles? tls = ReadTls(parsed, TlsCertificate, TlsKey);
+        return defaults with
+        {
+            Listen = listen! with { IsSecure = tls is not null },
+            Tls = tls,
             Region = parsed.GetValue(Region)!,
             Domains = parsed.GetValue(Domain) ?? [],
             CorsOrigins = parsed.GetValue(CorsOrigin) ?? [],
-            Durability = parsed.GetValue(Durability),
-            SegmentBytes = ReadBytes(parsed, SegmentSize),
-            DeletedRetention = retention,
-            CompactionBytesPerSecond = ReadBytes(parsed, CompactionRate),
-            ScrubBytesPerSecond = ReadBytes(parsed, ScrubRate),
-            NameCacheBytes = ReadBytes(parsed, NameCache),
             AbandonedUploadsAfter = abandoned,
-            HardDelete = parsed.GetValue(HardDelete),
-            Verbose = parsed.GetValue(Verbose),
         };
     }
 }

@@ -5,7 +5,7 @@ using Ambry.Protocol;
 namespace Ambry.Host.Dev;
 
 /// <summary>
-/// The layout of an embedded store, created at first start and stored in the data folder. Later versions with other
+/// The layout of `ambry dev`, created at first start and stored in the data folder. Later versions with other
 /// defaults thus open the folder unchanged, and the store can join a cluster.
 /// </summary>
 internal static class DevLayout
@@ -20,6 +20,11 @@ internal static class DevLayout
 
     /// <summary>Only identifies the single node; nothing connects to this address.</summary>
     public static readonly DataNodeId Node = new("localhost", 6667);
+
+    /// <summary>The smallest log segment: the largest record is a little over 4 MiB.</summary>
+    public const long SegmentBytesMin = 8L * 1024 * 1024;
+
+    public const long SegmentBytesMax = 1L << 30;
 
     private const int MaxFileBytes = 1024 * 1024;
 

@@ -21,7 +21,7 @@ internal static class NewStoreSpace
             return;
         }
 
-        long least = BytesFor(EmbeddedOptions.SegmentBytesMin, metadataSegmentBytes);
+        long least = BytesFor(DevLayout.SegmentBytesMin, metadataSegmentBytes);
         string advice = free < least
             ? ""
             : $" Or start it with --segment-size 8MiB: then {InMegabytes(least)} MB will do.";

@@ -47,7 +47,7 @@ internal sealed class ProcessMetadata
         _settings = settings;
         _setup = setup;
         _logger = setup.Logs.CreateLogger("Ambry.Host.Mapping");
-        _metrics = new MetadataMetrics(setup.Meters, setup.Time);
+        _metrics = setup.Meters is null ? MetadataMetrics.None : new MetadataMetrics(setup.Meters, setup.Time);
     }
 
     public MetadataPlace Place => _settings.Place;
@@ -190,7 +190,7 @@ internal sealed class ProcessMetadata
         Self = self,
         FirstMembers = _settings.Members,
         ElectionTimeout = _settings.ElectionTimeout,
-        Client = _setup.Peers,
+        Client = _setup.Peers!,
         Ids = _setup.Ids,
         Time = _setup.Time,
         Logs = _setup.Logs,
@@ -199,7 +199,7 @@ internal sealed class ProcessMetadata
     private ClusterMetadataSetup ToCluster() => new()
     {
         Seeds = _settings.Members.Count > 0 || Member is null ? _settings.Members : [Member.Self],
-        Client = _setup.Peers,
+        Client = _setup.Peers!,
         Ids = _setup.Ids,
         Time = _setup.Time,
         Logs = _setup.Logs,
@@ -218,12 +218,13 @@ internal sealed class ProcessMetadata
 }
 
 /// <summary>The dependencies of a process's metadata store. Immutable.</summary>
+/// <param name="Peers">Null only for an unreplicated store.</param>
 /// <param name="NeedsStore">Whether this process needs the metadata store to serve clients.</param>
 internal sealed record ProcessMetadataSetup(
-    TcpPeerClient Peers,
+    TcpPeerClient? Peers,
     DurabilityMode Durability,
     bool NeedsStore,
     IIdSource Ids,
     TimeProvider Time,
     ILoggerFactory Logs,
-    IMeterFactory Meters);
+    IMeterFactory? Meters);

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 
 namespace Ambry.Host.Metrics;
@@ -27,15 +26,6 @@ internal static class ReadinessMetrics
         { MetadataStore.Fault: not null } => "metadata",
         { Maps.Fault: not null } => "clusterMap",
         { Gateway.IsOpen: false } => "gateway",
-        { Fault: not null } => "storage",
-        { WriteFault: not null } => "writes",
-        _ => null,
-    };
-
-    public static string? CauseOf(EmbeddedStore? store) => store switch
-    {
-        null => "starting",
-        { MetadataStore.IsReady: false } => "metadata",
         { Fault: not null } => "storage",
         { WriteFault: not null } => "writes",
         _ => null,

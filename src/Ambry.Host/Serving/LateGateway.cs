@@ -24,7 +24,7 @@ internal sealed class LateGateway : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ComponentLifetime _parts;
     private readonly Task _opening;
-    private volatile OpenS3? _front;
+    private volatile OpenS3? _s3;
 
     /// <param name="open">Opens the gateway on the metadata store and registers its components for disposal.</param>
     public LateGateway(
@@ -35,13 +35,13 @@ internal sealed class LateGateway : IAsyncDisposable
     }
 
     /// <summary>Whether requests are served.</summary>
-    public bool IsOpen => _front is not null;
+    public bool IsOpen => _s3 is not null;
 
     /// <summary>Null until the metadata store is available.</summary>
-    public OpenS3? Front => _front;
+    public OpenS3? S3 => _s3;
 
     public Task InvokeAsync(HttpContext context) =>
-        _front is { } front ? front.Gateway.InvokeAsync(context) : RefuseAsync(context);
+        _s3 is { } s3 ? s3.Gateway.InvokeAsync(context) : RefuseAsync(context);
 
     public async ValueTask DisposeAsync()
     {
@@ -75,7 +75,7 @@ internal sealed class LateGateway : IAsyncDisposable
     {
         try
         {
-            _front = open(_parts, await metadataStore.StoreAsync(_stop.Token));
+            _s3 = open(_parts, await metadataStore.StoreAsync(_stop.Token));
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

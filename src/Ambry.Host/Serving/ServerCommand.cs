@@ -63,7 +63,7 @@ internal static class ServerCommand
 
         if (!isCheck)
         {
-            return await ServerProcess.RunAsync(options, layer, token);
+            return await new ServerProcess(options) { Layer = layer }.RunAsync(token);
         }
 
         foreach (string line in SettingsReport.Lines(SettingsReader.Read(json, ServerSettings.All)))

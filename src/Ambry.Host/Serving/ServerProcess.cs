@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Ambry.Disks;
 using Ambry.Host.Admin;
 using Ambry.Host.Configuration;
+using Ambry.Host.Dev;
 using Ambry.Host.Metrics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,75 +11,47 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Serving;
 
 /// <summary>
-/// The lifecycle of `ambry server`: admin listener, storage, peer listener, client listeners, ready; then, on SIGTERM
-/// or SIGINT, not ready, drain clients and peers, persist positions and state, exit 0.
+/// The life cycle of `ambry server` and `ambry dev`: admin listener, node, client listeners, ready; then, at the stop,
+/// not ready, drain clients and peers, close the node.
 /// </summary>
-internal static class ServerProcess
+internal sealed class ServerProcess(ServerOptions options)
 {
     /// <summary>Short, because admin responses are fast.</summary>
     private static readonly TimeSpan AdminDrainLimit = TimeSpan.FromSeconds(1);
 
-    /// <param name="layer">See <see cref="ServerCommand.Create"/>.</param>
-    public static Task<int> RunAsync(
-        ServerOptions options, Func<FileDisk, IDisk> layer, CancellationToken token) => ProcessLife.RunAsync(
-        stop => ServeAsync(options, layer, stop),
+    /// <summary>See <see cref="ServerCommand.Create"/>.</summary>
+    public Func<FileDisk, IDisk> Layer { get; init; } = disk => disk;
+
+    /// <summary>Called once clients are served, with the duration of the start. Null logs the addresses.</summary>
+    public Func<ServerNode, TimeSpan, Task>? OnReady { get; init; }
+
+    /// <summary>Serves until SIGTERM or SIGINT, and returns the exit code.</summary>
+    public Task<int> RunAsync(CancellationToken token) => ProcessLife.RunAsync(
+        ServeAsync,
         options.DrainLimit,
-        "Set logLevel to debug to see where.",
-        ignoresSecondTerm: true,
+        options.IsDev ? "Run it with --verbose to see where." : "Set logLevel to debug to see where.",
+        ignoresSecondTerm: !options.IsDev,
         token);
 
-    /// <summary>False when the drain had to abort requests.</summary>
-    private static async Task<bool> ServeAsync(
-        ServerOptions options, Func<FileDisk, IDisk> layer, CancellationToken stop)
+    /// <summary>Serves until cancelled. Handles no signals, so another program can host the server.</summary>
+    /// <returns>False when the drain had to abort requests.</returns>
+    /// <exception cref="StartupException">A resource is unusable or cannot be opened.</exception>
+    public async Task<bool> ServeAsync(CancellationToken stop)
     {
-        var level = ToLevel(options.LogLevel);
-        ListenerCertificate? certificate = await ListenerCertificate.TryLoadAsync(options.AdminTls, stop);
-        await using var admin = AdminServer.Create(options.Admin, level, certificate);
+        LogLevel level = ToLevel(options.LogLevel);
+        ListenerCertificate? s3Certificate = await ListenerCertificate.TryLoadAsync(options.S3?.Tls, stop);
+        ListenerCertificate? adminCertificate = await ListenerCertificate.TryLoadAsync(options.AdminTls, stop);
+        await using var admin = AdminServer.Create(options.Admin, level, adminCertificate);
         var logs = admin.Services.GetRequiredService<ILoggerFactory>();
-        var logger = logs.CreateLogger("Ambry.Host");
         try
         {
-            return await ServeAsync(options, layer, admin, logs, logger, stop);
+            return await ServeAsync(admin, s3Certificate, logs, stop);
         }
         catch (Exception fault) when (fault is not OperationCanceledException || !stop.IsCancellationRequested)
         {
-            Log.Failed(logger, fault);
+            Log.Failed(logs.CreateLogger("Ambry.Host"), fault);
             throw;
         }
-    }
-
-    private static async Task<bool> ServeAsync(
-        ServerOptions options,
-        Func<FileDisk, IDisk> layer,
-        WebApplication admin,
-        ILoggerFactory logs,
-        ILogger logger,
-        CancellationToken stop)
-    {
-        var readiness = new ReadinessState();
-        ServerNode? node = null;
-        using var metrics = new MetricsText();
-        AdminAccess access = await AdminAccess.OpenAsync(options.Admin, options.AdminTokens, stop);
-        AdminServer.Serve(admin, ServerRoutes.Create(readiness, () => node, metrics), access);
-        await HttpServers.StartAsync(admin, options.Admin, ServerSettings.Admin.Name, stop);
-        bool drained;
-        var meters = admin.Services.GetRequiredService<IMeterFactory>();
-        await using (node = await ServerNode.OpenAsync(options, layer, logs, meters, stop))
-        {
-            await using var fronts = new GatewayListeners(ToLevel(options.LogLevel));
-            await fronts.StartAsync(options, node, logs, () => readiness.Reason, stop);
-            readiness.SetReady();
-            Log.Ready(logger, string.Join(", ", node.Places.Concat(fronts.Places)));
-            await ProcessLife.WaitAsync(stop);
-            readiness.SetUnready("draining");
-            Log.Draining(logger);
-            drained = await fronts.DrainAsync(options.DrainLimit);
-            await node.DrainPeersAsync();
-        }
-
-        Log.Stopped(logger);
-        await HttpServers.DrainAsync(admin, AdminDrainLimit);
-        return drained;
     }
 
     private static LogLevel ToLevel(LogVerbosity verbosity) => verbosity switch
@@ -88,4 +61,63 @@ internal static class ServerProcess
         LogVerbosity.Warning => LogLevel.Warning,
         _ => LogLevel.Error,
     };
+
+    private async Task<bool> ServeAsync(
+        WebApplication admin, ListenerCertificate? s3Certificate, ILoggerFactory logs, CancellationToken stop)
+    {
+        long started = TimeProvider.System.GetTimestamp();
+        ILogger logger = logs.CreateLogger("Ambry.Host");
+        var readiness = new ReadinessState();
+        ServerNode? node = null;
+        using var metrics = new MetricsText();
+        AdminAccess access = await AdminAccess.OpenAsync(options.Admin, options.AdminTokens, stop);
+        AdminServer.Serve(admin, ServerRoutes.Create(readiness, () => node, metrics), access);
+        await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
+        if (options.IsDev)
+        {
+            await DevFolder.CheckFirstStartAsync(options, stop);
+        }
+
+        bool drained;
+        var meters = admin.Services.GetRequiredService<IMeterFactory>();
+        await using (node = await ServerNode.OpenAsync(options, Layer, logs, meters, stop))
+        {
+            if (options is { IsDev: true, AdminTokens: [] })
+            {
+                AdminTokenSetting generated = await AdminTokenFile.FindAsync(options.DataFolder, stop);
+                access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
+            }
+
+            await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate);
+            await listeners.StartAsync(options, node, logs, () => readiness.Reason, stop);
+            readiness.SetReady();
+            await AnnounceAsync(node, TimeProvider.System.GetElapsedTime(started), logger);
+            await ProcessLife.WaitAsync(stop);
+            readiness.SetUnready("draining");
+            Log.Draining(logger);
+            drained = await listeners.DrainAsync(options.DrainLimit);
+            await node.DrainPeersAsync();
+        }
+
+        Log.Stopped(logger);
+        await HttpServers.DrainAsync(admin, AdminDrainLimit);
+        return drained;
+    }
+
+    private Task AnnounceAsync(ServerNode node, TimeSpan startup, ILogger logger)
+    {
+        if (OnReady is not null)
+        {
+            return OnReady(node, startup);
+        }
+
+        string?[] addresses =
+        [
+            options.PeerListen is { } peers ? $"peers {peers.Host}:{peers.Port}" : null,
+            options.S3 is { } s3 ? $"S3 {s3.Listen.Url}" : null,
+            options.Handle is { } handles ? $"handles {handles.Listen.Url}" : null,
+        ];
+        Log.Ready(logger, string.Join(", ", addresses.OfType<string>()));
+        return Task.CompletedTask;
+    }
 }

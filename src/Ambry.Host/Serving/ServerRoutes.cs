@@ -3,7 +3,7 @@ using Ambry.Host.Metrics;
 
 namespace Ambry.Host.Serving;
 
-/// <summary>The admin routes of a cluster process.</summary>
+/// <summary>The admin routes of a process.</summary>
 internal static class ServerRoutes
 {
     /// <param name="node">Null until it is open.</param>
@@ -14,7 +14,7 @@ internal static class ServerRoutes
             .. ClusterMapRoutes.Create(() => node()?.Maps, () => node()?.SharedMap),
             BackupRoute.Create(() => node()?.MetadataStore.Store),
             .. MetadataRoutes.Create(() => node()?.MetadataStore.Store, () => node()?.Jobs),
-            .. ConsistencyRoutes.Create(() => node()?.Gateway?.Front?.Consistency, () => node()?.Jobs),
+            .. ConsistencyRoutes.Create(() => node()?.Gateway?.S3?.Consistency, () => node()?.Jobs),
             .. JobRoutes.Create(() => node()?.Jobs, TimeProvider.System),
             .. CredentialRoutes.Create(() => node()?.MetadataStore.Settings, () => node()!.Seal, TimeProvider.System),
             BucketRoutes.Create(() => node()?.MetadataStore.Store),

@@ -1,6 +1,5 @@
 using Ambry.Access;
 using Ambry.Host.Admin;
-using Ambry.Host.Dev;
 using Ambry.Host.Metrics;
 using Ambry.Host.Serving;
 
@@ -50,10 +49,6 @@ public sealed class AdminActionsTests
     private static List<AdminRoute> Routes()
     {
         using var metrics = new MetricsText();
-        return
-        [
-            .. ServerRoutes.Create(new ReadinessState(), () => null, metrics),
-            .. DevRoutes.Create(new ReadinessState(), () => null, metrics),
-        ];
+        return [.. ServerRoutes.Create(new ReadinessState(), () => null, metrics)];
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Ambry.Host;
+using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Log;
 
@@ -7,17 +8,10 @@ namespace Ambry.Integration.Tests.Host;
 
 public sealed class BannerTests
 {
-    private static readonly DevOptions Options = new()
-    {
-        DataFolder = "/data",
-        Listen = new ListenAddress("*", 9000),
-        Admin = new ListenAddress("127.0.0.1", 9001),
-        Region = "eu-x",
-        SegmentBytes = 128L << 20,
-        DeletedRetention = TimeSpan.FromDays(7),
-        CompactionBytesPerSecond = 10L << 20,
-        ScrubBytesPerSecond = 1L << 20,
-    };
+    private static readonly S3Options S3 =
+        DevDefaults.For("/data").S3! with { Listen = new ListenAddress("*", 9000), Region = "eu-x" };
+
+    private static readonly ServerOptions Options = DevDefaults.For("/data") with { S3 = S3 };
 
     [Fact]
     public void The_lines_to_paste_name_this_server()
@@ -38,7 +32,7 @@ public sealed class BannerTests
     [Fact]
     public void With_a_certificate_the_endpoint_is_a_secure_one() => Banner
         .Render(
-            Options with { Listen = Options.Listen with { IsSecure = true } },
+            Options with { S3 = S3 with { Listen = S3.Listen with { IsSecure = true } } },
             new RootCredentials("AK", "SK", false),
             TimeSpan.Zero,
             isTerminal: true)
@@ -107,7 +101,7 @@ public sealed class BannerTests
     public void What_somebody_chose_is_one_word_of_the_line()
     {
         string text = Banner.Render(
-            Options with { Region = "eu; reboot", DataFolder = "/data\n  rm -r" },
+            Options with { S3 = S3 with { Region = "eu; reboot" }, DataFolder = "/data\n  rm -r" },
             new RootCredentials("A K", "SK", false),
             TimeSpan.Zero,
             isTerminal: false);

@@ -5,6 +5,7 @@ using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Credentials;
 using Ambry.Host.Dev;
+using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
@@ -66,18 +67,17 @@ public sealed class SecretsAtRestTests : IDisposable
         Find(secrets).ShouldNotBeEmpty();
         LeaveOpen();
 
-        await using (EmbeddedStore store = await EmbeddedStore.OpenAsync(
-            Options, NullLoggerFactory.Instance, null, default))
+        await using (ServerNode store = await OpenAsync())
         {
             using var limit = new CancellationTokenSource(Patience);
-            while (await SealingRecord.FindAsync(store.MetadataStore.Settings, limit.Token) is not { IsClean: true })
+            while (await SealingRecord.FindAsync(store.MetadataStore.Settings!, limit.Token) is not { IsClean: true })
             {
                 await Task.Yield();
             }
 
             Find(secrets).ShouldBeEmpty("also while it runs");
-            var cache = new CredentialCache(store.Credentials, "owner", "Owner", store.Seal, NullLogger.Instance);
-            await cache.RefreshAsync(store.MetadataStore.Settings, null, default);
+            var cache = new CredentialCache(store.Secrets.Root!, "owner", "Owner", store.Seal, NullLogger.Instance);
+            await cache.RefreshAsync(store.MetadataStore.Settings!, null, default);
             Encoding.UTF8.GetString(cache.Find(live.AccessKey)!.Secret).ShouldBe(live.SecretKey);
             cache.Find(gone.AccessKey).ShouldBeNull();
         }
@@ -89,15 +89,8 @@ public sealed class SecretsAtRestTests : IDisposable
         }
     }
 
-    private EmbeddedOptions Options => new()
-    {
-        DataFolder = Data,
-        Region = "us-east-1",
-        SegmentBytes = 8L << 20,
-        DeletedRetention = TimeSpan.FromDays(7),
-        CompactionBytesPerSecond = 10L << 20,
-        ScrubBytesPerSecond = 1L << 20,
-    };
+    private Task<ServerNode> OpenAsync() => ServerNode.OpenAsync(
+        DevDefaults.For(Data) with { SegmentBytes = 8L << 20 }, d => d, NullLoggerFactory.Instance, null, default);
 
     private static async Task<string> MakeKeyAsync(HttpClient http, string path, string body)
     {
@@ -111,7 +104,7 @@ public sealed class SecretsAtRestTests : IDisposable
     /// <summary>As releases without a key ring did: the secrets as they are, one of them deleted since.</summary>
     private async Task WriteAsEarlierAsync(CredentialRecord live, CredentialRecord gone)
     {
-        await using (await EmbeddedStore.OpenAsync(Options, NullLoggerFactory.Instance, null, default))
+        await using (await OpenAsync())
         {
             // It has made the folder.
         }

@@ -1,5 +1,6 @@
 using Ambry.Host;
 using Ambry.Host.Dev;
+using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -40,21 +41,13 @@ public sealed class StartAndStopTests
         try
         {
             var spoilt = await SpoilAsync(folder);
-            var options = new EmbeddedOptions
-            {
-                DataFolder = folder,
-                Region = "us-east-1",
-                SegmentBytes = 128L << 20,
-                DeletedRetention = TimeSpan.FromDays(7),
-                CompactionBytesPerSecond = 10L << 20,
-                ScrubBytesPerSecond = 1L << 20,
-            };
-            var fault = await Should.ThrowAsync<StartupException>(
-                () => EmbeddedStore.OpenAsync(options, NullLoggerFactory.Instance, null, default));
+            Task<ServerNode> OpenAsync() =>
+                ServerNode.OpenAsync(DevDefaults.For(folder), disk => disk, NullLoggerFactory.Instance, null, default);
+            var fault = await Should.ThrowAsync<StartupException>(OpenAsync);
             fault.InnerException.ShouldBeOfType<InvalidDataException>();
 
             File.Delete(spoilt);
-            await using var store = await EmbeddedStore.OpenAsync(options, NullLoggerFactory.Instance, null, default);
+            await using var store = await OpenAsync();
             store.Fault.ShouldBeNull();
         }
         finally

@@ -1,0 +1,43 @@
+using Ambry.Disks;
+using Ambry.Host.Configuration;
+using Ambry.Host.MetadataStore;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.Dev;
+
+/// <summary>Checks and prepares the data folder of `ambry dev`, which no operator has set up.</summary>
+internal static class DevFolder
+{
+    public static bool HoldsStore(string folder) => Path.Exists(Path.Combine(folder, DevLayout.FileName));
+
+    /// <summary>Tries the S3 address early, so that a failing first start creates no folder or keys.</summary>
+    /// <exception cref="StartupException">The path is a file, or the address is in use.</exception>
+    public static async Task CheckFirstStartAsync(ServerOptions options, CancellationToken token)
+    {
+        if (Directory.Exists(options.DataFolder))
+        {
+            return;
+        }
+
+        if (Path.Exists(options.DataFolder))
+        {
+            throw new StartupException($"--data: {options.DataFolder} is a file; it must be a folder.");
+        }
+
+        ListenAddress address = options.S3!.Listen;
+        await using var trial = HttpServers.Create(address with { IsSecure = false }, _ => { }, LogLevel.None);
+        await HttpServers.StartAsync(trial, address, options.NameOf(ServerSettings.S3Listen), token);
+    }
+
+    /// <exception cref="StartupException">The disk is too small for a new store.</exception>
+    public static void Prepare(FileDisk disk, long segmentBytes)
+    {
+        if (!disk.FileExists(DevLayout.FileName))
+        {
+            NewStoreSpace.Require(disk, segmentBytes, ProcessMetadata.SegmentBytes);
+        }
+
+        // Create it through the data folder's disk: the mount path's own disk would not know the folder's permissions.
+        disk.CreateDirectory(DevLayout.MountPath.TrimStart('/'));
+    }
+}

@@ -1,0 +1,72 @@
+using Ambry.Disks;
+using Ambry.Host.Components;
+using Ambry.Host.Configuration;
+using Ambry.Host.Credentials;
+using Ambry.Host.MetadataStore;
+using Ambry.Metadata.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.Serving;
+
+/// <summary>A node's root keys, key ring and cache of access keys.</summary>
+internal sealed class NodeSecrets
+{
+    private readonly NodeContext _node;
+    private readonly FileDisk _disk;
+    private readonly KeyRingFile _ring;
+
+    private NodeSecrets(NodeContext node, FileDisk disk, RootCredentials? root, KeyRingFile ring, SecretSeal seal)
+    {
+        _node = node;
+        _disk = disk;
+        _ring = ring;
+        Root = root;
+        Seal = seal;
+        Accounts = root is null ? null : S3Component.OpenAccounts(root, seal, node.Logs);
+    }
+
+    /// <summary>The root keys at the start; null without an S3 listener.</summary>
+    public RootCredentials? Root { get; }
+
+    /// <summary>Seals the secrets in the metadata store.</summary>
+    public SecretSeal Seal { get; }
+
+    /// <summary>Null without an S3 listener.</summary>
+    public CredentialCache? Accounts { get; }
+
+    /// <exception cref="StartupException">The root keys or the key ring are unusable.</exception>
+    public static async Task<NodeSecrets> OpenAsync(NodeContext node, FileDisk disk, CancellationToken token)
+    {
+        RootCredentials? root = node.Options.S3 is null
+            ? null
+            : await RootCredentials.LoadAsync(disk, Environment.GetEnvironmentVariable, token);
+        bool isAlone = node.Options.MetadataStore.Place == MetadataPlace.Local;
+        var ring = new KeyRingFile(disk, node.Options.KeyRing, Environment.GetEnvironmentVariable);
+        var seal = new SecretSeal(isAlone ? await ring.ReadOrMakeAsync(token) : await ring.ReadAsync(token), isAlone);
+        return new NodeSecrets(node, disk, root, ring, seal);
+    }
+
+    /// <summary>Subscribes to the users and access keys. Call before <see cref="ProcessMetadata.Drive"/>.</summary>
+    public void Follow(ProcessMetadata metadata)
+    {
+        if (Accounts is not null)
+        {
+            metadata.Follow(UserRecord.Prefix, Accounts.RefreshAsync);
+            metadata.Follow(CredentialRecord.Prefix, Accounts.RefreshAsync);
+        }
+    }
+
+    /// <summary>Starts reloading the key files and sealing secrets.</summary>
+    public void Drive(ProcessMetadata metadata)
+    {
+        ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Credentials");
+        var maintenance = new SecretMaintenance(Seal, _ring, logger)
+        {
+            RootKeys = Root is { FromEnvironment: false } ? new RootKeyFile(_disk, Accounts!, logger) : null,
+            Accounts = Accounts,
+            Settings = () => metadata.Settings,
+            Alone = () => metadata.Store as LocalMetadataStore,
+        };
+        _node.Drive("secrets", maintenance.RunOnceAsync, SecretMaintenance.Pace);
+    }
+}

@@ -1,0 +1,91 @@
+using System.Buffers;
+using Ambry.Host.Serving;
+using Ambry.Protocol;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Ambry.Integration.Tests.Host;
+
+public sealed class LocalFirstPeerClientTests
+{
+    private static readonly DataNodeId Self = new("self", 1);
+    private static readonly BlobProperties Properties = new(3, DateTimeOffset.UnixEpoch, null);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly HeldPeer _local = new();
+    private readonly HeldPeer _remote = new();
+    private readonly LocalFirstPeerClient _client;
+
+    public LocalFirstPeerClientTests()
+    {
+        _client = new LocalFirstPeerClient(Self, _local, _remote, MemoryPool<byte>.Shared, copyBytesMax: 4, _time);
+        _remote.Written.SetResult(PeerError.None);
+    }
+
+    [Fact]
+    public async Task Only_other_nodes_are_reached_through_the_transport()
+    {
+        _local.Written.SetResult(PeerError.None);
+        foreach (DataNodeId node in new[] { Self, new DataNodeId("other", 1), Self })
+        {
+            (await _client.PutAsync(node, Put([1, 2, 3]), default)).ShouldBe(PeerError.None);
+        }
+
+        (_local.Puts.Count, _remote.Puts.Count).ShouldBe((2, 1));
+    }
+
+    [Fact]
+    public async Task A_hung_disk_holds_a_bounded_copy_and_not_the_callers_memory()
+    {
+        byte[] content = [1, 2, 3];
+        ValueTask<PeerError> put = _client.PutAsync(Self, Put(content), default);
+        _time.Advance(TimeSpan.FromSeconds(5));
+        (await put).ShouldBe(PeerError.Unreachable);
+        content[0] = 9;
+
+        await _client.PutAsync(Self, Put(content), default);
+
+        _local.Puts.ShouldHaveSingleItem().Content.ToArray().ShouldBe([1, 2, 3]);
+        _remote.Puts.ShouldHaveSingleItem();
+    }
+
+    [Fact]
+    public async Task A_read_releases_the_nodes_response_before_the_client_has_the_bytes()
+    {
+        var stored = new GetBlobResponse(Properties, default, null, new byte[] { 1, 2, 3 });
+        _local.Read.SetResult(stored);
+
+        using GetBlobResponse response = await _client.GetAsync(Self, new GetBlobRequest(default), default);
+
+        response.Content.ToArray().ShouldBe([1, 2, 3]);
+        stored.Content.IsEmpty.ShouldBeTrue();
+    }
+
+    private static PutBlobRequest Put(byte[] content) => new(default, Properties, default, content);
+
+    private sealed class HeldPeer : IPeerClient
+    {
+        public TaskCompletionSource<PeerError> Written { get; } = new();
+
+        public TaskCompletionSource<GetBlobResponse> Read { get; } = new();
+
+        public List<PutBlobRequest> Puts { get; } = [];
+
+        public ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token)
+        {
+            Puts.Add(request);
+            return new(Written.Task);
+        }
+
+        public ValueTask<GetBlobResponse> GetAsync(DataNodeId node, GetBlobRequest request, CancellationToken token) =>
+            new(Read.Task);
+
+        public ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token) =>
+            new(Written.Task);
+
+        public ValueTask<PeerError> UpdateTtlAsync(
+            DataNodeId node, UpdateTtlRequest request, CancellationToken token) => new(Written.Task);
+
+        public ValueTask<PeerError> UndeleteAsync(
+            DataNodeId node, UndeleteBlobRequest request, CancellationToken token) => new(Written.Task);
+    }
+}
