@@ -8,7 +8,7 @@ namespace Ambry.Network;
 /// </summary>
 public sealed class NetworkMetrics
 {
-    private static readonly string[] Outcomes = [.. Enum.GetValues<PeerError>().Select(error => error.ToString())];
+    private static readonly string[] Outcomes = [.. PeerErrors.OnWire.Select(error => error.ToString())];
 
     private readonly Histogram<double> _duration;
     private readonly Counter<long> _timeouts;

@@ -38,6 +38,14 @@ public sealed class GetBlobResponse : IDisposable
     /// <summary>The requested range; valid until <see cref="Dispose"/>.</summary>
     public ReadOnlyMemory<byte> Content { get; private set; }
 
+    /// <summary>Gives the content's memory to the caller, who then disposes it; null when there is none.</summary>
+    public IMemoryOwner<byte>? DetachOwner()
+    {
+        IMemoryOwner<byte>? owner = _owner;
+        _owner = null;
+        return owner;
+    }
+
     public void Dispose()
     {
         Content = default;

@@ -1,6 +1,9 @@
 namespace Ambry.Protocol;
 
-/// <summary>A replica's result code; the values travel on the wire and never change.</summary>
+/// <summary>
+/// A replica's result code, from its store to the router. The values up to <see cref="TemporarilyDisabled"/> travel on
+/// the wire and never change. The later ones stay inside a node; see <see cref="PeerErrors.ToWire"/>.
+/// </summary>
 public enum PeerError : byte
 {
     None = 0,
@@ -17,7 +20,7 @@ public enum PeerError : byte
     /// <summary>This node holds no replica of the partition.</summary>
     PartitionUnknown = 6,
 
-    /// <summary>The partition is sealed: it takes no new blobs.</summary>
+    /// <summary>The partition is sealed: it takes deletes and replicated blobs, but no new blobs.</summary>
     PartitionReadOnly = 7,
 
     /// <summary>The replica is not started, quarantined, or stopping.</summary>
@@ -61,4 +64,13 @@ public enum PeerError : byte
     /// the blob.
     /// </summary>
     TemporarilyDisabled = 20,
+
+    /// <summary>The partition or its disk is full. Reads continue.</summary>
+    Full,
+
+    /// <summary>Content or user metadata is over its limit.</summary>
+    TooLarge,
+
+    /// <summary>The device failed to read the bytes. They may be intact, and the next read may succeed.</summary>
+    Unreadable,
 }

@@ -57,7 +57,7 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
     {
         try
         {
-            return await binding.CheckpointAsync(token) == StoreError.None;
+            return await binding.CheckpointAsync(token) == PeerError.None;
         }
         catch (IOException fault)
         {

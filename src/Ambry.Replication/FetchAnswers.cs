@@ -54,8 +54,8 @@ internal sealed class FetchAnswers(
         foreach (BlobId id in ids)
         {
             var get = new GetBlobRequest(id, IncludeDeleted: true, IncludeExpired: true);
-            StoreReadResult read = await store.GetAsync(get, token);
-            if (read.Error is StoreError.Unavailable)
+            GetBlobResponse read = await store.GetAsync(get, token);
+            if (read.Error is PeerError.ReplicaUnavailable)
             {
                 read.Dispose();
                 return new FetchBlobsResponse(PeerError.ReplicaUnavailable, [], null);
@@ -68,7 +68,7 @@ internal sealed class FetchAnswers(
                 break;
             }
 
-            if (read.Error == StoreError.Corrupt)
+            if (read.Error == PeerError.Corrupt)
             {
                 onDamaged(id);
             }
@@ -76,7 +76,7 @@ internal sealed class FetchAnswers(
             bytes += size;
             blobs.Add(new FetchedBlob(id, ErrorOf(read.Error), read.Properties, read.UserMetadata, read.Content));
             owner.Take(read);
-            if (read.Error == StoreError.Unreadable)
+            if (read.Error == PeerError.Unreadable)
             {
                 // The requester cannot advance past this blob, and each further device error may take many seconds.
                 onUnread(id);
@@ -87,14 +87,10 @@ internal sealed class FetchAnswers(
         return new FetchBlobsResponse(PeerError.None, blobs, owner);
     }
 
-    private static PeerError ErrorOf(StoreError error) => error switch
+    private static PeerError ErrorOf(PeerError error) => error switch
     {
-        StoreError.None => PeerError.None,
-        StoreError.NotFound => PeerError.NotFound,
-        StoreError.Deleted => PeerError.Deleted,
-        StoreError.Expired => PeerError.Expired,
-        StoreError.Corrupt => PeerError.Corrupt,
-        StoreError.Unreadable => PeerError.DiskUnavailable,
+        PeerError.None or PeerError.NotFound or PeerError.Deleted or PeerError.Expired or PeerError.Corrupt => error,
+        PeerError.Unreadable => PeerError.DiskUnavailable,
         _ => PeerError.Internal,
     };
 
@@ -103,7 +99,7 @@ internal sealed class FetchAnswers(
     {
         private readonly List<IMemoryOwner<byte>> _owners = [];
 
-        public void Take(StoreReadResult read)
+        public void Take(GetBlobResponse read)
         {
             if (read.DetachOwner() is { } owner)
             {

@@ -76,15 +76,15 @@ internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<R
             }
 
             var request = new PutBlobRequest(gap.Id, properties, blob.UserMetadata, blob.Content);
-            StoreError error = await store.PutReplicatedAsync(request, gap.LifeVersion, token);
-            if (error == StoreError.None)
+            PeerError error = await store.PutReplicatedAsync(request, gap.LifeVersion, token);
+            if (error == PeerError.None)
             {
                 services.Setup.Observer?.OnReplicated(new ReplicationEvent(
                     gap.Id.Partition, peer, EntryOf(gap, properties, blob)));
             }
 
-            return error is StoreError.None or StoreError.AlreadyUpdated or StoreError.Deleted
-                or StoreError.LifeVersionConflict;
+            return error is PeerError.None or PeerError.AlreadyUpdated or PeerError.Deleted
+                or PeerError.LifeVersionConflict;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {

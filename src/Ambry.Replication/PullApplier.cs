@@ -38,7 +38,7 @@ internal sealed class PullApplier(
         while (at < entries.Count)
         {
             at = FillWave(entries, at);
-            StoreError[] outcomes = await WriteWaveAsync(blobs, token);
+            PeerError[] outcomes = await WriteWaveAsync(blobs, token);
             int done = 0;
             while (done < outcomes.Length && TryFinish(_wave[done], outcomes[done]))
             {
@@ -79,7 +79,7 @@ internal sealed class PullApplier(
     {
         try
         {
-            if (await binding.CheckpointAsync(token) == StoreError.None && pull.Progress.CanAdvance)
+            if (await binding.CheckpointAsync(token) == PeerError.None && pull.Progress.CanAdvance)
             {
                 return true;
             }
@@ -106,9 +106,9 @@ internal sealed class PullApplier(
         return at;
     }
 
-    private Task<StoreError[]> WriteWaveAsync(BlobsAtHand blobs, CancellationToken token)
+    private Task<PeerError[]> WriteWaveAsync(BlobsAtHand blobs, CancellationToken token)
     {
-        var writes = new Task<StoreError>[_wave.Count];
+        var writes = new Task<PeerError>[_wave.Count];
         for (int i = 0; i < writes.Length; i++)
         {
             writes[i] = WriteAsync(_wave[i], blobs, token).AsTask();
@@ -117,16 +117,16 @@ internal sealed class PullApplier(
         return Task.WhenAll(writes);
     }
 
-    private ValueTask<StoreError> WriteAsync(PlannedEntry planned, BlobsAtHand blobs, CancellationToken token) =>
+    private ValueTask<PeerError> WriteAsync(PlannedEntry planned, BlobsAtHand blobs, CancellationToken token) =>
         planned.Action switch
         {
             PullAction.Apply => binding.Store.ApplyAsync(planned.Entry, token),
             PullAction.Put => PutAsync(planned.Entry, blobs[planned.Fetch], token),
-            PullAction.Conflict => ValueTask.FromResult(StoreError.AlreadyExists),
-            _ => ValueTask.FromResult(StoreError.AlreadyUpdated),
+            PullAction.Conflict => ValueTask.FromResult(PeerError.AlreadyExists),
+            _ => ValueTask.FromResult(PeerError.AlreadyUpdated),
         };
 
-    private ValueTask<StoreError> PutAsync(in StoreEntry entry, in FetchedBlob blob, CancellationToken token)
+    private ValueTask<PeerError> PutAsync(in StoreEntry entry, in FetchedBlob blob, CancellationToken token)
     {
         switch (blob.Error)
         {
@@ -135,13 +135,13 @@ internal sealed class PullApplier(
                 return binding.Store.PutReplicatedAsync(request, entry.LifeVersion, token);
             case PeerError.NotFound or PeerError.Deleted or PeerError.Expired:
                 // The peer has since dropped the blob; the record of that follows.
-                return ValueTask.FromResult(StoreError.NotFound);
+                return ValueTask.FromResult(PeerError.NotFound);
             case PeerError.None or PeerError.Corrupt:
-                return ValueTask.FromResult(StoreError.Corrupt);
+                return ValueTask.FromResult(PeerError.Corrupt);
             case PeerError.DiskUnavailable:
-                return ValueTask.FromResult(StoreError.Unreadable);
+                return ValueTask.FromResult(PeerError.Unreadable);
             default:
-                return ValueTask.FromResult(StoreError.Unavailable);
+                return ValueTask.FromResult(PeerError.ReplicaUnavailable);
         }
     }
 
@@ -150,46 +150,46 @@ internal sealed class PullApplier(
         || (entry.SizeBytes == blob.Content.Length && entry.ContentCrc == Crc32C.Compute(blob.Content.Span));
 
     /// <summary>Returns false if the record blocks later ones.</summary>
-    private bool TryFinish(in PlannedEntry planned, StoreError outcome)
+    private bool TryFinish(in PlannedEntry planned, PeerError outcome)
     {
         StoreEntry entry = planned.Entry;
         switch (outcome)
         {
-            case StoreError.None:
+            case PeerError.None:
                 Applied++;
                 services.Metrics.Applied(link.Scope, 1);
                 CloseGaps(entry);
                 services.Setup.Observer?.OnReplicated(new ReplicationEvent(entry.Id.Partition, link.Node, entry));
                 return true;
-            case StoreError.Full:
+            case PeerError.Full:
                 Log.NoRoom(services.Logger, entry.Id.Partition, link.Node);
                 pull.OnFailed(PeerError.DiskUnavailable, services.Now, services.Backoff);
                 return false;
-            case StoreError.Unavailable:
+            case PeerError.ReplicaUnavailable:
                 pull.OnFailed(PeerError.ReplicaUnavailable, services.Now, services.Backoff);
                 return false;
-            case StoreError.NotFound when planned.Action == PullAction.Apply
+            case PeerError.NotFound when planned.Action == PullAction.Apply
                 && entry.Kind == StoreRecordKind.Undelete:
                 // The content came with this window, but a delete past its retention removed it again. The next fetch
                 // returns the blob in its current state.
                 return false;
-            case StoreError.NotFound:
+            case PeerError.NotFound:
                 return true;
-            case StoreError.Corrupt when !binding.Gaps.Has(entry.Id, link.Node)
+            case PeerError.Corrupt when !binding.Gaps.Has(entry.Id, link.Node)
                 && pull.OnCorrupt(entry.Lsn) < services.Options.CorruptRounds:
                 pull.OnFailed(PeerError.Corrupt, services.Now, services.Backoff);
                 return false;
-            case StoreError.Unreadable when !binding.Gaps.Has(entry.Id, link.Node)
+            case PeerError.Unreadable when !binding.Gaps.Has(entry.Id, link.Node)
                 && services.Now - pull.OnUnread(entry.Lsn, services.Now) < services.Options.UnreadPatience:
                 pull.OnFailed(PeerError.DiskUnavailable, services.Now, services.Backoff);
                 return false;
-            case StoreError.Corrupt:
+            case PeerError.Corrupt:
                 return TryPassOver(entry, PeerError.Corrupt);
-            case StoreError.Unreadable:
+            case PeerError.Unreadable:
                 return TryPassOver(entry, PeerError.DiskUnavailable);
-            case StoreError.AlreadyExists:
+            case PeerError.AlreadyExists:
                 return TryPassOver(entry, PeerError.AlreadyExists);
-            case StoreError.TooLarge or StoreError.BadRequest:
+            case PeerError.TooLarge or PeerError.BadRequest:
                 return TryPassOver(entry, PeerError.BadRequest);
             default:
                 CloseGaps(entry);

@@ -89,7 +89,7 @@ internal sealed class PullSession(
         for (int i = _next; i < changes.Entries.Count && window.Entries.Count < WindowEntriesMax; i++)
         {
             StoreEntry entry = changes.Entries[i];
-            StoreError preview = await binding.Store.PreviewAsync(entry, token);
+            PeerError preview = await binding.Store.PreviewAsync(entry, token);
             if (!TryPlan(window, entry, preview))
             {
                 break;
@@ -100,22 +100,22 @@ internal sealed class PullSession(
     }
 
     /// <summary>False when the window ends before this record.</summary>
-    private bool TryPlan(PullWindow window, in StoreEntry entry, StoreError preview)
+    private bool TryPlan(PullWindow window, in StoreEntry entry, PeerError preview)
     {
         switch (preview)
         {
-            case StoreError.None:
+            case PeerError.None:
                 window.Add(entry, PullAction.Apply);
                 return true;
-            case StoreError.NotFound when window.Fetched(entry.Id):
+            case PeerError.NotFound when window.Fetched(entry.Id):
                 window.Add(entry, PullAction.Apply);
                 return true;
-            case StoreError.NotFound:
+            case PeerError.NotFound:
                 return TryPlanFetch(window, entry);
-            case StoreError.AlreadyExists:
+            case PeerError.AlreadyExists:
                 window.Add(entry, PullAction.Conflict);
                 return true;
-            case StoreError.Unavailable or StoreError.Full:
+            case PeerError.ReplicaUnavailable or PeerError.Full:
                 pull.OnFailed(PeerError.ReplicaUnavailable, services.Now, services.Backoff);
                 window.Stop = PullStop.Failed;
                 return false;

@@ -78,8 +78,8 @@ internal sealed class Repairer(
             var request = new PutBlobRequest(id, properties, blob.UserMetadata, blob.Content);
             return await store.RepairAsync(request, token) switch
             {
-                StoreError.None => RepairOutcome.Repaired,
-                StoreError.NotFound or StoreError.Deleted or StoreError.Expired => RepairOutcome.Needless,
+                PeerError.None => RepairOutcome.Repaired,
+                PeerError.NotFound or PeerError.Deleted or PeerError.Expired => RepairOutcome.Needless,
                 _ => RepairOutcome.Retry,
             };
         }

@@ -107,7 +107,7 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
         if (share > 0)
         {
             StoreEntries found = await store.FindSinceAsync(place.From.Lsn, share, token);
-            if (found.Error != StoreError.None)
+            if (found.Error != PeerError.None)
             {
                 return new ReplicaChanges(place.Partition, PeerError.ReplicaUnavailable, default, 0, 0, []);
             }

@@ -148,7 +148,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     }
 
     /// <summary>Syncs the pulled records and persists the tokens, if they have changed. One call at a time.</summary>
-    public async ValueTask<StoreError> CheckpointAsync(CancellationToken token)
+    public async ValueTask<PeerError> CheckpointAsync(CancellationToken token)
     {
         await EnterCheckpointAsync();
         try
@@ -166,11 +166,11 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
             if (_written is { } written && written.Pulled.SequenceEqual(before.Pulled)
                 && written.Passed.SequenceEqual(before.Passed) && written.Gaps == before.Gaps)
             {
-                return StoreError.None;
+                return PeerError.None;
             }
 
-            StoreError error = await file.CheckpointAsync(pulled, Progress, () => Gaps.Items, token);
-            _written = error == StoreError.None ? before : null;
+            PeerError error = await file.CheckpointAsync(pulled, Progress, () => Gaps.Items, token);
+            _written = error == PeerError.None ? before : null;
             return error;
         }
         finally

@@ -135,7 +135,7 @@ public sealed class ReplicationEngine
         }
 
         Log.GapGivenUp(_services.Logger, id.ToString(), id.Partition);
-        return await bound.CheckpointAsync(token) == StoreError.None;
+        return await bound.CheckpointAsync(token) == PeerError.None;
     }
 
     /// <summary>Tombstones of a replica up to this LSN have reached every peer; 0 when that is not known.</summary>

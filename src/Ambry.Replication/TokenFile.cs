@@ -60,14 +60,14 @@ public sealed class TokenFile(IDisk disk, string folder, BlobStore store, ILogge
     /// </summary>
     /// <returns>The store's result; tokens are persisted only with None.</returns>
     /// <exception cref="IOException">The token file could not be written; the old one stays valid.</exception>
-    public ValueTask<StoreError> CheckpointAsync(
+    public ValueTask<PeerError> CheckpointAsync(
         IReadOnlyDictionary<DataNodeId, TokenProgress> pulled, PeerProgress peers, CancellationToken token) =>
         CheckpointAsync(pulled, peers, static () => [], token);
 
     /// <param name="openGaps">Called before the data is synced and again after the tokens are taken; both results are
     /// persisted. A gap closed in between may rely on an unsynced record, and one opened in between may precede a
     /// token.</param>
-    internal async ValueTask<StoreError> CheckpointAsync(
+    internal async ValueTask<PeerError> CheckpointAsync(
         IReadOnlyDictionary<DataNodeId, TokenProgress> pulled,
         PeerProgress peers,
         Func<IReadOnlyList<ReplicaGap>> openGaps,
@@ -75,8 +75,8 @@ public sealed class TokenFile(IDisk disk, string folder, BlobStore store, ILogge
     {
         IReadOnlyList<ReplicaGap> before = openGaps();
         long lsn = store.LastLsn;
-        StoreError synced = await store.FlushIndexAsync(token);
-        if (synced != StoreError.None)
+        PeerError synced = await store.FlushIndexAsync(token);
+        if (synced != PeerError.None)
         {
             return synced;
         }
@@ -95,7 +95,7 @@ public sealed class TokenFile(IDisk disk, string folder, BlobStore store, ILogge
             _written = tokens;
         }
 
-        return StoreError.None;
+        return PeerError.None;
     }
 
     private static IReadOnlyList<ReplicaGap> Union(IReadOnlyList<ReplicaGap> now, IReadOnlyList<ReplicaGap> before) =>

@@ -44,7 +44,7 @@ internal sealed class BlobRequests(
         Standing standing = StandingOf(replica, request.Id);
         try
         {
-            using StoreReadResult result = await replica.Store!.GetAsync(request, token);
+            using GetBlobResponse result = await replica.Store!.GetAsync(request, token);
             error = Vote(replica, request.Id, result.Error, standing);
             if (error != PeerError.None)
             {
@@ -111,7 +111,7 @@ internal sealed class BlobRequests(
     }
 
     private static PeerContent? ToContent(ContentLease lease, Admitted admitted) =>
-        lease.Error != StoreError.None || lease.Handle is not { } file
+        lease.Error != PeerError.None || lease.Handle is not { } file
             ? null
             : new PeerContent(admitted.Holding(lease))
             {
@@ -131,7 +131,7 @@ internal sealed class BlobRequests(
     private Admitted AdmittedAs(BlobId id, long bytes) => new(admission, AdmissionGate.TenantOf(id), bytes);
 
     private async ValueTask<PeerError> ChangeAsync(
-        BlobId id, ReplicaOperation operation, long bytes, Func<BlobStore, ValueTask<StoreError>> change)
+        BlobId id, ReplicaOperation operation, long bytes, Func<BlobStore, ValueTask<PeerError>> change)
     {
         PeerError error = Admit(id, operation, bytes, out HostedReplica? replica);
         if (replica is null)
@@ -166,7 +166,7 @@ internal sealed class BlobRequests(
     /// Maps the store's <paramref name="error"/> to the node's response. It votes "not found" only if replication has
     /// not skipped the blob.
     /// </summary>
-    private PeerError Vote(HostedReplica replica, BlobId id, StoreError error, Standing before)
+    private PeerError Vote(HostedReplica replica, BlobId id, PeerError error, Standing before)
     {
         PeerError said = replica.Vote(error, before.State);
         return said == PeerError.NotFound && (before.MayLack || replication?.MayLack(id) == true)
@@ -208,13 +208,13 @@ internal sealed class BlobRequests(
         }
     }
 
-    private void RepairIfDamaged(HostedReplica replica, BlobId id, StoreError error)
+    private void RepairIfDamaged(HostedReplica replica, BlobId id, PeerError error)
     {
-        if (error == StoreError.Corrupt && replica.HasPeers)
+        if (error == PeerError.Corrupt && replica.HasPeers)
         {
             replication?.RequestRepair(id);
         }
-        else if (error == StoreError.Unreadable && replica.HasPeers)
+        else if (error == PeerError.Unreadable && replica.HasPeers)
         {
             replication?.RequestRepairOfUnread(id);
         }

@@ -7,7 +7,7 @@ namespace Ambry.Server;
 /// <param name="Error">Why the round ended early; None if the policy chose nothing more.</param>
 /// <param name="UsedBytes">The store's used capacity after the round.</param>
 public readonly record struct StoreCompaction(
-    PartitionId Partition, StoreError Error, int Cycles, long BytesCopied, long BytesFreed, long UsedBytes);
+    PartitionId Partition, PeerError Error, int Cycles, long BytesCopied, long BytesFreed, long UsedBytes);
 
 /// <summary>The result of one compaction round for a node's stores.</summary>
 public sealed record CompactionRound(IReadOnlyList<StoreCompaction> Stores)
@@ -18,5 +18,5 @@ public sealed record CompactionRound(IReadOnlyList<StoreCompaction> Stores)
 
     public long BytesFreed => Stores.Sum(s => s.BytesFreed);
 
-    public int Failed => Stores.Count(s => s.Error != StoreError.None);
+    public int Failed => Stores.Count(s => s.Error != PeerError.None);
 }

@@ -113,7 +113,7 @@ public sealed class CompactionWorker
         // An explicitly requested round reclaims space at any cost.
         all |= HasNoRoom;
         ICompactionPolicy policy = all ? StatsBasedPolicy.Thorough : _options.CompactionPolicy;
-        var done = new StoreCompaction(replica.Partition, StoreError.None, 0, 0, 0, 0);
+        var done = new StoreCompaction(replica.Partition, PeerError.None, 0, 0, 0, 0);
         try
         {
             if (HasNoRoom)
@@ -126,7 +126,7 @@ public sealed class CompactionWorker
         catch (Exception e) when (e is not OperationCanceledException)
         {
             // The disk's other stores must still be compacted.
-            done = done with { Error = StoreError.Unavailable };
+            done = done with { Error = PeerError.ReplicaUnavailable };
             MaintenanceFaults.Report(replica, e, _logger);
         }
 
@@ -156,7 +156,7 @@ public sealed class CompactionWorker
             (long deletes, long overdue) = (store.DeleteCount, store.OverdueDeletes);
             if (await store.CollectStatisticsAsync(_throttle, token) is not { } statistics)
             {
-                return done with { Error = StoreError.Unavailable };
+                return done with { Error = PeerError.ReplicaUnavailable };
             }
 
             choices = Math.Max(choices, 8 * statistics.Segments.Count);
@@ -164,13 +164,13 @@ public sealed class CompactionWorker
                 store, lookedAt, statistics.LastLsn, deletes, overdue, statistics.NextGarbageAt, HasNoRoom);
             int cycles = done.Cycles;
             done = await CompactChosenAsync(store, policy, statistics, done, token);
-            if (done.Error != StoreError.None)
+            if (done.Error != PeerError.None)
             {
                 // The store stays due, so the next round retries.
                 _looks.Remove(replica);
             }
 
-            if (done.Error != StoreError.None || done.Cycles == cycles)
+            if (done.Error != PeerError.None || done.Cycles == cycles)
             {
                 break;
             }
@@ -191,7 +191,7 @@ public sealed class CompactionWorker
         StoreCompaction done,
         CancellationToken token)
     {
-        while (done.Error == StoreError.None && policy.Choose(statistics) is { } range)
+        while (done.Error == PeerError.None && policy.Choose(statistics) is { } range)
         {
             done = await CompactRangeAsync(store, range, done, token);
             statistics = statistics with
@@ -213,7 +213,7 @@ public sealed class CompactionWorker
         while (true)
         {
             CompactionResult result = await store.CompactAsync(range, _throttle, token);
-            if (result.Error != StoreError.None)
+            if (result.Error != PeerError.None)
             {
                 return done with { Error = result.Error };
             }

@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Store.Compaction;
 using Microsoft.Extensions.Logging;
@@ -50,11 +51,11 @@ public sealed class HardDeleteWorker
         {
             // The disk's other stores must still be processed.
             MaintenanceFaults.Report(replica, e, _logger);
-            step = new EraseStep(StoreError.Unavailable);
+            step = new EraseStep(PeerError.ReplicaUnavailable);
         }
 
         _nextLsn = step.NextLsn;
-        if (step.IsPassDone || step.Error != StoreError.None)
+        if (step.IsPassDone || step.Error != PeerError.None)
         {
             _nextLsn = 0;
             _stores.EndPass();

@@ -204,8 +204,8 @@ internal sealed class HostedReplica(
     /// <summary>Maps the store's <paramref name="error"/> to the node's response.</summary>
     /// <param name="before">The state when the store was queried. The replica may have caught up only after
     /// that.</param>
-    public PeerError Vote(StoreError error, ReplicaState before) =>
-        ReplicaLifeCycle.Vote(before, ReplicaLifeCycle.Vote(State, PeerErrorMap.Of(error)));
+    public PeerError Vote(PeerError error, ReplicaState before) =>
+        ReplicaLifeCycle.Vote(before, ReplicaLifeCycle.Vote(State, error.ToWire()));
 
     /// <param name="gaps">Blobs that it is missing.</param>
     public ReplicaStatus ToStatus(IReadOnlyList<ReplicaGap> gaps)

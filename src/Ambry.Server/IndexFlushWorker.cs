@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Microsoft.Extensions.Logging;
 
@@ -48,8 +49,8 @@ public sealed class IndexFlushWorker
 
         try
         {
-            StoreError error = await replica.Store.FlushIndexAsync(token);
-            if (error == StoreError.None)
+            PeerError error = await replica.Store.FlushIndexAsync(token);
+            if (error == PeerError.None)
             {
                 _flushedLsn[replica] = lsn;
                 return true;
@@ -59,7 +60,7 @@ public sealed class IndexFlushWorker
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            Log.IndexNotFlushed(_logger, replica.Partition, StoreError.Unavailable, e);
+            Log.IndexNotFlushed(_logger, replica.Partition, PeerError.ReplicaUnavailable, e);
         }
 
         return false;

@@ -32,7 +32,7 @@ internal static partial class Log
     [LoggerMessage(
         4510, LogLevel.Warning, "The index of {Partition} was not written ({Error}); the next round tries again")]
     public static partial void IndexNotFlushed(
-        ILogger logger, PartitionId partition, StoreError error, Exception? exception);
+        ILogger logger, PartitionId partition, PeerError error, Exception? exception);
 
     [LoggerMessage(4520, LogLevel.Information, "The disk at {MountPath} is healthy again")]
     public static partial void DiskHealthy(ILogger logger, string mountPath);

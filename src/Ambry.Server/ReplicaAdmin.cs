@@ -127,9 +127,9 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
         }
 
         StoreEntries found = await store.FindSinceAsync(after, max, token);
-        if (found.Error != StoreError.None)
+        if (found.Error != PeerError.None)
         {
-            return Refused(PeerErrorMap.Of(found.Error));
+            return Refused(found.Error.ToWire());
         }
 
         var records = new List<BlobRecord>(found.Entries.Count);
@@ -147,8 +147,8 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
 
     private static async ValueTask<PeerError> ReadThroughAsync(BlobStore store, BlobId id, CancellationToken token)
     {
-        using StoreReadResult read = await store.GetAsync(new GetBlobRequest(id), token);
-        return PeerErrorMap.Of(read.Error);
+        using GetBlobResponse read = await store.GetAsync(new GetBlobRequest(id), token);
+        return read.Error.ToWire();
     }
 
     private PeerError SetEnabled(PartitionId partition, PeerOperation operation, bool isEnabled)

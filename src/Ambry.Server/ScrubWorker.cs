@@ -58,10 +58,10 @@ public sealed class ScrubWorker
         {
             // The disk's other stores must still be scrubbed.
             MaintenanceFaults.Report(replica, e, _logger);
-            step = new ScrubStep(StoreError.Unavailable);
+            step = new ScrubStep(PeerError.ReplicaUnavailable);
         }
 
-        if (step.IsPassDone || step.Error != StoreError.None)
+        if (step.IsPassDone || step.Error != PeerError.None)
         {
             _stores.EndPass();
         }

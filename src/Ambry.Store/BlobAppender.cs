@@ -14,33 +14,33 @@ internal sealed class BlobAppender(
     // An upper bound for the segment header, record header, properties and block checksums around one blob.
     private const int SegmentOverheadBytes = 4096;
 
-    public StoreError Check(PutBlobRequest request)
+    public PeerError Check(PutBlobRequest request)
     {
         if (request.Content.Length > BlobLimits.MaxContentBytes
             || request.UserMetadata.Length > BlobLimits.MaxUserMetadataBytes
             || request.Content.Length + request.UserMetadata.Length + SegmentOverheadBytes
                 > services.Options.SegmentBytes)
         {
-            return StoreError.TooLarge;
+            return PeerError.TooLarge;
         }
 
-        return request.Properties.SizeBytes == request.Content.Length ? StoreError.None : StoreError.BadRequest;
+        return request.Properties.SizeBytes == request.Content.Length ? PeerError.None : PeerError.BadRequest;
     }
 
     /// <summary>Runs a change under the blob's lock. The change appends at most one record, as its last step.</summary>
     /// <param name="invalid">The result of validating the request. An error skips the change.</param>
-    public async ValueTask<StoreError> ChangeAsync(
+    public async ValueTask<PeerError> ChangeAsync(
         BlobId id,
         string operation,
-        StoreError invalid,
-        Func<ValueTask<StoreError>> change,
+        PeerError invalid,
+        Func<ValueTask<PeerError>> change,
         CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        StoreError error = invalid != StoreError.None ? invalid
-            : id.Partition != services.Options.PartitionId ? StoreError.BadRequest
+        PeerError error = invalid != PeerError.None ? invalid
+            : id.Partition != services.Options.PartitionId ? PeerError.BadRequest
             : await ChangeAsync(id, change, token);
-        if (error != StoreError.None)
+        if (error != PeerError.None)
         {
             services.Metrics.Failed(services.Disk, operation, error);
         }
@@ -48,14 +48,14 @@ internal sealed class BlobAppender(
         return error;
     }
 
-    public async ValueTask<StoreError> AppendPutAsync(
+    public async ValueTask<PeerError> AppendPutAsync(
         PutBlobRequest request, ushort lifeVersion, long expiresAtMillis)
     {
         using var record = new PutRecord(request, lifeVersion, expiresAtMillis);
         return await AppendAsync(record.ToAppend(data.Index), StoreOperations.Put);
     }
 
-    public async ValueTask<StoreError> AppendDeleteAsync(DeleteHead head)
+    public async ValueTask<PeerError> AppendDeleteAsync(DeleteHead head)
     {
         byte[] bytes = new byte[head.Length];
         head.Write(bytes);
@@ -64,7 +64,7 @@ internal sealed class BlobAppender(
         return await AppendAsync(record, StoreOperations.Delete);
     }
 
-    public async ValueTask<StoreError> AppendUpdateAsync(StoreRecordKind kind, UpdateHead head)
+    public async ValueTask<PeerError> AppendUpdateAsync(StoreRecordKind kind, UpdateHead head)
     {
         byte[] bytes = new byte[UpdateHead.EncodedLength];
         head.Write(bytes);
@@ -73,12 +73,12 @@ internal sealed class BlobAppender(
             record, kind == StoreRecordKind.Undelete ? StoreOperations.Undelete : StoreOperations.UpdateTtl);
     }
 
-    private async ValueTask<StoreError> ChangeAsync(
-        BlobId id, Func<ValueTask<StoreError>> change, CancellationToken token)
+    private async ValueTask<PeerError> ChangeAsync(
+        BlobId id, Func<ValueTask<PeerError>> change, CancellationToken token)
     {
         if (!lifecycle.TryEnter())
         {
-            return StoreError.Unavailable;
+            return PeerError.ReplicaUnavailable;
         }
 
         try
@@ -104,10 +104,10 @@ internal sealed class BlobAppender(
         }
     }
 
-    private async ValueTask<StoreError> AppendAsync(LogAppend record, string operation)
+    private async ValueTask<PeerError> AppendAsync(LogAppend record, string operation)
     {
-        StoreError room = await data.MakeRoomInIndexAsync();
-        if (room != StoreError.None)
+        PeerError room = await data.MakeRoomInIndexAsync();
+        if (room != PeerError.None)
         {
             return room;
         }
@@ -121,6 +121,6 @@ internal sealed class BlobAppender(
         }
 
         services.Metrics.Appended(services.Disk, operation, services.Time.GetElapsedTime(began), record.Part3.Length);
-        return StoreError.None;
+        return PeerError.None;
     }
 }

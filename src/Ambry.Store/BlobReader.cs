@@ -26,15 +26,15 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
     // Each retry means that a compaction moved the record between the look-up and the read.
     private const int LookUpsMax = 16;
 
-    public async ValueTask<StoreReadResult> GetAsync(GetBlobRequest request, CancellationToken token)
+    public async ValueTask<GetBlobResponse> GetAsync(GetBlobRequest request, CancellationToken token)
     {
         long began = services.Metrics.TimesReads ? services.Time.GetTimestamp() : 0;
-        StoreReadResult result = await ReadAsync(
+        GetBlobResponse result = await ReadAsync(
             request,
             static (reader, wanted, stop) => reader.FindAndReadAsync(wanted, stop),
-            static error => new StoreReadResult(error),
+            static error => new GetBlobResponse(error),
             token);
-        if (result.Error != StoreError.None)
+        if (result.Error != PeerError.None)
         {
             services.Metrics.Failed(services.Disk, StoreOperations.Get, result.Error);
         }
@@ -54,7 +54,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
             static (reader, wanted, stop) => reader.FindAndHoldAsync(wanted, stop),
             static error => new ContentLease(error),
             token);
-        if (lease.Error != StoreError.None)
+        if (lease.Error != PeerError.None)
         {
             services.Metrics.Failed(services.Disk, StoreOperations.Get, lease.Error);
         }
@@ -65,7 +65,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
     /// <summary>
     /// Verifies the whole PUT record of a blob as the scrubber does, which is more than a read checks.
     /// </summary>
-    public ValueTask<StoreError> VerifyAsync(BlobId id, CancellationToken token) => ReadAsync(
+    public ValueTask<PeerError> VerifyAsync(BlobId id, CancellationToken token) => ReadAsync(
         new GetBlobRequest(id, IncludeExpired: true),
         static (reader, wanted, stop) => reader.FindAndVerifyAsync(wanted, stop),
         static error => error,
@@ -103,17 +103,17 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
     private async ValueTask<T> ReadAsync<T>(
         GetBlobRequest request,
         Func<BlobReader, GetBlobRequest, CancellationToken, ValueTask<T>> read,
-        Func<StoreError, T> failed,
+        Func<PeerError, T> failed,
         CancellationToken token)
     {
         if (request.Id.Partition != services.Options.PartitionId || request.Offset < 0 || request.Length < 0)
         {
-            return failed(StoreError.BadRequest);
+            return failed(PeerError.BadRequest);
         }
 
         if (!lifecycle.TryEnter())
         {
-            return failed(StoreError.Unavailable);
+            return failed(PeerError.ReplicaUnavailable);
         }
 
         try
@@ -140,18 +140,18 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         }
     }
 
-    private async ValueTask<StoreReadResult> FindAndReadAsync(GetBlobRequest request, CancellationToken token)
+    private async ValueTask<GetBlobResponse> FindAndReadAsync(GetBlobRequest request, CancellationToken token)
     {
         ReadableBlob blob = await FindReadableAsync(request, token);
-        return blob.Error == StoreError.None
+        return blob.Error == PeerError.None
             ? await ReadOrReportAsync(blob, request, token)
-            : new StoreReadResult(blob.Error);
+            : new GetBlobResponse(blob.Error);
     }
 
-    private async ValueTask<StoreError> FindAndVerifyAsync(GetBlobRequest request, CancellationToken token)
+    private async ValueTask<PeerError> FindAndVerifyAsync(GetBlobRequest request, CancellationToken token)
     {
         ReadableBlob blob = await FindReadableAsync(request, token);
-        if (blob.Error != StoreError.None)
+        if (blob.Error != PeerError.None)
         {
             return blob.Error;
         }
@@ -159,7 +159,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         try
         {
             await RecordChecks.VerifyAsync(data.Log, blob.Put, token);
-            return StoreError.None;
+            return PeerError.None;
         }
         catch (IOException fault) when (ErrorOfOneRecord(fault) is { } error)
         {
@@ -170,7 +170,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
     private async ValueTask<ContentLease> FindAndHoldAsync(GetBlobRequest request, CancellationToken token)
     {
         ReadableBlob blob = await FindReadableAsync(request, token);
-        if (blob.Error != StoreError.None)
+        if (blob.Error != PeerError.None)
         {
             return new ContentLease(blob.Error);
         }
@@ -180,7 +180,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         try
         {
             ContentLease lease = await LeaseAsync(blob, hold, request, token);
-            isHandedOver = lease.Error == StoreError.None;
+            isHandedOver = lease.Error == PeerError.None;
             return lease;
         }
         catch (IOException fault) when (ErrorOfOneRecord(fault) is { } error)
@@ -209,7 +209,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
 
         if (record.Header.Kind == RecordKinds.ErasedPut)
         {
-            return new ContentLease(StoreError.Deleted);
+            return new ContentLease(PeerError.Deleted);
         }
 
         ReadOnlyMemory<byte> checksums = record.Holds(ChecksumsPart)
@@ -237,7 +237,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         IndexEntry? newest = await data.Index.FindAsync(request.Id, kind: null, token);
         if (newest is not { } found)
         {
-            return new ReadableBlob(StoreError.NotFound);
+            return new ReadableBlob(PeerError.NotFound);
         }
 
         IndexEntry? put = newest;
@@ -247,7 +247,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
             if (!request.IncludeDeleted
                 || !LifetimeRules.IsRetained(found, services.Clock.NowMillis, services.Options.DeletedRetention))
             {
-                return new ReadableBlob(StoreError.Deleted);
+                return new ReadableBlob(PeerError.Deleted);
             }
 
             BlobState? state = await data.FindStateAsync(request.Id, token);
@@ -261,15 +261,15 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
 
         if (!request.IncludeExpired && LifetimeRules.IsExpired(expires, services.Clock.NowMillis))
         {
-            return new ReadableBlob(StoreError.Expired);
+            return new ReadableBlob(PeerError.Expired);
         }
 
         return put is { } entry
-            ? new ReadableBlob(StoreError.None, entry, expires ?? entry.ExpiresAtMillis)
-            : new ReadableBlob(found.Kind == StoreRecordKind.Delete ? StoreError.Deleted : StoreError.Expired);
+            ? new ReadableBlob(PeerError.None, entry, expires ?? entry.ExpiresAtMillis)
+            : new ReadableBlob(found.Kind == StoreRecordKind.Delete ? PeerError.Deleted : PeerError.Expired);
     }
 
-    private async ValueTask<StoreReadResult> ReadOrReportAsync(
+    private async ValueTask<GetBlobResponse> ReadOrReportAsync(
         ReadableBlob blob, GetBlobRequest request, CancellationToken token)
     {
         try
@@ -279,7 +279,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         catch (IOException fault) when (ErrorOfOneRecord(fault) is { } error)
         {
             OnNotRead(request.Id, blob.Put, error, fault);
-            return new StoreReadResult(error);
+            return new GetBlobResponse(error);
         }
     }
 
@@ -287,14 +287,14 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
     /// Maps a fault that affects only one record to its error, and any other fault to null. A device error is
     /// Unreadable, not Corrupt: the bytes may be intact, and one bad sector does not fail the store.
     /// </summary>
-    private static StoreError? ErrorOfOneRecord(IOException fault) =>
-        fault is CorruptRecordException ? StoreError.Corrupt
-        : DiskException.FaultOf(fault) == DiskFault.Device ? StoreError.Unreadable
+    private static PeerError? ErrorOfOneRecord(IOException fault) =>
+        fault is CorruptRecordException ? PeerError.Corrupt
+        : DiskException.FaultOf(fault) == DiskFault.Device ? PeerError.Unreadable
         : null;
 
-    private void OnNotRead(BlobId id, in IndexEntry put, StoreError error, IOException fault)
+    private void OnNotRead(BlobId id, in IndexEntry put, PeerError error, IOException fault)
     {
-        if (error == StoreError.Corrupt)
+        if (error == PeerError.Corrupt)
         {
             services.Metrics.CorruptBlob(services.Disk);
             Log.CorruptBlob(services.Logger, services.Name, id.ToString(), put.Lsn, fault.Message);
@@ -305,7 +305,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         }
     }
 
-    private async ValueTask<StoreReadResult> ReadAsync(
+    private async ValueTask<GetBlobResponse> ReadAsync(
         ReadableBlob blob, GetBlobRequest request, CancellationToken token)
     {
         IndexEntry put = blob.Put;
@@ -323,14 +323,14 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
 
             if (record.Header.Kind == RecordKinds.ErasedPut)
             {
-                return new StoreReadResult(StoreError.Deleted);
+                return new GetBlobResponse(PeerError.Deleted);
             }
 
             if (length == 0 || record.Holds(ContentPart))
             {
                 ReadOnlyMemory<byte> content = length == 0 ? default : record.Part(ContentPart).Slice(start, length);
                 ReadOnlyMemory<byte> metadata = await ReadMetadataAsync(record, token);
-                var whole = new StoreReadResult(blob.Properties, metadata, owner, content);
+                var whole = new GetBlobResponse(blob.Properties, metadata, owner, content);
                 owner = null;
                 return whole;
             }
@@ -338,7 +338,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
             ReadOnlyMemory<byte> copied = (await ReadMetadataAsync(record, token)).ToArray();
             (IMemoryOwner<byte> blocks, ReadOnlyMemory<byte> range) = await ReadContentAsync(
                 record, start, length, token);
-            return new StoreReadResult(blob.Properties, copied, blocks, range);
+            return new GetBlobResponse(blob.Properties, copied, blocks, range);
         }
         finally
         {
@@ -407,7 +407,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
     }
 
     /// <param name="Put">The record with the content. Set only if there is no error.</param>
-    private readonly record struct ReadableBlob(StoreError Error, IndexEntry Put = default, long ExpiresAtMillis = 0)
+    private readonly record struct ReadableBlob(PeerError Error, IndexEntry Put = default, long ExpiresAtMillis = 0)
     {
         public BlobProperties Properties => new(
             Put.SizeBytes, UnixMillis.ToTime(Put.TimeMillis), UnixMillis.ToTimeOrNull(ExpiresAtMillis));

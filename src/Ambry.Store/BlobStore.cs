@@ -8,7 +8,7 @@ namespace Ambry.Store;
 /// <summary>
 /// One replica of one partition in one folder: a log of records and an index over it. Thread safe; the changes of one
 /// blob run one at a time. Expected outcomes are values. A disk fault makes the store <see cref="StoreState.Failed"/>,
-/// and it then answers <see cref="StoreError.Unavailable"/> until it is reopened.
+/// and it then answers <see cref="PeerError.ReplicaUnavailable"/> until it is reopened.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -159,7 +159,7 @@ public sealed class BlobStore : IAsyncDisposable
     /// Reads properties, user metadata and a range of content, clipped to the content's end. It reads and verifies only
     /// the 64 KiB blocks that the range touches. The caller disposes the result.
     /// </summary>
-    public ValueTask<StoreReadResult> GetAsync(GetBlobRequest request, CancellationToken token) =>
+    public ValueTask<GetBlobResponse> GetAsync(GetBlobRequest request, CancellationToken token) =>
         _reader.GetAsync(request, token);
 
     /// <summary>
@@ -173,28 +173,28 @@ public sealed class BlobStore : IAsyncDisposable
     /// Stores a blob. None means that the blob is durable by the store's mode, or already exists with the same bytes.
     /// Cancellation has no effect once the record is queued, so the outcome is always known.
     /// </summary>
-    public ValueTask<StoreError> PutAsync(PutBlobRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) =>
         _clientWriter.PutAsync(request, token);
 
     /// <summary>
     /// Deletes a blob: its record stays, reads answer Deleted, and the id cannot be put again. Not found when the blob
     /// was never here.
     /// </summary>
-    public ValueTask<StoreError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
         _clientWriter.DeleteAsync(request, token);
 
     /// <summary>
     /// Extends or removes the expiry of a blob. It refuses an earlier expiry, and a blob that expires within <see
     /// cref="BlobStoreOptions.TtlUpdateBuffer"/>.
     /// </summary>
-    public ValueTask<StoreError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
         _clientWriter.UpdateTtlAsync(request, token);
 
     /// <summary>
     /// Restores a blob within <see cref="BlobStoreOptions.DeletedRetention"/> of its deletion. The blob gets the next
     /// life version and keeps its expiry.
     /// </summary>
-    public ValueTask<StoreError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
         _clientWriter.UndeleteAsync(request, token);
 
     /// <summary>
@@ -203,7 +203,7 @@ public sealed class BlobStore : IAsyncDisposable
     /// </summary>
     /// <param name="request">Carries the blob's current expiry.</param>
     /// <param name="lifeVersion">The life version at the other replica.</param>
-    public ValueTask<StoreError> PutReplicatedAsync(
+    public ValueTask<PeerError> PutReplicatedAsync(
         PutBlobRequest request, ushort lifeVersion, CancellationToken token) =>
         _replicaWriter.PutReplicatedAsync(request, lifeVersion, token);
 
@@ -212,14 +212,14 @@ public sealed class BlobStore : IAsyncDisposable
     /// cref="PutReplicatedAsync"/> must store the content first. AlreadyUpdated, Deleted and LifeVersionConflict mean
     /// that the record has nothing new.
     /// </summary>
-    public ValueTask<StoreError> ApplyAsync(StoreEntry entry, CancellationToken token) =>
+    public ValueTask<PeerError> ApplyAsync(StoreEntry entry, CancellationToken token) =>
         _replicaWriter.ApplyAsync(entry, token);
 
     /// <summary>
     /// Returns the result that <see cref="ApplyAsync"/> would have, without writing. AlreadyExists means that the entry
     /// is a put and the id has other bytes here.
     /// </summary>
-    public ValueTask<StoreError> PreviewAsync(StoreEntry entry, CancellationToken token) =>
+    public ValueTask<PeerError> PreviewAsync(StoreEntry entry, CancellationToken token) =>
         _replicaWriter.PreviewAsync(entry, token);
 
     /// <summary>
@@ -227,7 +227,7 @@ public sealed class BlobStore : IAsyncDisposable
     /// means that the blob was rewritten or was intact. AlreadyExists means that the copy has other bytes. A deleted
     /// blob is not repaired.
     /// </summary>
-    public ValueTask<StoreError> RepairAsync(PutBlobRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> RepairAsync(PutBlobRequest request, CancellationToken token) =>
         _replicaWriter.RepairAsync(request, token);
 
     /// <summary>
@@ -241,10 +241,10 @@ public sealed class BlobStore : IAsyncDisposable
     public long EstimateBytesSince(long lsn) => _data.EstimateBytesSince(lsn);
 
     /// <summary>Raises <see cref="SyncedLsn"/> to <see cref="LastLsn"/> without waiting for the interval.</summary>
-    public ValueTask<StoreError> SyncAsync(CancellationToken token) => _data.SyncAsync(token);
+    public ValueTask<PeerError> SyncAsync(CancellationToken token) => _data.SyncAsync(token);
 
     /// <summary>Writes the in-memory index to disk, so that the next start scans only later records.</summary>
-    public ValueTask<StoreError> FlushIndexAsync(CancellationToken token) => _data.FlushIndexAsync(token);
+    public ValueTask<PeerError> FlushIndexAsync(CancellationToken token) => _data.FlushIndexAsync(token);
 
     /// <summary>
     /// Measures the used and live bytes, or returns null if the store is not running. Valid bytes are never
@@ -282,7 +282,7 @@ public sealed class BlobStore : IAsyncDisposable
         _scrubber.ScrubAsync(maxBytes, token);
 
     /// <summary>Verifies the index files and rebuilds damaged ones from the log. Other maintenance may run.</summary>
-    public ValueTask<StoreError> ScrubIndexAsync(CompactionThrottle? throttle, CancellationToken token) =>
+    public ValueTask<PeerError> ScrubIndexAsync(CompactionThrottle? throttle, CancellationToken token) =>
         _scrubber.ScrubIndexAsync(throttle, token);
 
     /// <summary>

@@ -8,23 +8,23 @@ namespace Ambry.Store;
 internal sealed class ClientWriter(
     StoreServices services, IndexedLog data, BlobAppender appender, BlobReader reader, StoreSeal seal)
 {
-    public ValueTask<StoreError> PutAsync(PutBlobRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) =>
         appender.ChangeAsync(
             request.Id, StoreOperations.Put, appender.Check(request), () => PutLockedAsync(request, token), token);
 
-    public ValueTask<StoreError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
         appender.ChangeAsync(
-            request.Id, StoreOperations.Delete, StoreError.None, () => DeleteLockedAsync(request, token), token);
+            request.Id, StoreOperations.Delete, PeerError.None, () => DeleteLockedAsync(request, token), token);
 
-    public ValueTask<StoreError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
         appender.ChangeAsync(
-            request.Id, StoreOperations.UpdateTtl, StoreError.None, () => UpdateTtlLockedAsync(request, token), token);
+            request.Id, StoreOperations.UpdateTtl, PeerError.None, () => UpdateTtlLockedAsync(request, token), token);
 
-    public ValueTask<StoreError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
+    public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
         appender.ChangeAsync(
-            request.Id, StoreOperations.Undelete, StoreError.None, () => UndeleteLockedAsync(request, token), token);
+            request.Id, StoreOperations.Undelete, PeerError.None, () => UndeleteLockedAsync(request, token), token);
 
-    private async ValueTask<StoreError> PutLockedAsync(PutBlobRequest request, CancellationToken token)
+    private async ValueTask<PeerError> PutLockedAsync(PutBlobRequest request, CancellationToken token)
     {
         if (await data.Index.FindAsync(request.Id, kind: null, token) is { } newest)
         {
@@ -32,17 +32,17 @@ internal sealed class ClientWriter(
         }
 
         return seal.Refresh()
-            ? StoreError.ReadOnly
+            ? PeerError.PartitionReadOnly
             : await appender.AppendPutAsync(request, lifeVersion: 0, UnixMillis.From(request.Properties.ExpiresAt));
     }
 
     /// <summary>Handles a second put of an id. The same bytes are a retry; other bytes are a collision.</summary>
-    private async ValueTask<StoreError> CompareAsync(
+    private async ValueTask<PeerError> CompareAsync(
         IndexEntry newest, PutBlobRequest request, CancellationToken token)
     {
         if (newest.Kind == StoreRecordKind.Delete)
         {
-            return StoreError.Deleted;
+            return PeerError.Deleted;
         }
 
         IndexEntry? put = newest.Kind == StoreRecordKind.Put
@@ -50,53 +50,53 @@ internal sealed class ClientWriter(
             : await data.Index.FindAsync(request.Id, StoreRecordKind.Put, token);
 
         // An update record outlives its PUT only if the blob has expired.
-        return put is not { } held ? StoreError.Expired
-            : RecordChecks.HasSameContent(held, request) ? StoreError.None : StoreError.AlreadyExists;
+        return put is not { } held ? PeerError.Expired
+            : RecordChecks.HasSameContent(held, request) ? PeerError.None : PeerError.AlreadyExists;
     }
 
-    private async ValueTask<StoreError> DeleteLockedAsync(DeleteBlobRequest request, CancellationToken token)
+    private async ValueTask<PeerError> DeleteLockedAsync(DeleteBlobRequest request, CancellationToken token)
     {
         IndexEntry? newest = await data.Index.FindAsync(request.Id, kind: null, token);
-        return newest is not { } found ? StoreError.NotFound
-            : found.Kind == StoreRecordKind.Delete ? StoreError.Deleted
+        return newest is not { } found ? PeerError.NotFound
+            : found.Kind == StoreRecordKind.Delete ? PeerError.Deleted
             : await appender.AppendDeleteAsync(
                 new DeleteHead(request.Id, found.LifeVersion, UnixMillis.From(request.DeletedAt)));
     }
 
-    private async ValueTask<StoreError> UpdateTtlLockedAsync(UpdateTtlRequest request, CancellationToken token)
+    private async ValueTask<PeerError> UpdateTtlLockedAsync(UpdateTtlRequest request, CancellationToken token)
     {
         if (await data.Index.FindAsync(request.Id, kind: null, token) is not { } newest)
         {
-            return StoreError.NotFound;
+            return PeerError.NotFound;
         }
 
         long expires = UnixMillis.From(request.ExpiresAt);
-        StoreError refused = LifetimeRules.CheckTtlUpdate(
+        PeerError refused = LifetimeRules.CheckTtlUpdate(
             newest, expires, services.Clock.NowMillis, services.Options.TtlUpdateBuffer);
-        return refused != StoreError.None
+        return refused != PeerError.None
             ? refused
             : await appender.AppendUpdateAsync(
                 StoreRecordKind.TtlUpdate,
                 new UpdateHead(request.Id, newest.LifeVersion, UnixMillis.From(request.UpdatedAt), expires));
     }
 
-    private async ValueTask<StoreError> UndeleteLockedAsync(UndeleteBlobRequest request, CancellationToken token)
+    private async ValueTask<PeerError> UndeleteLockedAsync(UndeleteBlobRequest request, CancellationToken token)
     {
         if (await data.FindStateAsync(request.Id, token) is not { } state)
         {
-            return StoreError.NotFound;
+            return PeerError.NotFound;
         }
 
-        StoreError refused = LifetimeRules.CheckUndelete(
+        PeerError refused = LifetimeRules.CheckUndelete(
             state, services.Clock.NowMillis, services.Options.DeletedRetention);
-        if (refused != StoreError.None)
+        if (refused != PeerError.None)
         {
             return refused;
         }
 
         if (await reader.IsErasedAsync(request.Id, token) || state.ExpiresAtMillis is not { } expires)
         {
-            return StoreError.NotFound;
+            return PeerError.NotFound;
         }
 
         ushort life = (ushort)(state.LifeVersion + 1);

@@ -15,7 +15,7 @@ public sealed class ContentLease : IDisposable
 {
     private readonly LogHold? _hold;
 
-    internal ContentLease(StoreError error)
+    internal ContentLease(PeerError error)
     {
         Error = error;
     }
@@ -27,7 +27,7 @@ public sealed class ContentLease : IDisposable
         _hold = hold;
     }
 
-    public StoreError Error { get; }
+    public PeerError Error { get; }
 
     /// <summary>Null when <see cref="Error"/> is set.</summary>
     public BlobProperties? Properties { get; }

@@ -50,7 +50,7 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
         if (!lifecycle.TryEnter())
         {
-            return new StoreEntries(StoreError.Unavailable, [], lsn);
+            return new StoreEntries(PeerError.ReplicaUnavailable, [], lsn);
         }
 
         try
@@ -60,7 +60,7 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
             (List<StoreEntry> entries, long coveredTo) = await Index.FindSinceAsync(lsn, max, token);
             int kept = entries.FindLastIndex(entry => entry.Lsn <= synced) + 1;
             entries.RemoveRange(kept, entries.Count - kept);
-            return new StoreEntries(StoreError.None, entries, Math.Min(coveredTo, Math.Max(lsn, synced)));
+            return new StoreEntries(PeerError.None, entries, Math.Min(coveredTo, Math.Max(lsn, synced)));
         }
         catch (IOException fault)
         {
@@ -92,17 +92,17 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
         return (long)bytes;
     }
 
-    public async ValueTask<StoreError> SyncAsync(CancellationToken token)
+    public async ValueTask<PeerError> SyncAsync(CancellationToken token)
     {
         if (!lifecycle.TryEnter())
         {
-            return StoreError.Unavailable;
+            return PeerError.ReplicaUnavailable;
         }
 
         try
         {
             await Log.SyncAsync(token);
-            return StoreError.None;
+            return PeerError.None;
         }
         catch (IOException fault)
         {
@@ -114,11 +114,11 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
         }
     }
 
-    public async ValueTask<StoreError> FlushIndexAsync(CancellationToken token)
+    public async ValueTask<PeerError> FlushIndexAsync(CancellationToken token)
     {
         if (!lifecycle.TryEnter())
         {
-            return StoreError.Unavailable;
+            return PeerError.ReplicaUnavailable;
         }
 
         try
@@ -126,7 +126,7 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
             long lsn = await SyncLogAsync(token);
             await Index.FlushAsync(checkpoint: true, lsn, token);
             services.Metrics.IndexFlushed(services.Disk);
-            return StoreError.None;
+            return PeerError.None;
         }
         catch (IOException fault)
         {
@@ -153,22 +153,22 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
     /// Starts writing sealed index segments, and waits only if too many are pending. This bounds memory, and a disk
     /// that is too full for the index accepts no more records either.
     /// </summary>
-    public async ValueTask<StoreError> MakeRoomInIndexAsync()
+    public async ValueTask<PeerError> MakeRoomInIndexAsync()
     {
         int waiting = Index.SealedWithoutFile;
         if (waiting == 0)
         {
-            return StoreError.None;
+            return PeerError.None;
         }
 
         Task flush = StartSealedFlushAsync();
         if (waiting <= MaxSealedInMemory)
         {
-            return StoreError.None;
+            return PeerError.None;
         }
 
         await flush;
-        return Index.SealedWithoutFile <= MaxSealedInMemory ? StoreError.None : StoreError.Full;
+        return Index.SealedWithoutFile <= MaxSealedInMemory ? PeerError.None : PeerError.Full;
     }
 
     /// <summary>Closes the log and the index, also after a fault. No operation may be in flight.</summary>

@@ -54,50 +54,50 @@ internal static class LifetimeRules
 
     /// <summary>Checks whether a client may set this expiry.</summary>
     /// <param name="newest">The blob's newest record.</param>
-    public static StoreError CheckTtlUpdate(
+    public static PeerError CheckTtlUpdate(
         in IndexEntry newest, long expiresAtMillis, long nowMillis, TimeSpan buffer)
     {
         if (newest.Kind == StoreRecordKind.Delete)
         {
-            return StoreError.Deleted;
+            return PeerError.Deleted;
         }
 
         long current = newest.ExpiresAtMillis;
         if (IsExpired(current, nowMillis))
         {
-            return StoreError.Expired;
+            return PeerError.Expired;
         }
 
         if (current == UnixMillis.Never || current == expiresAtMillis)
         {
-            return StoreError.AlreadyUpdated;
+            return PeerError.AlreadyUpdated;
         }
 
         return Later(current, expiresAtMillis) == current || current - nowMillis < (long)buffer.TotalMilliseconds
-            ? StoreError.TtlUpdateRefused
-            : StoreError.None;
+            ? PeerError.TtlUpdateRefused
+            : PeerError.None;
     }
 
     /// <summary>Checks whether a client may undelete the blob.</summary>
-    public static StoreError CheckUndelete(in BlobState state, long nowMillis, TimeSpan retention)
+    public static PeerError CheckUndelete(in BlobState state, long nowMillis, TimeSpan retention)
     {
         bool isExpired = IsExpired(state.ExpiresAtMillis, nowMillis);
         if (!state.IsDeleted)
         {
-            return isExpired ? StoreError.Expired : StoreError.NotDeleted;
+            return isExpired ? PeerError.Expired : PeerError.NotDeleted;
         }
 
         if (state.Put is null)
         {
-            return StoreError.NotFound;
+            return PeerError.NotFound;
         }
 
         if (!IsRetained(state.Newest, nowMillis, retention) || state.LifeVersion == ushort.MaxValue)
         {
-            return StoreError.UndeleteRefused;
+            return PeerError.UndeleteRefused;
         }
 
-        return isExpired ? StoreError.Expired : StoreError.None;
+        return isExpired ? PeerError.Expired : PeerError.None;
     }
 
     /// <summary>
@@ -113,12 +113,12 @@ internal static class LifetimeRules
         {
             return there.Kind == StoreRecordKind.Delete
                 ? MergeDecision.Write(StoreRecordKind.Delete, UnixMillis.Never)
-                : MergeDecision.Ignore(StoreError.NotFound);
+                : MergeDecision.Ignore(PeerError.NotFound);
         }
 
         if (there.LifeVersion < state.LifeVersion)
         {
-            return MergeDecision.Ignore(StoreError.LifeVersionConflict);
+            return MergeDecision.Ignore(PeerError.LifeVersionConflict);
         }
 
         bool isNewLife = there.LifeVersion > state.LifeVersion;
@@ -135,12 +135,12 @@ internal static class LifetimeRules
         long expires = Later(state.ExpiresAtMillis, UnixMillis.From(there.ExpiresAt));
         if (!isNewLife && expires == state.ExpiresAtMillis)
         {
-            return MergeDecision.Ignore(StoreError.AlreadyUpdated);
+            return MergeDecision.Ignore(PeerError.AlreadyUpdated);
         }
 
         if (!hasContent)
         {
-            return MergeDecision.Ignore(StoreError.NotFound);
+            return MergeDecision.Ignore(PeerError.NotFound);
         }
 
         return MergeDecision.Write(
@@ -161,7 +161,7 @@ internal static class LifetimeRules
             {
                 DeletedAtMillis = state.Newest.TimeMillis,
             }
-            : MergeDecision.Ignore(StoreError.Deleted);
+            : MergeDecision.Ignore(PeerError.Deleted);
     }
 
     /// <summary>The expiry that a new DELETE must carry, so that the DELETE it supersedes can be dropped.</summary>
@@ -189,10 +189,10 @@ internal static class LifetimeRules
 /// <param name="ExpiresAtMillis">For a DELETE in the form of <see cref="TombstoneExpiry"/>.</param>
 /// <param name="DeletedAtMillis">The deletion time of a DELETE; null for the remote record's time.</param>
 internal readonly record struct MergeDecision(
-    StoreError Error, StoreRecordKind Kind, long ExpiresAtMillis, long? DeletedAtMillis = null)
+    PeerError Error, StoreRecordKind Kind, long ExpiresAtMillis, long? DeletedAtMillis = null)
 {
     public static MergeDecision Write(StoreRecordKind kind, long expiresAtMillis) =>
-        new(StoreError.None, kind, expiresAtMillis);
+        new(PeerError.None, kind, expiresAtMillis);
 
-    public static MergeDecision Ignore(StoreError error) => new(error, default, default);
+    public static MergeDecision Ignore(PeerError error) => new(error, default, default);
 }

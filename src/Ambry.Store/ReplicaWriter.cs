@@ -19,7 +19,7 @@ internal sealed class ReplicaWriter(
 
     public long OverdueDeletes => Interlocked.Read(ref _overdueDeletes);
 
-    public ValueTask<StoreError> PutReplicatedAsync(
+    public ValueTask<PeerError> PutReplicatedAsync(
         PutBlobRequest request, ushort lifeVersion, CancellationToken token) => appender.ChangeAsync(
         request.Id,
         StoreOperations.Put,
@@ -27,18 +27,18 @@ internal sealed class ReplicaWriter(
         () => PutReplicatedLockedAsync(request, lifeVersion, token),
         token);
 
-    public ValueTask<StoreError> ApplyAsync(StoreEntry entry, CancellationToken token) => appender.ChangeAsync(
-        entry.Id, StoreOperations.Apply, StoreError.None, () => ApplyLockedAsync(entry, token), token);
+    public ValueTask<PeerError> ApplyAsync(StoreEntry entry, CancellationToken token) => appender.ChangeAsync(
+        entry.Id, StoreOperations.Apply, PeerError.None, () => ApplyLockedAsync(entry, token), token);
 
-    public ValueTask<StoreError> RepairAsync(PutBlobRequest request, CancellationToken token) => appender.ChangeAsync(
+    public ValueTask<PeerError> RepairAsync(PutBlobRequest request, CancellationToken token) => appender.ChangeAsync(
         request.Id, StoreOperations.Repair, appender.Check(request), () => RepairLockedAsync(request, token), token);
 
-    public async ValueTask<StoreError> PreviewAsync(StoreEntry entry, CancellationToken token)
+    public async ValueTask<PeerError> PreviewAsync(StoreEntry entry, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         if (!lifecycle.TryEnter())
         {
-            return StoreError.Unavailable;
+            return PeerError.ReplicaUnavailable;
         }
 
         try
@@ -47,7 +47,7 @@ internal sealed class ReplicaWriter(
             if (entry.Kind == StoreRecordKind.Put && here?.Put is { } put
                 && (put.SizeBytes != entry.SizeBytes || put.ContentCrc != entry.ContentCrc))
             {
-                return StoreError.AlreadyExists;
+                return PeerError.AlreadyExists;
             }
 
             return (await MergeAsync(here, entry, token)).Error;
@@ -62,7 +62,7 @@ internal sealed class ReplicaWriter(
         }
     }
 
-    private async ValueTask<StoreError> PutReplicatedLockedAsync(
+    private async ValueTask<PeerError> PutReplicatedLockedAsync(
         PutBlobRequest request, ushort lifeVersion, CancellationToken token)
     {
         BlobState? here = await data.FindStateAsync(request.Id, token);
@@ -76,35 +76,35 @@ internal sealed class ReplicaWriter(
             request.Content.Length,
             ContentCrc: 0);
         MergeDecision verdict = await MergeAsync(here, there, token);
-        if (verdict.Error == StoreError.NotFound)
+        if (verdict.Error == PeerError.NotFound)
         {
             if (!seal.HasRoomForReplicated(request.Content.Length))
             {
-                return StoreError.Full;
+                return PeerError.Full;
             }
 
             long expires = LifetimeRules.Later(here?.ExpiresAtMillis, UnixMillis.From(request.Properties.ExpiresAt));
             return await appender.AppendPutAsync(request, lifeVersion, expires);
         }
 
-        if (verdict.Error is not StoreError.None and not StoreError.AlreadyUpdated)
+        if (verdict.Error is not PeerError.None and not PeerError.AlreadyUpdated)
         {
             return verdict.Error;
         }
 
         if (here?.Put is { } put && !RecordChecks.HasSameContent(put, request))
         {
-            return StoreError.AlreadyExists;
+            return PeerError.AlreadyExists;
         }
 
-        return verdict.Error == StoreError.None ? await AppendAsync(verdict, there) : StoreError.None;
+        return verdict.Error == PeerError.None ? await AppendAsync(verdict, there) : PeerError.None;
     }
 
-    private async ValueTask<StoreError> ApplyLockedAsync(StoreEntry entry, CancellationToken token)
+    private async ValueTask<PeerError> ApplyLockedAsync(StoreEntry entry, CancellationToken token)
     {
         MergeDecision verdict = await MergeAsync(await data.FindStateAsync(entry.Id, token), entry, token);
-        StoreError error = verdict.Error == StoreError.None ? await AppendAsync(verdict, entry) : verdict.Error;
-        if (error == StoreError.None && verdict.Kind == StoreRecordKind.Delete
+        PeerError error = verdict.Error == PeerError.None ? await AppendAsync(verdict, entry) : verdict.Error;
+        if (error == PeerError.None && verdict.Kind == StoreRecordKind.Delete
             && services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
                 > services.Options.DeletedRetention.TotalMilliseconds)
         {
@@ -114,26 +114,26 @@ internal sealed class ReplicaWriter(
         return error;
     }
 
-    private async ValueTask<StoreError> RepairLockedAsync(PutBlobRequest request, CancellationToken token)
+    private async ValueTask<PeerError> RepairLockedAsync(PutBlobRequest request, CancellationToken token)
     {
         if (await data.FindStateAsync(request.Id, token) is not { Put: { } put, ExpiresAtMillis: { } expires } state)
         {
-            return StoreError.NotFound;
+            return PeerError.NotFound;
         }
 
         // A PUT after the tombstone would undo the deletion.
         if (state.IsDeleted)
         {
-            return StoreError.Deleted;
+            return PeerError.Deleted;
         }
 
         if (!RecordChecks.HasSameContent(put, request))
         {
-            return StoreError.AlreadyExists;
+            return PeerError.AlreadyExists;
         }
 
-        StoreError error = await reader.VerifyAsync(request.Id, token);
-        return error is StoreError.Corrupt or StoreError.Unreadable
+        PeerError error = await reader.VerifyAsync(request.Id, token);
+        return error is PeerError.Corrupt or PeerError.Unreadable
             ? await appender.AppendPutAsync(request, state.LifeVersion, expires)
             : error;
     }
@@ -147,7 +147,7 @@ internal sealed class ReplicaWriter(
         return LifetimeRules.Merge(here, hasContent, there);
     }
 
-    private ValueTask<StoreError> AppendAsync(in MergeDecision verdict, in StoreEntry entry)
+    private ValueTask<PeerError> AppendAsync(in MergeDecision verdict, in StoreEntry entry)
     {
         long time = UnixMillis.From(entry.OperationTime);
         return verdict.Kind == StoreRecordKind.Delete

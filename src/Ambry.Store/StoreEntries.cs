@@ -8,4 +8,4 @@ namespace Ambry.Store;
 /// </summary>
 /// <param name="CoveredTo">The next token: the last entry's LSN, or higher if compaction left a gap. The old token
 /// after an error.</param>
-public readonly record struct StoreEntries(StoreError Error, IReadOnlyList<StoreEntry> Entries, long CoveredTo);
+public readonly record struct StoreEntries(PeerError Error, IReadOnlyList<StoreEntry> Entries, long CoveredTo);

@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Log;
+using Ambry.Protocol;
 
 namespace Ambry.Store;
 
@@ -87,7 +88,7 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
     public void OnRoom() => Volatile.Write(ref _full, false);
 
     /// <summary>Handles a disk fault. A full disk only refuses the change; any other fault fails the store.</summary>
-    public StoreError OnFault(IOException fault)
+    public PeerError OnFault(IOException fault)
     {
         if (fault is DiskFullException or LogFullException)
         {
@@ -96,21 +97,21 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
                 Log.DiskFull(services.Logger, services.Name, fault);
             }
 
-            return StoreError.Full;
+            return PeerError.Full;
         }
 
         lock (_gate)
         {
             if (_status.State != StoreState.Running)
             {
-                return StoreError.Unavailable;
+                return PeerError.ReplicaUnavailable;
             }
 
             _status = new StoreStatus(StoreState.Failed, fault.Message);
         }
 
         Log.Failed(services.Logger, services.Name, fault.Message, fault);
-        return StoreError.Unavailable;
+        return PeerError.ReplicaUnavailable;
     }
 
     /// <summary>Takes a running store out of service because too many of its records are damaged.</summary>

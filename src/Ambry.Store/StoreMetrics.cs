@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Ambry.Protocol;
 
 namespace Ambry.Store;
 
@@ -108,8 +109,8 @@ public sealed class StoreMetrics
         _bytesAppended.Add(bytes, Disk(disk));
     }
 
-    internal void Failed(string disk, string operation, StoreError error) =>
-        _errors.Add(1, Disk(disk, Operation(operation), new("error", error.ToString())));
+    internal void Failed(string disk, string operation, PeerError error) =>
+        _errors.Add(1, Disk(disk, Operation(operation), new("error", error.ToStoreLabel())));
 
     internal void Quarantined(string disk) => _quarantines.Add(1, Disk(disk));
 

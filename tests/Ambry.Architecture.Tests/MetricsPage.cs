@@ -199,7 +199,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.AddDisk(disk, "d0");
         metrics.Read(disk, TimeSpan.Zero, 1);
         metrics.Appended(disk, "put", TimeSpan.Zero, 1);
-        metrics.Failed(disk, "get", StoreError.NotFound);
+        metrics.Failed(disk, "get", PeerError.NotFound);
         metrics.Quarantined(disk);
         metrics.CorruptBlob(disk);
         metrics.IndexFlushed(disk);

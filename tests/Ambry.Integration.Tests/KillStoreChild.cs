@@ -148,7 +148,7 @@ internal sealed class KillStoreChild(BlobStore store, int seed, int firstNumber)
         {
             var back = new UndeleteBlobRequest(KillStoreKit.Id(number), TimeProvider.System.GetUtcNow());
             Say('u', number);
-            if (await store.UndeleteAsync(back, CancellationToken.None) == StoreError.None)
+            if (await store.UndeleteAsync(back, CancellationToken.None) == PeerError.None)
             {
                 Say('U', number);
                 alive.Add(number);
@@ -161,12 +161,12 @@ internal sealed class KillStoreChild(BlobStore store, int seed, int firstNumber)
         }
     }
 
-    private static async ValueTask DoAsync(char what, int number, ValueTask<StoreError> change) =>
+    private static async ValueTask DoAsync(char what, int number, ValueTask<PeerError> change) =>
         Report(what, number, await change);
 
-    private static void Report(char what, int number, StoreError error)
+    private static void Report(char what, int number, PeerError error)
     {
-        bool isDone = error == StoreError.None;
+        bool isDone = error == PeerError.None;
         Say(isDone ? char.ToUpperInvariant(what) : 'X', isDone ? number : (int)error);
     }
 }

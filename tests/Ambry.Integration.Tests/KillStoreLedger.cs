@@ -77,7 +77,7 @@ internal sealed class KillStoreLedger
                 Dropped += number;
                 break;
             case 'X':
-                Error ??= $"A change was answered {(StoreError)number}.";
+                Error ??= $"A change was answered {(PeerError)number}.";
                 break;
         }
     }
@@ -124,18 +124,18 @@ internal sealed class KillStoreLedger
 
     private static async Task<Known> LookAsync(BlobStore store, int number, string when)
     {
-        using StoreReadResult read =
+        using GetBlobResponse read =
             await store.GetAsync(new GetBlobRequest(KillStoreKit.Id(number)), CancellationToken.None);
-        if (read.Error == StoreError.None)
+        if (read.Error == PeerError.None)
         {
             read.Content.Span.SequenceEqual(KillStoreKit.Content(number)).ShouldBeTrue($"{when}: bytes of {number}");
         }
 
         return read.Error switch
         {
-            StoreError.None => Known.Live | (read.Properties!.ExpiresAt is null ? Known.Lasting : Known.Expiring),
-            StoreError.Deleted => Known.Deleted,
-            StoreError.NotFound => Known.Absent,
+            PeerError.None => Known.Live | (read.Properties!.ExpiresAt is null ? Known.Lasting : Known.Expiring),
+            PeerError.Deleted => Known.Deleted,
+            PeerError.NotFound => Known.Absent,
             _ => throw new ShouldAssertException(
                 $"{when}: blob {number} answers {read.Error}, its records are {await RecordsAsync(store, number)}"),
         };

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ambry.Protocol;
 using Ambry.Server;
 using Microsoft.AspNetCore.Http;
 
@@ -26,7 +27,7 @@ internal static class CompactRoute
         {
             json.WriteStartObject();
             json.WriteNumber("partition", store.Partition.Value);
-            json.WriteString("error", store.Error.ToString());
+            json.WriteString("error", store.Error.ToStoreLabel());
             json.WriteNumber("cycles", store.Cycles);
             json.WriteNumber("bytesCopied", store.BytesCopied);
             json.WriteNumber("bytesFreed", store.BytesFreed);

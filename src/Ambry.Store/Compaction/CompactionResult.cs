@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.Store.Compaction;
 
 /// <summary>The result of one compaction cycle. If <paramref name="Error"/> is set, the cycle had no effect.</summary>
@@ -6,7 +8,7 @@ namespace Ambry.Store.Compaction;
 /// <param name="BytesFreed">The capacity that the cycle freed.</param>
 /// <param name="RecordsDamaged">Records that were copied with a part that fails its checksum.</param>
 public readonly record struct CompactionResult(
-    StoreError Error,
+    PeerError Error,
     long CompactedThrough = 0,
     bool IsRangeDone = true,
     long RecordsKept = 0,

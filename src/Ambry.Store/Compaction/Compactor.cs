@@ -52,7 +52,7 @@ internal sealed class Compactor(
     {
         if (FindSources(range) is not { } sources)
         {
-            return new CompactionResult(StoreError.None, range.LastLsn);
+            return new CompactionResult(PeerError.None, range.LastLsn);
         }
 
         try
@@ -60,7 +60,7 @@ internal sealed class Compactor(
             long started = services.Time.GetTimestamp();
             long usedBefore = UsedBytesUpTo(sources.LastLsn);
             CompactionResult result = await RunCycleAsync(sources.First, sources.LastLsn, throttle, token);
-            return result.Error == StoreError.None
+            return result.Error == PeerError.None
                 ? OnCompacted(
                     result, usedBefore - UsedBytesUpTo(sources.LastLsn), services.Time.GetElapsedTime(started))
                 : result;
@@ -72,7 +72,7 @@ internal sealed class Compactor(
                 Log.NoRoomToCompact(services.Logger, services.Name, fault);
             }
 
-            return new CompactionResult(StoreError.Full);
+            return new CompactionResult(PeerError.Full);
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class Compactor(
         var cycle = new CompactionCycle(rewrite, replacement, maintenance.FreezeRules(rewrite.FirstLsn), lastLsn);
         if (!await CopyAsync(cycle, throttle, token))
         {
-            return new CompactionResult(StoreError.Corrupt);
+            return new CompactionResult(PeerError.Corrupt);
         }
 
         await rewrite.SealAsync(token);
@@ -343,6 +343,6 @@ internal sealed class Compactor(
         public long BytesCopied { get; set; }
 
         public CompactionResult ToResult() => new(
-            StoreError.None, CompactedThrough, CompactedThrough >= lastLsn, Kept, Dropped, BytesCopied, 0, Damaged);
+            PeerError.None, CompactedThrough, CompactedThrough >= lastLsn, Kept, Dropped, BytesCopied, 0, Damaged);
     }
 }

@@ -57,7 +57,7 @@ internal sealed class HardDeleter(
         }
 
         bool isDone = covered <= afterLsn || covered >= data.LastLsn;
-        return new EraseStep(StoreError.None, covered, erasure.Due.Count, erasure.Bytes, isDone);
+        return new EraseStep(PeerError.None, covered, erasure.Due.Count, erasure.Bytes, isDone);
     }
 
     private HashSet<uint> SealedSegments() =>

@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store.Index;
 
 namespace Ambry.Store.Compaction;
@@ -32,12 +33,12 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
 
     /// <summary>Runs a task exclusively. The result is Unavailable if the store is not running or closes.</summary>
     public async ValueTask<T> RunAsync<T>(
-        Func<CancellationToken, ValueTask<T>> task, Func<StoreError, T> refuse, CancellationToken token)
+        Func<CancellationToken, ValueTask<T>> task, Func<PeerError, T> refuse, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         if (!lifecycle.TryEnter())
         {
-            return refuse(StoreError.Unavailable);
+            return refuse(PeerError.ReplicaUnavailable);
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token, _closing.Token);
@@ -51,7 +52,7 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return refuse(StoreError.Unavailable);
+            return refuse(PeerError.ReplicaUnavailable);
         }
         catch (IOException fault)
         {

@@ -36,11 +36,11 @@ internal sealed class Scrubber(
             stop => ScrubStepAsync(maxBytes, stop), static error => new ScrubStep(error), token);
     }
 
-    public async ValueTask<StoreError> ScrubIndexAsync(CompactionThrottle? throttle, CancellationToken token)
+    public async ValueTask<PeerError> ScrubIndexAsync(CompactionThrottle? throttle, CancellationToken token)
     {
         if (!lifecycle.TryEnter())
         {
-            return StoreError.Unavailable;
+            return PeerError.ReplicaUnavailable;
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token, maintenance.Closing);
@@ -54,11 +54,11 @@ internal sealed class Scrubber(
                 services.Metrics.ScrubError(services.Disk);
             }
 
-            return StoreError.None;
+            return PeerError.None;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return StoreError.Unavailable;
+            return PeerError.ReplicaUnavailable;
         }
         catch (IOException fault)
         {
@@ -77,7 +77,7 @@ internal sealed class Scrubber(
         long covered = _scrubbedTo < pass.LastLsn
             ? await data.Index.CollectSinceAsync(_scrubbedTo, ScrubEntries, batch, token)
             : pass.LastLsn;
-        var step = new ScrubStep(StoreError.None);
+        var step = new ScrubStep(PeerError.None);
         foreach (IndexEntry entry in batch)
         {
             token.ThrowIfCancellationRequested();

@@ -40,7 +40,7 @@ public sealed class PeerSendFileTests : IAsyncLifetime, IDisposable
             SegmentBytes = 16L << 20,
         };
         _store = await BlobStore.OpenAsync(options, _disk, "7", TimeProvider.System, NullLogger.Instance, default);
-        (await _store.PutAsync(_blob, default)).ShouldBe(StoreError.None);
+        (await _store.PutAsync(_blob, default)).ShouldBe(PeerError.None);
         _service.Keep(_blob);
     }
 

@@ -37,7 +37,7 @@ public sealed class SendFileTests : IAsyncLifetime, IDisposable
         _store = await BlobStore.OpenAsync(options, _disk, "7", TimeProvider.System, NullLogger.Instance, default);
         var properties = new BlobProperties(_content.Length, DateTimeOffset.UnixEpoch);
         (await _store.PutAsync(new PutBlobRequest(Id, properties, default, _content), default))
-            .ShouldBe(StoreError.None);
+            .ShouldBe(PeerError.None);
     }
 
     public async Task DisposeAsync() => await _store.DisposeAsync();

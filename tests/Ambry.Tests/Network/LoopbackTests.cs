@@ -56,7 +56,7 @@ public sealed class LoopbackTests
     {
         await using var kit = new NetworkKit();
         TcpPeerClient client = kit.Client();
-        foreach (PeerError error in Enum.GetValues<PeerError>().Where(error => error != PeerError.Unreachable))
+        foreach (PeerError error in PeerErrors.OnWire.Where(error => error != PeerError.Unreachable))
         {
             kit.Service.Fault = _ => error;
             (await client.DeleteAsync(

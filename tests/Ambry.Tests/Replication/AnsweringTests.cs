@@ -144,7 +144,7 @@ public class AnsweringTests
         await world.RunAsync(TimeSpan.FromSeconds(5));
 
         world[0].Store(P0).LastLsn.ShouldBe(before);
-        (await ErrorOfAsync(world, 0, 2)).ShouldBe(StoreError.Deleted);
+        (await ErrorOfAsync(world, 0, 2)).ShouldBe(PeerError.Deleted);
     }
 
     private static ValueTask<ReplicaMetadataResponse> AskAsync(

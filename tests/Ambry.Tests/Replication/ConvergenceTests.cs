@@ -133,10 +133,10 @@ public class ConvergenceTests(ITestOutputHelper output)
             int copies = 0;
             foreach (int node in Writable().OrderBy(_ => _random.Next()).Take(_random.Next(1, 4)))
             {
-                StoreError error = await ReplicationKit.PutAsync(
+                PeerError error = await ReplicationKit.PutAsync(
                     world, node, number, SizeOf(number), PartitionOf(number));
-                error.ShouldBeOneOf(StoreError.None, StoreError.Deleted);
-                copies += error == StoreError.None ? 1 : 0;
+                error.ShouldBeOneOf(PeerError.None, PeerError.Deleted);
+                copies += error == PeerError.None ? 1 : 0;
             }
 
             if (copies >= 2)
@@ -150,7 +150,7 @@ public class ConvergenceTests(ITestOutputHelper output)
             int number = _random.Next(Blobs);
             foreach (int node in Enumerable.Range(0, 3).Where(n => world[n].IsUp && _random.Next(3) > 0))
             {
-                if (await ReplicationKit.DeleteAsync(world, node, number, PartitionOf(number)) == StoreError.None)
+                if (await ReplicationKit.DeleteAsync(world, node, number, PartitionOf(number)) == PeerError.None)
                 {
                     _deleted.Add(number);
                 }
@@ -272,17 +272,17 @@ public class ConvergenceTests(ITestOutputHelper output)
         {
             for (int number = 0; number < Blobs; number++)
             {
-                var states = new StoreError[3];
+                var states = new PeerError[3];
                 for (int node = 0; node < 3; node++)
                 {
                     states[node] = await ErrorOfAsync(world, node, number, PartitionOf(number));
                 }
 
                 // A tombstone that all have passed may be gone in one store and not yet in another.
-                StoreError[] seen =
-                    [.. states.Select(s => s == StoreError.Deleted ? StoreError.NotFound : s).Distinct()];
+                PeerError[] seen =
+                    [.. states.Select(s => s == PeerError.Deleted ? PeerError.NotFound : s).Distinct()];
                 seen.Length.ShouldBe(1, $"seed {seed}, blob {number}: {string.Join(", ", states)}");
-                if (seen[0] == StoreError.None)
+                if (seen[0] == PeerError.None)
                 {
                     for (int node = 0; node < 3; node++)
                     {

@@ -22,8 +22,8 @@ public class DataCentersTests
         await PutAsync(world, 0, 1);
         await world.RunAsync(5 * Second);
         await ShouldHoldAsync(world, 1, 1);
-        (await ErrorOfAsync(world, 2, 1)).ShouldBe(StoreError.NotFound);
-        (await ErrorOfAsync(world, 3, 1)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(world, 2, 1)).ShouldBe(PeerError.NotFound);
+        (await ErrorOfAsync(world, 3, 1)).ShouldBe(PeerError.NotFound);
         world[2].Engine.Lags.Count(lag => lag.IsPaused).ShouldBe(2);
 
         world[2].Engine.Resume(new DataCenterId(1));
@@ -116,7 +116,7 @@ public class DataCentersTests
         crossed.ShouldBe(20);
         await DeleteAsync(world, 0, 7);
         await world.RunAsync(5 * Second);
-        (await ErrorOfAsync(world, 3, 7)).ShouldBe(StoreError.Deleted);
+        (await ErrorOfAsync(world, 3, 7)).ShouldBe(PeerError.Deleted);
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public class DataCentersTests
             ? PeerError.Unreachable
             : PeerError.None;
         await world.RunAsync(60 * Second);
-        (await ErrorOfAsync(world, 3, 1)).ShouldBe(StoreError.NotFound, "the leader is there, it only gets nothing");
+        (await ErrorOfAsync(world, 3, 1)).ShouldBe(PeerError.NotFound, "the leader is there, it only gets nothing");
         await world.RunAsync(70 * Second);
         await ShouldHoldAsync(world, 3, 1);
 

@@ -125,11 +125,11 @@ public class GapTests
         await world.RunAsync(TimeSpan.FromSeconds(10));
         world[1].Engine.Gaps.Count.ShouldBe(1);
 
-        (await DeleteAsync(world, 0, 1)).ShouldBe(StoreError.None);
+        (await DeleteAsync(world, 0, 1)).ShouldBe(PeerError.None);
         await world.RunAsync(TimeSpan.FromSeconds(5));
 
         world[1].Engine.Gaps.ShouldBeEmpty();
-        (await ErrorOfAsync(world, 1, 1)).ShouldBe(StoreError.Deleted);
+        (await ErrorOfAsync(world, 1, 1)).ShouldBe(PeerError.Deleted);
     }
 
     private static (string Path, int At) Find(SimDisk disk, int number)

@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Testing.Replication;
 using Ambry.Tests.Store;
@@ -37,7 +38,7 @@ public class NearlyFullTests
         {
             for (int end = oldest + tenth; oldest < end; oldest++)
             {
-                (await DeleteAsync(world, 0, oldest)).ShouldBe(StoreError.None);
+                (await DeleteAsync(world, 0, oldest)).ShouldBe(PeerError.None);
             }
 
             world.Time.Advance(TimeSpan.FromDays(8));
@@ -61,15 +62,15 @@ public class NearlyFullTests
             await ShouldHoldAsync(world, 1, number, length);
         }
 
-        (await ErrorOfAsync(world, 1, oldest - 1)).ShouldBeOneOf(StoreError.Deleted, StoreError.NotFound);
+        (await ErrorOfAsync(world, 1, oldest - 1)).ShouldBeOneOf(PeerError.Deleted, PeerError.NotFound);
     }
 
     /// <summary>Puts blobs until clients get no more in; answers the next number.</summary>
     private static async Task<int> FillAsync(ReplicationWorld world, int next, int length)
     {
-        while (await PutAsync(world, 0, next, length) is var error and not StoreError.ReadOnly)
+        while (await PutAsync(world, 0, next, length) is var error and not PeerError.PartitionReadOnly)
         {
-            error.ShouldBe(StoreError.None);
+            error.ShouldBe(PeerError.None);
             next++;
         }
 

@@ -172,12 +172,12 @@ public class ReplicaLifeTests
         await PutManyAsync(world, 0, 10);
         await world.RunAsync(2 * Second);
         await world[2].StopAsync();
-        (await DeleteAsync(world, 0, 3)).ShouldBe(StoreError.None);
+        (await DeleteAsync(world, 0, 3)).ShouldBe(PeerError.None);
         long tombstone = world[0].Store(P0).LastLsn;
         await world.RunAsync(5 * Second);
         await FillAsync();
         world[0].Engine.FloorOf(P0).ShouldBeLessThan(tombstone);
-        (await ErrorOfAsync(world, 0, 3)).ShouldBe(StoreError.Deleted);
+        (await ErrorOfAsync(world, 0, 3)).ShouldBe(PeerError.Deleted);
 
         // A node that comes back after a restart of all still gets the delete.
         await world[0].StopAsync();
@@ -186,10 +186,10 @@ public class ReplicaLifeTests
         world[0].Engine.FloorOf(P0).ShouldBeLessThan(tombstone);
         await world[2].StartAsync();
         await world.RunAsync(40 * Second);
-        (await ErrorOfAsync(world, 2, 3)).ShouldBe(StoreError.Deleted);
+        (await ErrorOfAsync(world, 2, 3)).ShouldBe(PeerError.Deleted);
         world[0].Engine.FloorOf(P0).ShouldBeGreaterThanOrEqualTo(tombstone);
         await FillAsync();
-        (await ErrorOfAsync(world, 0, 3)).ShouldBe(StoreError.NotFound, "the tombstone is gone where all have passed");
+        (await ErrorOfAsync(world, 0, 3)).ShouldBe(PeerError.NotFound, "the tombstone is gone where all have passed");
         world[0].Engine.FloorOf(new PartitionId(77)).ShouldBe(0);
 
         async Task FillAsync()
@@ -209,7 +209,7 @@ public class ReplicaLifeTests
         await world.SetStateAsync(1, ReplicaState.Offline);
         await PutAsync(world, 1, 1);
         await world.RunAsync(5 * Second);
-        (await ErrorOfAsync(world, 0, 1)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(world, 0, 1)).ShouldBe(PeerError.NotFound);
         await world.SetStateAsync(1, ReplicaState.Standby);
         await world.RunAsync(2 * Second);
         await ShouldHoldAsync(world, 0, 1);
@@ -219,7 +219,7 @@ public class ReplicaLifeTests
     {
         for (int number = from; number < to; number++)
         {
-            (await PutAsync(world, 0, number)).ShouldBe(StoreError.None);
+            (await PutAsync(world, 0, number)).ShouldBe(PeerError.None);
         }
     }
 }

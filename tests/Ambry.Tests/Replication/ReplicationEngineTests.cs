@@ -14,10 +14,10 @@ public class ReplicationEngineTests
     {
         ReplicationWorld world = await ReplicationWorld.StartAsync();
         await world.RunAsync(TimeSpan.FromSeconds(3));
-        (await PutAsync(world, 0, 1)).ShouldBe(StoreError.None);
-        (await PutAsync(world, 0, 2, length: 300_000)).ShouldBe(StoreError.None);
-        (await PutAsync(world, 0, 3)).ShouldBe(StoreError.None);
-        (await DeleteAsync(world, 0, 3)).ShouldBe(StoreError.None);
+        (await PutAsync(world, 0, 1)).ShouldBe(PeerError.None);
+        (await PutAsync(world, 0, 2, length: 300_000)).ShouldBe(PeerError.None);
+        (await PutAsync(world, 0, 3)).ShouldBe(PeerError.None);
+        (await DeleteAsync(world, 0, 3)).ShouldBe(PeerError.None);
 
         await world.RunAsync(TimeSpan.FromSeconds(1));
 
@@ -25,7 +25,7 @@ public class ReplicationEngineTests
         {
             await ShouldHoldAsync(world, node, 1);
             await ShouldHoldAsync(world, node, 2, 300_000);
-            (await ErrorOfAsync(world, node, 3)).ShouldBe(StoreError.Deleted);
+            (await ErrorOfAsync(world, node, 3)).ShouldBe(PeerError.Deleted);
         }
     }
 

@@ -28,7 +28,7 @@ internal static class ReplicationKit
         return bytes;
     }
 
-    public static async Task<StoreError> PutAsync(
+    public static async Task<PeerError> PutAsync(
         ReplicationWorld world, int node, int number, int length = 100, PartitionId partition = default)
     {
         byte[] content = Content(number, length);
@@ -37,15 +37,15 @@ internal static class ReplicationKit
         return await world[node].Store(partition).PutAsync(request, NoToken);
     }
 
-    public static async Task<StoreError> DeleteAsync(
+    public static async Task<PeerError> DeleteAsync(
         ReplicationWorld world, int node, int number, PartitionId partition = default) =>
         await world[node].Store(partition).DeleteAsync(
             new DeleteBlobRequest(Id(number, partition), world.Time.GetUtcNow()), NoToken);
 
-    public static async Task<StoreError> ErrorOfAsync(
+    public static async Task<PeerError> ErrorOfAsync(
         ReplicationWorld world, int node, int number, PartitionId partition = default)
     {
-        using StoreReadResult read = await world[node].Store(partition).GetAsync(
+        using GetBlobResponse read = await world[node].Store(partition).GetAsync(
             new GetBlobRequest(Id(number, partition)), NoToken);
         return read.Error;
     }
@@ -55,15 +55,15 @@ internal static class ReplicationKit
     {
         CompactionResult result = await store.CompactAsync(
             new CompactionRange(1, store.LastLsn), throttle: null, NoToken);
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
     }
 
     public static async Task ShouldHoldAsync(
         ReplicationWorld world, int node, int number, int length = 100, PartitionId partition = default)
     {
-        using StoreReadResult read = await world[node].Store(partition).GetAsync(
+        using GetBlobResponse read = await world[node].Store(partition).GetAsync(
             new GetBlobRequest(Id(number, partition)), NoToken);
-        read.Error.ShouldBe(StoreError.None, $"blob {number} at node {node}");
+        read.Error.ShouldBe(PeerError.None, $"blob {number} at node {node}");
         read.Content.Span.SequenceEqual(Content(number, length)).ShouldBeTrue($"content of {number} at node {node}");
         read.UserMetadata.Span.SequenceEqual(Content(-number, number % 30)).ShouldBeTrue();
     }

@@ -33,7 +33,7 @@ public class TokenFileTests
     {
         var disk = new SimDisk();
         BlobStore store = await SampleWriter.OpenAsync(disk);
-        (await KeepAsync(disk, store, peerLsn: 9)).ShouldBe(StoreError.None);
+        (await KeepAsync(disk, store, peerLsn: 9)).ShouldBe(PeerError.None);
         SimDisk crashed = disk.Crash(seed: 1);
 
         await using BlobStore again = await SampleWriter.OpenAsync(crashed);
@@ -130,13 +130,13 @@ public class TokenFileTests
         ReplicaGap[] all = [.. Enumerable.Range(0, GapTable.MaxGaps + 1).Select(Gap)];
         var turns = new Queue<ReplicaGap[]>([all[..^1], all[1..]]);
 
-        StoreError written = await FileOf(disk, store).CheckpointAsync(
+        PeerError written = await FileOf(disk, store).CheckpointAsync(
             new Dictionary<DataNodeId, TokenProgress>(),
             new PeerProgress(store.IncarnationId, [Peer], []),
             turns.Dequeue,
             NoToken);
 
-        written.ShouldBe(StoreError.None);
+        written.ShouldBe(PeerError.None);
         (await FileOf(disk, store).LoadAsync(NoToken)).Gaps.ShouldBe(all, ignoreOrder: true);
     }
 
@@ -154,7 +154,7 @@ public class TokenFileTests
     {
         try
         {
-            return await KeepAsync(disk, store, peerLsn: 9) == StoreError.None;
+            return await KeepAsync(disk, store, peerLsn: 9) == PeerError.None;
         }
         catch (IOException)
         {
@@ -163,10 +163,10 @@ public class TokenFileTests
     }
 
     /// <summary>Pulls one record of the peer, the peer pulls it back, and both are remembered.</summary>
-    private static async Task<StoreError> KeepAsync(SimDisk disk, BlobStore store, long peerLsn)
+    private static async Task<PeerError> KeepAsync(SimDisk disk, BlobStore store, long peerLsn)
     {
-        StoreError put = await store.PutReplicatedAsync(new SampleBlob(31, 3000).Put(), 0, NoToken);
-        if (put != StoreError.None)
+        PeerError put = await store.PutReplicatedAsync(new SampleBlob(31, 3000).Put(), 0, NoToken);
+        if (put != PeerError.None)
         {
             return put;
         }

@@ -35,7 +35,7 @@ public class TroubleTests
         await world.RunAsync(TimeSpan.FromSeconds(6));
 
         await ShouldHoldAsync(world, 1, 4, 5000);
-        (await ErrorOfAsync(world, 1, 2)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(world, 1, 2)).ShouldBe(PeerError.NotFound);
         ReplicaGap item = world[1].Engine.Gaps.ShouldHaveSingleItem();
         (item.Id, item.Source, item.Error).ShouldBe((Id(2), world[0].Id, PeerError.Corrupt));
         world[1].Engine.Lags.Single(lag => lag.Partition == P0).CorruptItems.ShouldBe(1);
@@ -66,9 +66,9 @@ public class TroubleTests
     {
         ReplicationWorld world = await ReplicationWorld.StartAsync(new ReplicationShape { NodesPerDataCenter = 2 });
         await PutAsync(world, 0, 1);
-        (await DeleteAsync(world, 0, 1)).ShouldBe(StoreError.None);
+        (await DeleteAsync(world, 0, 1)).ShouldBe(PeerError.None);
         var undelete = new UndeleteBlobRequest(Id(1), world.Time.GetUtcNow());
-        (await world[0].Store(P0).UndeleteAsync(undelete, NoToken)).ShouldBe(StoreError.None);
+        (await world[0].Store(P0).UndeleteAsync(undelete, NoToken)).ShouldBe(PeerError.None);
         world.Time.Advance(TimeSpan.FromDays(30));
 
         await world.RunAsync(TimeSpan.FromSeconds(5));
@@ -90,7 +90,7 @@ public class TroubleTests
             return new FetchBlobsResponse(PeerError.None, [blob with { Content = changed }], response);
         };
         await world.RunAsync(TimeSpan.FromMilliseconds(500));
-        (await ErrorOfAsync(world, 1, 1)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(world, 1, 1)).ShouldBe(PeerError.NotFound);
 
         world.Network.ChangeFetch = null;
         await world.RunAsync(TimeSpan.FromSeconds(3));
@@ -131,7 +131,7 @@ public class TroubleTests
         await PutAsync(world, 0, 4, 100, P1);
         await world.RunAsync(TimeSpan.FromSeconds(2));
         await ShouldHoldAsync(world, 1, 2, 4_000_000);
-        (await ErrorOfAsync(world, 1, 3)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(world, 1, 3)).ShouldBe(PeerError.NotFound);
         await ShouldHoldAsync(world, 1, 4, 100, P1);
         ReplicaLag full = world[1].Engine.Lags.Single(lag => lag.Partition == P0);
         (full.LastError, full.LagBytes >= 4_000_000).ShouldBe((PeerError.DiskUnavailable, true));
@@ -189,7 +189,7 @@ public class TroubleTests
         world[1].Engine.Lags.Count.ShouldBe(2);
 
         async Task<bool> IsInSyncAsync() =>
-            await ErrorOfAsync(world, 1, 1) == StoreError.None && rounds.Count(round => !round.IsCompleted) == 1;
+            await ErrorOfAsync(world, 1, 1) == PeerError.None && rounds.Count(round => !round.IsCompleted) == 1;
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public class QuorumTrackerTests
     [Fact]
     public void Every_peer_error_has_a_router_error_and_only_none_is_none()
     {
-        foreach (PeerError error in Enum.GetValues<PeerError>())
+        foreach (PeerError error in PeerErrors.OnWire)
         {
             (RouterErrorMap.Of(error) == RouterError.None).ShouldBe(error == PeerError.None, $"{error}");
         }

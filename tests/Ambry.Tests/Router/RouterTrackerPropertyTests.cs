@@ -72,7 +72,7 @@ public class RouterTrackerPropertyTests
     public void A_quorum_is_decided_exactly_when_no_further_answer_can_change_it()
     {
         var random = new Random(43);
-        PeerError[] all = Enum.GetValues<PeerError>();
+        PeerError[] all = [.. PeerErrors.OnWire];
         foreach (ReplicaOperation operation in Enum.GetValues<ReplicaOperation>())
         {
             for (int round = 0; round < Rounds / 10; round++)
@@ -132,7 +132,7 @@ public class RouterTrackerPropertyTests
     [Fact]
     public void An_answer_that_is_no_success_is_never_counted_as_one()
     {
-        foreach (PeerError error in Enum.GetValues<PeerError>())
+        foreach (PeerError error in PeerErrors.OnWire)
         {
             QuorumTracker.IsSuccess(ReplicaOperation.Put, error).ShouldBe(error == PeerError.None);
             QuorumTracker.IsSuccess(ReplicaOperation.Delete, error)

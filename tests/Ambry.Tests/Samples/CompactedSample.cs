@@ -22,9 +22,9 @@ internal static class CompactedSample
         var disk = new SimDisk();
         BlobStore store = await FillAsync(disk);
         CompactionResult compacted = await CompactAsync(store);
-        (compacted.Error, compacted.RecordsKept, compacted.RecordsDropped).ShouldBe((StoreError.None, 5, 2));
+        (compacted.Error, compacted.RecordsKept, compacted.RecordsDropped).ShouldBe((PeerError.None, 5, 2));
         EraseStep erased = await store.EraseDeletedAsync(0, long.MaxValue, NoToken);
-        (erased.Error, erased.Erased).ShouldBe((StoreError.None, 1));
+        (erased.Error, erased.Erased).ShouldBe((PeerError.None, 1));
         await KeepTokensAsync(disk, store);
         await store.DisposeAsync();
         return disk;
@@ -65,7 +65,7 @@ internal static class CompactedSample
         BlobStore store = await FillAsync(disk);
         disk.StopAtCall = disk.MutatingCalls + stop;
         EraseStep step = await store.EraseDeletedAsync(0, long.MaxValue, NoToken);
-        return step.Error == StoreError.None ? null : disk.Kill();
+        return step.Error == PeerError.None ? null : disk.Kill();
     }
 
     public static ValueTask<BlobStore> OpenAsync(SimDisk disk, TimeProvider? time = null) => BlobStore.OpenAsync(
@@ -110,7 +110,7 @@ internal static class CompactedSample
         var peers = new PeerProgress(store.IncarnationId, [Peer], []);
         peers.OnAsked(Peer, tokens.Passed);
         var file = new TokenFile(disk, SamplesV1.StoreFolder, store, NullLogger.Instance);
-        (await file.CheckpointAsync(pulled, peers, NoToken)).ShouldBe(StoreError.None);
+        (await file.CheckpointAsync(pulled, peers, NoToken)).ShouldBe(PeerError.None);
     }
 
     private static async Task PutAsync(BlobStore store, params SampleBlob[] blobs)
@@ -129,6 +129,6 @@ internal static class CompactedSample
         }
     }
 
-    private static async Task ShouldDoAsync(ValueTask<StoreError> operation) =>
-        (await operation).ShouldBe(StoreError.None);
+    private static async Task ShouldDoAsync(ValueTask<PeerError> operation) =>
+        (await operation).ShouldBe(PeerError.None);
 }

@@ -14,7 +14,7 @@ internal sealed record SampleBlob(int Number, int SizeBytes)
     public static readonly DateTimeOffset CreatedAt = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
     /// <summary>What a read answers, when not the blob.</summary>
-    public StoreError Error { get; init; }
+    public PeerError Error { get; init; }
 
     public DateTimeOffset? ExpiresAt { get; init; }
 
@@ -41,9 +41,9 @@ internal sealed record SampleBlob(int Number, int SizeBytes)
     /// <summary>Reads the blob back and compares every byte, or the error.</summary>
     public async Task ShouldBeInAsync(BlobStore store)
     {
-        using StoreReadResult read = await store.GetAsync(new GetBlobRequest(Id), CancellationToken.None);
+        using GetBlobResponse read = await store.GetAsync(new GetBlobRequest(Id), CancellationToken.None);
         read.Error.ShouldBe(Error, $"blob {Number}");
-        if (Error != StoreError.None)
+        if (Error != PeerError.None)
         {
             return;
         }

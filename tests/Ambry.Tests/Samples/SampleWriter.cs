@@ -22,9 +22,9 @@ internal static class SampleWriter
         var disk = new SimDisk();
         BlobStore store = await OpenAsync(disk);
         await PutAsync(store, SamplesV1.Closed);
-        foreach (SampleBlob blob in SamplesV1.Closed.Where(blob => blob.Error == StoreError.Deleted))
+        foreach (SampleBlob blob in SamplesV1.Closed.Where(blob => blob.Error == PeerError.Deleted))
         {
-            (await store.DeleteAsync(blob.Delete(), NoToken)).ShouldBe(StoreError.None);
+            (await store.DeleteAsync(blob.Delete(), NoToken)).ShouldBe(PeerError.None);
         }
 
         await store.DisposeAsync();
@@ -37,9 +37,9 @@ internal static class SampleWriter
         var disk = new SimDisk();
         BlobStore store = await OpenAsync(disk);
         await PutAsync(store, SamplesV1.Killed[..2]);
-        (await store.FlushIndexAsync(NoToken)).ShouldBe(StoreError.None);
+        (await store.FlushIndexAsync(NoToken)).ShouldBe(PeerError.None);
         await PutAsync(store, SamplesV1.Killed[2..4]);
-        (await store.DeleteAsync(SamplesV1.Killed[0].Delete(), NoToken)).ShouldBe(StoreError.None);
+        (await store.DeleteAsync(SamplesV1.Killed[0].Delete(), NoToken)).ShouldBe(PeerError.None);
         await PutAsync(store, SamplesV1.Killed[4..]);
         SimDisk killed = disk.Kill();
         string folder = $"{SamplesV1.StoreFolder}/log";
@@ -102,7 +102,7 @@ internal static class SampleWriter
     {
         foreach (SampleBlob blob in blobs)
         {
-            (await store.PutAsync(blob.Put(), NoToken)).ShouldBe(StoreError.None, $"blob {blob.Number}");
+            (await store.PutAsync(blob.Put(), NoToken)).ShouldBe(PeerError.None, $"blob {blob.Number}");
         }
     }
 }

@@ -40,9 +40,9 @@ internal static class SamplesV1
         new(3, 65_536),
         new(4, 65_537),
         new(5, 1000) { ExpiresAt = FarExpiry },
-        new(6, 4000) { Error = StoreError.Deleted },
+        new(6, 4000) { Error = PeerError.Deleted },
         new(7, 100_000),
-        new(8, 0) { Error = StoreError.Deleted },
+        new(8, 0) { Error = PeerError.Deleted },
     ];
 
     /// <summary>
@@ -51,11 +51,11 @@ internal static class SamplesV1
     /// </summary>
     public static readonly SampleBlob[] Killed =
     [
-        new(11, 300) { Error = StoreError.Deleted },
+        new(11, 300) { Error = PeerError.Deleted },
         new(12, 70_000),
         new(13, 0),
         new(14, 5000),
-        new(15, 2000) { Error = StoreError.NotFound },
+        new(15, 2000) { Error = PeerError.NotFound },
     ];
 
     public static BlobStoreOptions Options(IIdSource ids) => new()

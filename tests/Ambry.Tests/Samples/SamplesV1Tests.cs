@@ -40,7 +40,7 @@ public sealed class SamplesV1Tests
         SimDisk disk = await SampleArchive.LoadAsync(SamplesV1.KilledStore);
         var next = new SampleBlob(21, 90_000);
         BlobStore store = await SampleWriter.OpenAsync(disk);
-        (await store.PutAsync(next.Put(), CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.PutAsync(next.Put(), CancellationToken.None)).ShouldBe(PeerError.None);
         store.LastLsn.ShouldBe(6);
         await store.DisposeAsync();
 

@@ -29,22 +29,22 @@ internal static class SamplesV2
     public static readonly SampleBlob MadePermanent = new(43, 20_000);
 
     /// <summary>Its tombstone is left.</summary>
-    public static readonly SampleBlob DeletedAndDropped = new(44, 15_000) { Error = StoreError.Deleted };
+    public static readonly SampleBlob DeletedAndDropped = new(44, 15_000) { Error = PeerError.Deleted };
 
     /// <summary>Was deleted between.</summary>
     public static readonly SampleBlob Undeleted = new(45, 12_000);
 
     /// <summary>Its PUT is there, full of zeros.</summary>
-    public static readonly SampleBlob Erased = new(46, 9000) { Error = StoreError.Deleted };
+    public static readonly SampleBlob Erased = new(46, 9000) { Error = PeerError.Deleted };
 
     public static readonly SampleBlob ExpiredAndDropped = new(47, 5000)
     {
-        Error = StoreError.NotFound,
+        Error = PeerError.NotFound,
         ExpiresAt = SampleBlob.CreatedAt.AddDays(1),
     };
 
     /// <summary>Another replica's delete of a blob that never was here.</summary>
-    public static readonly SampleBlob TombstoneAlone = new(48, 0) { Error = StoreError.Deleted };
+    public static readonly SampleBlob TombstoneAlone = new(48, 0) { Error = PeerError.Deleted };
 
     /// <summary>In the segment whose head was compacted.</summary>
     public static readonly SampleBlob InTrimmed = new(49, 40_000);
@@ -52,7 +52,7 @@ internal static class SamplesV2
     public static readonly SampleBlob InTail = new(50, 30_000);
 
     /// <summary>Not longer ago than deleted blobs are kept.</summary>
-    public static readonly SampleBlob DeletedLately = new(51, 2000) { Error = StoreError.Deleted };
+    public static readonly SampleBlob DeletedLately = new(51, 2000) { Error = PeerError.Deleted };
 
     /// <summary>The last record that was compacted, the first of its segment.</summary>
     public static readonly SampleBlob LastCompacted = new(52, 6000);

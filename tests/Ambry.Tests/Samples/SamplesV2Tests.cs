@@ -49,13 +49,13 @@ public sealed class SamplesV2Tests
         SimDisk disk = await SampleArchive.LoadAsync(SamplesV2.CompactedStore);
         await using BlobStore store = await CompactedSample.OpenAsync(disk);
 
-        StoreError undeleted = await store.UndeleteAsync(
+        PeerError undeleted = await store.UndeleteAsync(
             new UndeleteBlobRequest(SamplesV2.DeletedLately.Id, SamplesV2.Compacted.AddHours(1)), default);
 
-        undeleted.ShouldBe(StoreError.None);
-        await (SamplesV2.DeletedLately with { Error = StoreError.None }).ShouldBeInAsync(store);
+        undeleted.ShouldBe(PeerError.None);
+        await (SamplesV2.DeletedLately with { Error = PeerError.None }).ShouldBeInAsync(store);
         (await store.UndeleteAsync(new UndeleteBlobRequest(SamplesV2.Erased.Id, SamplesV2.Compacted), default))
-            .ShouldNotBe(StoreError.None);
+            .ShouldNotBe(PeerError.None);
     }
 
     [Fact]

@@ -114,7 +114,7 @@ public class MaintenanceWorkerTests
             : null;
         CompactionRound round = (await node.Maintenance.TryCompactAsync(default)).ShouldNotBeNull();
         round.Stores.Single(s => s.Partition.Value == 0).BytesFreed.ShouldBeGreaterThan(0);
-        round.Stores.Single(s => s.Partition.Value == 1).Error.ShouldBe(Ambry.Store.StoreError.Full);
+        round.Stores.Single(s => s.Partition.Value == 1).Error.ShouldBe(PeerError.Full);
         round.Failed.ShouldBe(1);
 
         // What was due stays due.

@@ -202,17 +202,6 @@ public class StorageNodeTests
     }
 
     [Fact]
-    public void Every_store_error_has_a_peer_error_and_only_none_is_none()
-    {
-        foreach (StoreError error in Enum.GetValues<StoreError>())
-        {
-            (PeerErrorMap.Of(error) == PeerError.None).ShouldBe(error == StoreError.None, $"{error}");
-        }
-
-        Should.Throw<System.Diagnostics.UnreachableException>(() => PeerErrorMap.Of((StoreError)200));
-    }
-
-    [Fact]
     public async Task A_router_over_a_node_in_the_same_process_keeps_blobs_over_a_restart()
     {
         ClusterView view = Embedded(partitions: 4);

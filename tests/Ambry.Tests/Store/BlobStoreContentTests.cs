@@ -42,13 +42,13 @@ public sealed class BlobStoreContentTests : IDisposable
     {
         byte[] content = StoreKit.Content(size, size);
         await using BlobStore store = await StoreKit.OpenAsync(_disk);
-        (await StoreKit.PutAsync(store, 1, content)).ShouldBe(StoreError.None);
-        (await StoreKit.PutAsync(store, 2, StoreKit.Content(9, 70_000))).ShouldBe(StoreError.None);
+        (await StoreKit.PutAsync(store, 1, content)).ShouldBe(PeerError.None);
+        (await StoreKit.PutAsync(store, 2, StoreKit.Content(9, 70_000))).ShouldBe(PeerError.None);
 
         using ContentLease lease = await store.OpenContentAsync(
             new GetBlobRequest(StoreKit.Id(1), offset, length), default);
 
-        lease.Error.ShouldBe(StoreError.None);
+        lease.Error.ShouldBe(PeerError.None);
         lease.Properties!.SizeBytes.ShouldBe(size);
         lease.UserMetadata.ToArray().ShouldBe(StoreKit.Content(1_000_001, 1));
         byte[] leased = Read(lease);
@@ -73,12 +73,12 @@ public sealed class BlobStoreContentTests : IDisposable
         await StoreKit.PutAsync(store, 2, StoreKit.Content(2, 10));
         await StoreKit.DeleteAsync(store, 1);
 
-        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(1)))).ShouldBe(StoreError.Deleted);
-        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(3)))).ShouldBe(StoreError.NotFound);
-        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(2), -1))).ShouldBe(StoreError.BadRequest);
-        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(2)))).ShouldBe(StoreError.None);
+        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(1)))).ShouldBe(PeerError.Deleted);
+        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(3)))).ShouldBe(PeerError.NotFound);
+        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(2), -1))).ShouldBe(PeerError.BadRequest);
+        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(2)))).ShouldBe(PeerError.None);
         await store.DisposeAsync();
-        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(2)))).ShouldBe(StoreError.Unavailable);
+        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(2)))).ShouldBe(PeerError.ReplicaUnavailable);
     }
 
     [Fact]
@@ -90,12 +90,12 @@ public sealed class BlobStoreContentTests : IDisposable
             StoreKit.Put(1, content) with { UserMetadata = StoreKit.Content(6, 400) }, default);
         string path = Directory.GetFiles(Path.Combine(_root, StoreKit.Folder, "log")).Single();
         Flip(path, StoreKit.Content(6, 400));
-        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(1)))).ShouldBe(StoreError.Corrupt);
+        (await ErrorOfAsync(store, new GetBlobRequest(StoreKit.Id(1)))).ShouldBe(PeerError.Corrupt);
         Flip(path, StoreKit.Content(6, 400), undo: true);
         Flip(path, content);
 
         using ContentLease lease = await store.OpenContentAsync(new GetBlobRequest(StoreKit.Id(1)), default);
-        lease.Error.ShouldBe(StoreError.None);
+        lease.Error.ShouldBe(PeerError.None);
         lease.Verify(Read(lease)).ShouldBeFalse();
     }
 
@@ -148,7 +148,7 @@ public sealed class BlobStoreContentTests : IDisposable
         await using BlobStore store = await StoreKit.OpenAsync(new SimDisk());
         await StoreKit.PutAsync(store, 1, StoreKit.Content(1, 100));
         using ContentLease lease = await store.OpenContentAsync(new GetBlobRequest(StoreKit.Id(1)), default);
-        lease.Error.ShouldBe(StoreError.None);
+        lease.Error.ShouldBe(PeerError.None);
         lease.Handle.ShouldBeNull();
     }
 
@@ -159,7 +159,7 @@ public sealed class BlobStoreContentTests : IDisposable
         return bytes;
     }
 
-    private static async Task<StoreError> ErrorOfAsync(BlobStore store, GetBlobRequest request)
+    private static async Task<PeerError> ErrorOfAsync(BlobStore store, GetBlobRequest request)
     {
         using ContentLease lease = await store.OpenContentAsync(request, default);
         return lease.Error;

@@ -28,18 +28,18 @@ public class BlobStoreLifetimeTests
     {
         BlobStore store = await OpenAsync();
         await PutAsync(store, 1, Start.AddDays(3));
-        (await UpdateTtlAsync(store, 1, Start.AddDays(10))).ShouldBe(StoreError.None);
-        (await UpdateTtlAsync(store, 1, Start.AddDays(10))).ShouldBe(StoreError.AlreadyUpdated);
-        (await UpdateTtlAsync(store, 1, Start.AddDays(9))).ShouldBe(StoreError.TtlUpdateRefused);
+        (await UpdateTtlAsync(store, 1, Start.AddDays(10))).ShouldBe(PeerError.None);
+        (await UpdateTtlAsync(store, 1, Start.AddDays(10))).ShouldBe(PeerError.AlreadyUpdated);
+        (await UpdateTtlAsync(store, 1, Start.AddDays(9))).ShouldBe(PeerError.TtlUpdateRefused);
         store.LastLsn.ShouldBe(2);
         store = await ReopenAsync(store, reopen);
         _time.Advance(TimeSpan.FromDays(9));
         (await ExpiryAsync(store, 1)).ShouldBe(Start.AddDays(10));
         _time.Advance(TimeSpan.FromDays(1));
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Expired);
-        (await UpdateTtlAsync(store, 1, null)).ShouldBe(StoreError.Expired);
-        (await ErrorOfAsync(store, 1, includeExpired: true)).ShouldBe(StoreError.None);
-        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(StoreError.Expired);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Expired);
+        (await UpdateTtlAsync(store, 1, null)).ShouldBe(PeerError.Expired);
+        (await ErrorOfAsync(store, 1, includeExpired: true)).ShouldBe(PeerError.None);
+        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(PeerError.Expired);
         await store.DisposeAsync();
     }
 
@@ -48,14 +48,14 @@ public class BlobStoreLifetimeTests
     {
         await using BlobStore store = await OpenAsync();
         await PutAsync(store, 1, Start.AddDays(3));
-        (await UpdateTtlAsync(store, 1, null)).ShouldBe(StoreError.None);
-        (await UpdateTtlAsync(store, 1, null)).ShouldBe(StoreError.AlreadyUpdated);
-        (await UpdateTtlAsync(store, 1, Start.AddDays(4))).ShouldBe(StoreError.AlreadyUpdated);
+        (await UpdateTtlAsync(store, 1, null)).ShouldBe(PeerError.None);
+        (await UpdateTtlAsync(store, 1, null)).ShouldBe(PeerError.AlreadyUpdated);
+        (await UpdateTtlAsync(store, 1, Start.AddDays(4))).ShouldBe(PeerError.AlreadyUpdated);
         _time.Advance(TimeSpan.FromDays(1000));
         await ShouldHoldAsync(store, 1, Content(1, 500));
         (await ExpiryAsync(store, 1)).ShouldBeNull();
-        (await StoreKit.PutAsync(store, 1, Content(1, 500))).ShouldBe(StoreError.None, "the same bytes again");
-        (await StoreKit.PutAsync(store, 1, Content(2, 500))).ShouldBe(StoreError.AlreadyExists);
+        (await StoreKit.PutAsync(store, 1, Content(1, 500))).ShouldBe(PeerError.None, "the same bytes again");
+        (await StoreKit.PutAsync(store, 1, Content(2, 500))).ShouldBe(PeerError.AlreadyExists);
     }
 
     [Fact]
@@ -64,8 +64,8 @@ public class BlobStoreLifetimeTests
         await using BlobStore store = await OpenAsync();
         await PutAsync(store, 1, Start.AddDays(3));
         _time.Advance(TimeSpan.FromDays(2) + TimeSpan.FromMilliseconds(1));
-        (await UpdateTtlAsync(store, 1, null)).ShouldBe(StoreError.TtlUpdateRefused);
-        (await UpdateTtlAsync(store, 2, null)).ShouldBe(StoreError.NotFound);
+        (await UpdateTtlAsync(store, 1, null)).ShouldBe(PeerError.TtlUpdateRefused);
+        (await UpdateTtlAsync(store, 2, null)).ShouldBe(PeerError.NotFound);
         store.LastLsn.ShouldBe(1);
     }
 
@@ -76,23 +76,23 @@ public class BlobStoreLifetimeTests
     {
         BlobStore store = await OpenAsync();
         await PutAsync(store, 1, Start.AddDays(3));
-        (await UpdateTtlAsync(store, 1, Start.AddDays(30))).ShouldBe(StoreError.None);
-        (await UndeleteAsync(store, 1)).ShouldBe(StoreError.NotDeleted);
-        (await DeleteAsync(store, 1, Now)).ShouldBe(StoreError.None);
-        (await UpdateTtlAsync(store, 1, null)).ShouldBe(StoreError.Deleted);
+        (await UpdateTtlAsync(store, 1, Start.AddDays(30))).ShouldBe(PeerError.None);
+        (await UndeleteAsync(store, 1)).ShouldBe(PeerError.NotDeleted);
+        (await DeleteAsync(store, 1, Now)).ShouldBe(PeerError.None);
+        (await UpdateTtlAsync(store, 1, null)).ShouldBe(PeerError.Deleted);
         store = await ReopenAsync(store, reopen);
         _time.Advance(TimeSpan.FromDays(7));
-        (await UndeleteAsync(store, 1, Now)).ShouldBe(StoreError.None);
-        (await UndeleteAsync(store, 1, Now)).ShouldBe(StoreError.NotDeleted);
+        (await UndeleteAsync(store, 1, Now)).ShouldBe(PeerError.None);
+        (await UndeleteAsync(store, 1, Now)).ShouldBe(PeerError.NotDeleted);
         store = await ReopenAsync(store, reopen);
         await ShouldHoldAsync(store, 1, Content(1, 500));
         (await ExpiryAsync(store, 1)).ShouldBe(Start.AddDays(30));
         StoreEntry newest = (await store.FindSinceAsync(3, 10, CancellationToken.None)).Entries.Single();
         newest.ShouldBe(new StoreEntry(
             4, Id(1), StoreRecordKind.Undelete, 1, Start.AddDays(7), Start.AddDays(30), 0, 0));
-        (await DeleteAsync(store, 1, Now)).ShouldBe(StoreError.None);
+        (await DeleteAsync(store, 1, Now)).ShouldBe(PeerError.None);
         (await store.FindSinceAsync(4, 10, CancellationToken.None)).Entries.Single().LifeVersion.ShouldBe((ushort)1);
-        (await UndeleteAsync(store, 1, Now)).ShouldBe(StoreError.None);
+        (await UndeleteAsync(store, 1, Now)).ShouldBe(PeerError.None);
         (await store.FindSinceAsync(5, 10, CancellationToken.None)).Entries.Single().LifeVersion.ShouldBe((ushort)2);
         await store.DisposeAsync();
     }
@@ -104,11 +104,11 @@ public class BlobStoreLifetimeTests
         await PutAsync(store, 1);
         await DeleteAsync(store, 1, Now);
         _time.Advance(TimeSpan.FromDays(7));
-        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(StoreError.None);
+        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(PeerError.None);
         _time.Advance(TimeSpan.FromMilliseconds(1));
-        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(StoreError.Deleted);
-        (await UndeleteAsync(store, 1, Now)).ShouldBe(StoreError.UndeleteRefused);
-        (await UndeleteAsync(store, 2, Now)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(PeerError.Deleted);
+        (await UndeleteAsync(store, 1, Now)).ShouldBe(PeerError.UndeleteRefused);
+        (await UndeleteAsync(store, 2, Now)).ShouldBe(PeerError.NotFound);
         store.LastLsn.ShouldBe(2);
     }
 
@@ -118,12 +118,12 @@ public class BlobStoreLifetimeTests
         await using BlobStore store = await OpenAsync();
         await PutAsync(store, 1);
         await DeleteAsync(store, 1, Start.AddDays(-8));
-        (await UndeleteAsync(store, 1, Now)).ShouldBe(StoreError.UndeleteRefused);
+        (await UndeleteAsync(store, 1, Now)).ShouldBe(PeerError.UndeleteRefused);
         store.Clock.Freeze().ShouldBe(Start);
         var earlier = new FakeTimeProvider(Start.AddDays(-5));
         await store.DisposeAsync();
         await using BlobStore other = await StoreKit.OpenAsync(_disk, time: earlier);
-        (await ErrorOfAsync(other, 1, includeDeleted: true)).ShouldBe(StoreError.None, "its clock has frozen nothing");
+        (await ErrorOfAsync(other, 1, includeDeleted: true)).ShouldBe(PeerError.None, "its clock has frozen nothing");
     }
 
     [Fact]
@@ -133,10 +133,10 @@ public class BlobStoreLifetimeTests
         await PutAsync(store, 1, Start.AddDays(3));
         await DeleteAsync(store, 1, Start.AddDays(2));
         _time.Advance(TimeSpan.FromDays(3));
-        (await UndeleteAsync(store, 1, Now)).ShouldBe(StoreError.Expired);
-        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(StoreError.Expired);
-        (await ErrorOfAsync(store, 1, includeExpired: true)).ShouldBe(StoreError.Deleted);
-        (await ErrorOfAsync(store, 1, includeDeleted: true, includeExpired: true)).ShouldBe(StoreError.None);
+        (await UndeleteAsync(store, 1, Now)).ShouldBe(PeerError.Expired);
+        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(PeerError.Expired);
+        (await ErrorOfAsync(store, 1, includeExpired: true)).ShouldBe(PeerError.Deleted);
+        (await ErrorOfAsync(store, 1, includeDeleted: true, includeExpired: true)).ShouldBe(PeerError.None);
     }
 
     [Fact]
@@ -149,11 +149,11 @@ public class BlobStoreLifetimeTests
         await AppendErasedAsync(1);
         await AppendErasedAsync(3);
         store = await OpenAsync();
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Deleted);
-        (await ErrorOfAsync(store, 1, includeDeleted: true, includeExpired: true)).ShouldBe(StoreError.Deleted);
-        (await DeleteAsync(store, 3, Now)).ShouldBe(StoreError.None);
-        (await ErrorOfAsync(store, 3, includeDeleted: true)).ShouldBe(StoreError.Deleted);
-        (await UndeleteAsync(store, 3, Now)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Deleted);
+        (await ErrorOfAsync(store, 1, includeDeleted: true, includeExpired: true)).ShouldBe(PeerError.Deleted);
+        (await DeleteAsync(store, 3, Now)).ShouldBe(PeerError.None);
+        (await ErrorOfAsync(store, 3, includeDeleted: true)).ShouldBe(PeerError.Deleted);
+        (await UndeleteAsync(store, 3, Now)).ShouldBe(PeerError.NotFound);
         await ShouldHoldAsync(store, 2, Content(2, 500));
         await store.DisposeAsync();
     }
@@ -179,16 +179,16 @@ public class BlobStoreLifetimeTests
         _time.Advance(TimeSpan.FromDays(8));
         var barrier = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _disk.ReadBarrier = barrier.Task;
-        Task<StoreReadResult> reading = GetAsync(store, 1).AsTask();
+        Task<GetBlobResponse> reading = GetAsync(store, 1).AsTask();
         reading.IsCompleted.ShouldBeFalse("it waits for a page of the index");
         _disk.ReadBarrier = null;
         CompactionResult cycle = await store.CompactAsync(
             new CompactionRange(1, store.LastLsn), throttle: null, CancellationToken.None);
-        cycle.Error.ShouldBe(StoreError.None);
+        cycle.Error.ShouldBe(PeerError.None);
         cycle.CompactedThrough.ShouldBeGreaterThan(2, "the record that is being read was moved");
         barrier.SetResult();
-        using StoreReadResult read = await reading;
-        read.Error.ShouldBe(StoreError.None);
+        using GetBlobResponse read = await reading;
+        read.Error.ShouldBe(PeerError.None);
         read.Content.ToArray().ShouldBe(Content(1, 9000));
         logger.Events.ShouldContain(RecordMoved, "it did meet the segment that was gone");
         store.Status.State.ShouldBe(StoreState.Running);
@@ -199,10 +199,10 @@ public class BlobStoreLifetimeTests
     {
         await using BlobStore store = await StoreKit.OpenAsync(
             _disk, new BlobStoreOptions { PartitionId = new(8), CapacityBytes = 1 << 24, SegmentBytes = 1 << 20 });
-        (await UpdateTtlAsync(store, 1, null)).ShouldBe(StoreError.BadRequest);
-        (await UndeleteAsync(store, 1)).ShouldBe(StoreError.BadRequest);
+        (await UpdateTtlAsync(store, 1, null)).ShouldBe(PeerError.BadRequest);
+        (await UndeleteAsync(store, 1)).ShouldBe(PeerError.BadRequest);
         await store.DisposeAsync();
-        (await UpdateTtlAsync(store, 1, null)).ShouldBe(StoreError.BadRequest);
+        (await UpdateTtlAsync(store, 1, null)).ShouldBe(PeerError.BadRequest);
     }
 
     private ValueTask<BlobStore> OpenAsync() => StoreKit.OpenAsync(_disk, time: _time);
@@ -220,11 +220,11 @@ public class BlobStoreLifetimeTests
 
     private static async Task PutAsync(BlobStore store, int number, DateTimeOffset? expiresAt = null) =>
         (await store.PutAsync(Put(number, Content(number, 500), expiresAt), CancellationToken.None))
-            .ShouldBe(StoreError.None);
+            .ShouldBe(PeerError.None);
 
     private static async Task<DateTimeOffset?> ExpiryAsync(BlobStore store, int number)
     {
-        using StoreReadResult result = await GetAsync(store, number);
+        using GetBlobResponse result = await GetAsync(store, number);
         return result.Properties.ShouldNotBeNull().ExpiresAt;
     }
 

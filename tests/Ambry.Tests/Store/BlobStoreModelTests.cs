@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Testing;
 using CsCheck;
@@ -84,71 +85,71 @@ public class BlobStoreModelTests
 
         public bool IsDeleted => _deletedAt is not null;
 
-        public StoreError Read(DateTimeOffset now, bool includeDeleted, bool includeExpired)
+        public PeerError Read(DateTimeOffset now, bool includeDeleted, bool includeExpired)
         {
             if (IsDeleted && (!includeDeleted || now - _deletedAt > Defaults.DeletedRetention))
             {
-                return StoreError.Deleted;
+                return PeerError.Deleted;
             }
 
-            return ExpiresAt <= now && !includeExpired ? StoreError.Expired : StoreError.None;
+            return ExpiresAt <= now && !includeExpired ? PeerError.Expired : PeerError.None;
         }
 
-        public StoreError PutAgain(byte[] other) => IsDeleted ? StoreError.Deleted
-            : other.AsSpan().SequenceEqual(content) ? StoreError.None : StoreError.AlreadyExists;
+        public PeerError PutAgain(byte[] other) => IsDeleted ? PeerError.Deleted
+            : other.AsSpan().SequenceEqual(content) ? PeerError.None : PeerError.AlreadyExists;
 
-        public StoreError Delete(DateTimeOffset now)
+        public PeerError Delete(DateTimeOffset now)
         {
             if (IsDeleted)
             {
-                return StoreError.Deleted;
+                return PeerError.Deleted;
             }
 
             _deletedAt = now;
-            return StoreError.None;
+            return PeerError.None;
         }
 
-        public StoreError UpdateTtl(DateTimeOffset now, DateTimeOffset? wanted)
+        public PeerError UpdateTtl(DateTimeOffset now, DateTimeOffset? wanted)
         {
-            StoreError error = Read(now, includeDeleted: false, includeExpired: false);
-            if (error != StoreError.None)
+            PeerError error = Read(now, includeDeleted: false, includeExpired: false);
+            if (error != PeerError.None)
             {
                 return error;
             }
 
             if (ExpiresAt is null || ExpiresAt == wanted)
             {
-                return StoreError.AlreadyUpdated;
+                return PeerError.AlreadyUpdated;
             }
 
             if (wanted < ExpiresAt || ExpiresAt - now < Defaults.TtlUpdateBuffer)
             {
-                return StoreError.TtlUpdateRefused;
+                return PeerError.TtlUpdateRefused;
             }
 
             ExpiresAt = wanted;
-            return StoreError.None;
+            return PeerError.None;
         }
 
-        public StoreError Undelete(DateTimeOffset now)
+        public PeerError Undelete(DateTimeOffset now)
         {
             if (!IsDeleted)
             {
-                return ExpiresAt <= now ? StoreError.Expired : StoreError.NotDeleted;
+                return ExpiresAt <= now ? PeerError.Expired : PeerError.NotDeleted;
             }
 
             if (now - _deletedAt > Defaults.DeletedRetention)
             {
-                return StoreError.UndeleteRefused;
+                return PeerError.UndeleteRefused;
             }
 
             if (ExpiresAt <= now)
             {
-                return StoreError.Expired;
+                return PeerError.Expired;
             }
 
             _deletedAt = null;
-            return StoreError.None;
+            return PeerError.None;
         }
     }
 
@@ -210,7 +211,7 @@ public class BlobStoreModelTests
         private async Task PutAsync(int number, byte[] content, DateTimeOffset? expiresAt = null)
         {
             bool known = _model.TryGetValue(number, out Blob? held);
-            StoreError expected = known ? held!.PutAgain(content) : StoreError.None;
+            PeerError expected = known ? held!.PutAgain(content) : PeerError.None;
             (await Store.PutAsync(Put(number, content, expiresAt), CancellationToken.None)).ShouldBe(expected);
             if (!known)
             {
@@ -222,9 +223,9 @@ public class BlobStoreModelTests
             number, blob => blob.UpdateTtl(Now, wanted), known => StoreKit.UpdateTtlAsync(Store, known, wanted, Now));
 
         private async Task ChangeAsync(
-            int number, Func<Blob, StoreError> expected, Func<int, Task<StoreError>> change) =>
+            int number, Func<Blob, PeerError> expected, Func<int, Task<PeerError>> change) =>
             (await change(number)).ShouldBe(
-                _model.TryGetValue(number, out Blob? blob) ? expected(blob) : StoreError.NotFound);
+                _model.TryGetValue(number, out Blob? blob) ? expected(blob) : PeerError.NotFound);
 
         private Task AdvanceAsync(TimeSpan time)
         {
@@ -233,7 +234,7 @@ public class BlobStoreModelTests
         }
 
         private async Task FlushAsync() =>
-            (await Store.FlushIndexAsync(CancellationToken.None)).ShouldBe(StoreError.None);
+            (await Store.FlushIndexAsync(CancellationToken.None)).ShouldBe(PeerError.None);
 
         private async Task KillAsync()
         {
@@ -248,16 +249,16 @@ public class BlobStoreModelTests
             for (int scope = 0; scope < 4; scope++)
             {
                 (bool deleted, bool expired) = ((scope & 1) != 0, (scope & 2) != 0);
-                using StoreReadResult read = await GetAsync(
+                using GetBlobResponse read = await GetAsync(
                     Store, number, includeDeleted: deleted, includeExpired: expired);
                 if (!_model.TryGetValue(number, out Blob? blob))
                 {
-                    read.Error.ShouldBe(StoreError.NotFound);
+                    read.Error.ShouldBe(PeerError.NotFound);
                     continue;
                 }
 
                 read.Error.ShouldBe(blob.Read(Now, deleted, expired), $"blob {number}, {deleted}, {expired}");
-                if (read.Error == StoreError.None)
+                if (read.Error == PeerError.None)
                 {
                     read.Content.ToArray().ShouldBe(blob.Content);
                     read.Properties!.ExpiresAt.ShouldBe(blob.ExpiresAt);

@@ -24,7 +24,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         await using BlobStore first = await OpenAsync(disk);
         StoreLockedException refused = await Should.ThrowAsync<StoreLockedException>(async () => await OpenAsync(disk));
         refused.Message.ShouldContain(Folder);
-        (await PutAsync(first, 1, [1])).ShouldBe(StoreError.None);
+        (await PutAsync(first, 1, [1])).ShouldBe(PeerError.None);
         await first.DisposeAsync();
         await using BlobStore second = await OpenAsync(disk);
         await ShouldHoldAsync(second, 1, [1]);
@@ -134,11 +134,11 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         store.Status.State.ShouldBe(StoreState.Quarantined);
         store.Status.Reason.ShouldNotBeNullOrEmpty();
         logger.Errors.ShouldNotBeEmpty();
-        (await PutAsync(store, 99, [1])).ShouldBe(StoreError.Unavailable);
-        (await DeleteAsync(store, 1)).ShouldBe(StoreError.Unavailable);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Unavailable);
-        (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(StoreError.Unavailable);
-        (await store.FindSinceAsync(0, 1, CancellationToken.None)).Error.ShouldBe(StoreError.Unavailable);
+        (await PutAsync(store, 99, [1])).ShouldBe(PeerError.ReplicaUnavailable);
+        (await DeleteAsync(store, 1)).ShouldBe(PeerError.ReplicaUnavailable);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.ReplicaUnavailable);
+        (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(PeerError.ReplicaUnavailable);
+        (await store.FindSinceAsync(0, 1, CancellationToken.None)).Error.ShouldBe(PeerError.ReplicaUnavailable);
         disk.Contents(LogFile(disk)).Length.ShouldBe(bytes, "nothing is cut off");
     }
 
@@ -159,15 +159,15 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         BlobStore store = await OpenAsync(disk);
         await PutAsync(store, 1, [1]);
         disk.SyncFault = _ => new IOException("the device is gone");
-        (await PutAsync(store, 2, [2])).ShouldBe(StoreError.Unavailable);
+        (await PutAsync(store, 2, [2])).ShouldBe(PeerError.ReplicaUnavailable);
         disk.SyncFault = null;
         store.Status.State.ShouldBe(StoreState.Failed);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Unavailable);
-        (await PutAsync(store, 3, [3])).ShouldBe(StoreError.Unavailable);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.ReplicaUnavailable);
+        (await PutAsync(store, 3, [3])).ShouldBe(PeerError.ReplicaUnavailable);
         await store.DisposeAsync();
         await using BlobStore again = await OpenAsync(disk);
         await ShouldHoldAsync(again, 1, [1]);
-        (await ErrorOfAsync(again, 3)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(again, 3)).ShouldBe(PeerError.NotFound);
     }
 
     [Fact]
@@ -177,7 +177,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         await using BlobStore store = await OpenAsync(disk);
         await PutAsync(store, 1, [1]);
         disk.ReadFault = _ => new IOException("unreadable sector");
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Unavailable);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.ReplicaUnavailable);
         store.Status.State.ShouldBe(StoreState.Failed);
     }
 
@@ -198,7 +198,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         left.ShouldBeLessThan(0);
         store.Status.State.ShouldBe(StoreState.Running);
         disk.ReadFault = _ => new DiskException(DiskFault.Device, "dead", null);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Unavailable);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.ReplicaUnavailable);
         store.Status.State.ShouldBe(StoreState.Failed);
     }
 
@@ -214,7 +214,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         }
 
         await ShouldHoldAllAsync(store, 95);
-        (await ErrorOfAsync(store, 1000)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(store, 1000)).ShouldBe(PeerError.NotFound);
         store.Status.State.ShouldBe(StoreState.Running);
         store.PutCount.ShouldBe(95);
         disk.ListFiles(IndexPath).Select(name => disk.Contents($"{IndexPath}/{name}")).ShouldBe(files);
@@ -249,13 +249,13 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         int clients = await FillAsync(
             0,
             number => store.PutAsync(Put(number, Content(number, 15_000)), CancellationToken.None),
-            StoreError.ReadOnly);
+            PeerError.PartitionReadOnly);
         store.IsSealed.ShouldBeTrue();
         store.UsedBytes.ShouldBeGreaterThan(Capacity * 95 / 100);
         int all = await FillAsync(
             clients,
             number => store.PutReplicatedAsync(Put(number, Content(number, 15_000)), 0, CancellationToken.None),
-            StoreError.Full);
+            PeerError.Full);
         all.ShouldBeGreaterThan(clients);
         store.Status.State.ShouldBe(StoreState.Running);
         store.UsedBytes.ShouldBeLessThanOrEqualTo(Capacity);
@@ -271,7 +271,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         var disk = new SimDisk { CapacityBytes = 10 * 64 * 1024 };
         await using BlobStore store = await OpenAsync(disk, Options(segmentBytes: 64 * 1024));
         int held = await FillAsync(
-            0, number => store.PutAsync(Put(number, Content(number, 15_000)), CancellationToken.None), StoreError.Full);
+            0, number => store.PutAsync(Put(number, Content(number, 15_000)), CancellationToken.None), PeerError.Full);
         store.Status.State.ShouldBe(StoreState.Running);
         for (int number = 0; number < held; number++)
         {
@@ -279,7 +279,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         }
 
         disk.CapacityBytes = 1 << 30;
-        (await PutAsync(store, 5000, [1])).ShouldBe(StoreError.None);
+        (await PutAsync(store, 5000, [1])).ShouldBe(PeerError.None);
     }
 
     [Fact]
@@ -292,7 +292,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
             BlobStore store = await OpenAsync(disk, interval);
             for (int number = 0; number < 20; number++)
             {
-                (await PutAsync(store, number, Content(number, 100))).ShouldBe(StoreError.None);
+                (await PutAsync(store, number, Content(number, 100))).ShouldBe(PeerError.None);
             }
 
             await store.FlushIndexAsync(CancellationToken.None);
@@ -317,7 +317,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
             BlobStoreOptions interval = Options(mode: DurabilityMode.Interval);
             BlobStore store = await OpenAsync(disk, interval);
             await PutAsync(store, 1, [1]);
-            (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(StoreError.None);
+            (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(PeerError.None);
             await PutAsync(store, 2, [2]);
             string log = LogFile(disk);
             disk.SyncFault = path => path == log ? new IOException("the device is gone") : null;
@@ -337,9 +337,9 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         await using BlobStore store = await OpenAsync(disk);
         for (int batch = 0; batch < Count; batch += 1000)
         {
-            StoreError[] put =
+            PeerError[] put =
                 await Task.WhenAll(Enumerable.Range(batch, 1000).Select(number => PutAsync(store, number, [])));
-            put.ShouldAllBe(error => error == StoreError.None);
+            put.ShouldAllBe(error => error == PeerError.None);
         }
 
         await store.FlushIndexAsync(CancellationToken.None);
@@ -354,14 +354,14 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         for (int number = 0; number < Count; number += Count / LookUps)
         {
             int before = reads;
-            wrong += await ErrorOfAsync(store, number) == StoreError.None ? 0 : 1;
+            wrong += await ErrorOfAsync(store, number) == PeerError.None ? 0 : 1;
             most = Math.Max(most, reads - before);
         }
 
         for (int number = Count; number < Count + LookUps; number++)
         {
             int before = reads;
-            wrong += await ErrorOfAsync(store, number) == StoreError.NotFound ? 0 : 1;
+            wrong += await ErrorOfAsync(store, number) == PeerError.NotFound ? 0 : 1;
             most = Math.Max(most, reads - before);
         }
 
@@ -378,7 +378,7 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         await using BlobStore store = await OpenAsync(disk, Small);
         for (int number = 0; number < count; number++)
         {
-            (await PutAsync(store, number, Content(number, number * 100))).ShouldBe(StoreError.None);
+            (await PutAsync(store, number, Content(number, number * 100))).ShouldBe(PeerError.None);
         }
 
         return disk;
@@ -393,12 +393,12 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
     }
 
     /// <summary>Puts until one is refused, for the reason given; the number of the one refused.</summary>
-    private static async Task<int> FillAsync(int from, Func<int, ValueTask<StoreError>> put, StoreError refusal)
+    private static async Task<int> FillAsync(int from, Func<int, ValueTask<PeerError>> put, PeerError refusal)
     {
         for (int number = from; number < from + 1000; number++)
         {
-            StoreError error = await put(number);
-            if (error != StoreError.None)
+            PeerError error = await put(number);
+            if (error != PeerError.None)
             {
                 error.ShouldBe(refusal);
                 return number;

@@ -46,17 +46,17 @@ public class BlobStoreReplicationTests
     public async Task A_delete_that_comes_before_its_put_wins_within_a_life_and_loses_to_the_next()
     {
         await using BlobStore store = await OpenAsync(new SimDisk());
-        (await ApplyAsync(store, StoreRecordKind.Delete, 0)).ShouldBe(StoreError.None);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Deleted);
-        (await ApplyAsync(store, StoreRecordKind.Delete, 0)).ShouldBe(StoreError.Deleted);
-        (await PutReplicatedAsync(store, 0)).ShouldBe(StoreError.Deleted);
-        (await ApplyAsync(store, StoreRecordKind.Undelete, 1)).ShouldBe(StoreError.NotFound, "the content is not here");
-        (await PutReplicatedAsync(store, 1)).ShouldBe(StoreError.None);
+        (await ApplyAsync(store, StoreRecordKind.Delete, 0)).ShouldBe(PeerError.None);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Deleted);
+        (await ApplyAsync(store, StoreRecordKind.Delete, 0)).ShouldBe(PeerError.Deleted);
+        (await PutReplicatedAsync(store, 0)).ShouldBe(PeerError.Deleted);
+        (await ApplyAsync(store, StoreRecordKind.Undelete, 1)).ShouldBe(PeerError.NotFound, "the content is not here");
+        (await PutReplicatedAsync(store, 1)).ShouldBe(PeerError.None);
         await ShouldHoldAsync(store, 1, Content(1, 500));
-        (await ApplyAsync(store, StoreRecordKind.Undelete, 1)).ShouldBe(StoreError.AlreadyUpdated);
-        (await ApplyAsync(store, StoreRecordKind.Delete, 0)).ShouldBe(StoreError.LifeVersionConflict);
-        (await PutReplicatedAsync(store, 1)).ShouldBe(StoreError.None, "the same again");
-        (await PutReplicatedAsync(store, 0)).ShouldBe(StoreError.LifeVersionConflict);
+        (await ApplyAsync(store, StoreRecordKind.Undelete, 1)).ShouldBe(PeerError.AlreadyUpdated);
+        (await ApplyAsync(store, StoreRecordKind.Delete, 0)).ShouldBe(PeerError.LifeVersionConflict);
+        (await PutReplicatedAsync(store, 1)).ShouldBe(PeerError.None, "the same again");
+        (await PutReplicatedAsync(store, 0)).ShouldBe(PeerError.LifeVersionConflict);
         store.LastLsn.ShouldBe(2);
     }
 
@@ -66,8 +66,8 @@ public class BlobStoreReplicationTests
         await using BlobStore store = await OpenAsync(new SimDisk());
         await StoreKit.PutAsync(store, 1, Content(1, 500));
         await DeleteAsync(store, 1);
-        (await PutReplicatedAsync(store, 3, Content(2, 500))).ShouldBe(StoreError.AlreadyExists);
-        (await PutReplicatedAsync(store, 3)).ShouldBe(StoreError.None);
+        (await PutReplicatedAsync(store, 3, Content(2, 500))).ShouldBe(PeerError.AlreadyExists);
+        (await PutReplicatedAsync(store, 3)).ShouldBe(PeerError.None);
         await ShouldHoldAsync(store, 1, Content(1, 500));
         StoreEntry newest = (await store.FindSinceAsync(2, 10, CancellationToken.None)).Entries.Single();
         (newest.Kind, newest.LifeVersion).ShouldBe((StoreRecordKind.Undelete, (ushort)3));
@@ -81,8 +81,8 @@ public class BlobStoreReplicationTests
         await StoreKit.PutAsync(store, 1, Content(1, 500));
         await DeleteAsync(store, 1);
         time.Advance(TimeSpan.FromDays(8));
-        (await ApplyAsync(store, StoreRecordKind.Undelete, 1)).ShouldBe(StoreError.NotFound, "compaction may take it");
-        (await PutReplicatedAsync(store, 1)).ShouldBe(StoreError.None);
+        (await ApplyAsync(store, StoreRecordKind.Undelete, 1)).ShouldBe(PeerError.NotFound, "compaction may take it");
+        (await PutReplicatedAsync(store, 1)).ShouldBe(PeerError.None);
         StoreEntry newest = (await store.FindSinceAsync(2, 10, CancellationToken.None)).Entries.Single();
         (newest.Kind, newest.LifeVersion).ShouldBe((StoreRecordKind.Put, (ushort)1));
         await ShouldHoldAsync(store, 1, Content(1, 500));
@@ -95,12 +95,12 @@ public class BlobStoreReplicationTests
         await using BlobStore store = await OpenAsync(new SimDisk(), time: time);
         await store.PutAsync(Put(1, Content(1, 500), Start.AddDays(2)), CancellationToken.None);
         time.Advance(TimeSpan.FromDays(2.5));
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Expired);
-        (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, Start.AddDays(9))).ShouldBe(StoreError.None);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.None);
-        (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, Start.AddDays(8))).ShouldBe(StoreError.AlreadyUpdated);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Expired);
+        (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, Start.AddDays(9))).ShouldBe(PeerError.None);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.None);
+        (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, Start.AddDays(8))).ShouldBe(PeerError.AlreadyUpdated);
         await DeleteAsync(store, 1, time.GetUtcNow());
-        (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, Start.AddDays(9))).ShouldBe(StoreError.Deleted);
+        (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, Start.AddDays(9))).ShouldBe(PeerError.Deleted);
     }
 
     [Theory]
@@ -115,9 +115,9 @@ public class BlobStoreReplicationTests
         {
             await store.PutAsync(Put(1, Content(1, 500), Start.AddDays(2)), CancellationToken.None);
             await DeleteAsync(store, 1);
-            (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, expiresAt)).ShouldBe(StoreError.None);
-            (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Deleted);
-            (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, expiresAt)).ShouldBe(StoreError.Deleted);
+            (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, expiresAt)).ShouldBe(PeerError.None);
+            (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Deleted);
+            (await ApplyAsync(store, StoreRecordKind.TtlUpdate, 0, expiresAt)).ShouldBe(PeerError.Deleted);
             await CompactionKit.PutManyAsync(store, 10, 30);
             time.Advance(TimeSpan.FromDays(4));
             await CompactionKit.CompactAsync(store);
@@ -125,10 +125,10 @@ public class BlobStoreReplicationTests
 
         SimDisk survivor = disk.Crash(seed: 1);
         await using BlobStore again = await CompactionKit.OpenAsync(survivor, time);
-        (await ErrorOfAsync(again, 1)).ShouldBe(StoreError.Deleted);
-        (await CompactionKit.UndeleteAsync(again, 1, time.GetUtcNow())).ShouldBe(StoreError.None);
-        using StoreReadResult read = await again.GetAsync(new GetBlobRequest(Id(1)), CancellationToken.None);
-        read.Error.ShouldBe(StoreError.None);
+        (await ErrorOfAsync(again, 1)).ShouldBe(PeerError.Deleted);
+        (await CompactionKit.UndeleteAsync(again, 1, time.GetUtcNow())).ShouldBe(PeerError.None);
+        using GetBlobResponse read = await again.GetAsync(new GetBlobRequest(Id(1)), CancellationToken.None);
+        read.Error.ShouldBe(PeerError.None);
         read.Properties!.ExpiresAt.ShouldBe(expiresAt);
     }
 
@@ -156,11 +156,11 @@ public class BlobStoreReplicationTests
         await pair.CheckAsync();
     }
 
-    private static async Task<StoreError> ApplyAsync(
+    private static async Task<PeerError> ApplyAsync(
         BlobStore store, StoreRecordKind kind, ushort life, DateTimeOffset? expiresAt = null) =>
         await store.ApplyAsync(new StoreEntry(9, Id(1), kind, life, Start, expiresAt, 0, 0), CancellationToken.None);
 
-    private static async Task<StoreError> PutReplicatedAsync(BlobStore store, ushort life, byte[]? content = null) =>
+    private static async Task<PeerError> PutReplicatedAsync(BlobStore store, ushort life, byte[]? content = null) =>
         await store.PutReplicatedAsync(Put(1, content ?? Content(1, 500)), life, CancellationToken.None);
 
     /// <summary>Two replicas, each with the token of what it has of the other.</summary>
@@ -220,14 +220,14 @@ public class BlobStoreReplicationTests
         {
             for (int number = 0; number < Numbers; number++)
             {
-                using StoreReadResult first = await GetAsync(stores[0], number);
-                using StoreReadResult second = await GetAsync(stores[1], number);
+                using GetBlobResponse first = await GetAsync(stores[0], number);
+                using GetBlobResponse second = await GetAsync(stores[1], number);
                 if (isExact)
                 {
                     second.Error.ShouldBe(first.Error, $"blob {number}");
                 }
 
-                (second.Error == StoreError.None).ShouldBe(first.Error == StoreError.None, $"blob {number}");
+                (second.Error == PeerError.None).ShouldBe(first.Error == PeerError.None, $"blob {number}");
                 second.Properties.ShouldBe(first.Properties, $"blob {number}");
                 second.Content.ToArray().ShouldBe(first.Content.ToArray());
                 second.UserMetadata.ToArray().ShouldBe(first.UserMetadata.ToArray());
@@ -280,12 +280,12 @@ public class BlobStoreReplicationTests
             {
                 _fillers++;
                 (await StoreKit.PutAsync(store, _fillers, Content(_fillers, SegmentBytes / 2))).ShouldBe(
-                    StoreError.None);
+                    PeerError.None);
             }
 
             var range = new CompactionRange(1, store.LastLsn);
             CompactionResult cycle = await store.CompactAsync(range, throttle: null, CancellationToken.None);
-            cycle.Error.ShouldBe(StoreError.None);
+            cycle.Error.ShouldBe(PeerError.None);
         }
 
         private static PutBlobRequest BlobOf(int number) =>
@@ -300,10 +300,10 @@ public class BlobStoreReplicationTests
             while (_tokens[to] < level)
             {
                 StoreEntries found = await source.FindSinceAsync(_tokens[to], 3, CancellationToken.None);
-                found.Error.ShouldBe(StoreError.None);
+                found.Error.ShouldBe(PeerError.None);
                 foreach (StoreEntry entry in found.Entries)
                 {
-                    if (await target.ApplyAsync(entry, CancellationToken.None) == StoreError.NotFound)
+                    if (await target.ApplyAsync(entry, CancellationToken.None) == PeerError.NotFound)
                     {
                         await FetchAsync(target, source, entry);
                     }
@@ -317,13 +317,13 @@ public class BlobStoreReplicationTests
 
         private async Task FetchAsync(BlobStore target, BlobStore source, StoreEntry entry)
         {
-            using StoreReadResult blob = await source.GetAsync(
+            using GetBlobResponse blob = await source.GetAsync(
                 new GetBlobRequest(entry.Id, IncludeDeleted: true, IncludeExpired: isExact), CancellationToken.None);
-            if (blob.Error == StoreError.None)
+            if (blob.Error == PeerError.None)
             {
                 var put = new PutBlobRequest(entry.Id, blob.Properties!, blob.UserMetadata, blob.Content);
                 (await target.PutReplicatedAsync(put, entry.LifeVersion, CancellationToken.None))
-                    .ShouldBe(StoreError.None);
+                    .ShouldBe(PeerError.None);
             }
         }
     }

@@ -20,7 +20,7 @@ public class BlobStoreTests
     {
         await using BlobStore store = await OpenAsync(new SimDisk());
         byte[] content = Content(1, length);
-        (await PutAsync(store, 1, content)).ShouldBe(StoreError.None);
+        (await PutAsync(store, 1, content)).ShouldBe(PeerError.None);
         await ShouldHoldAsync(store, 1, content);
         store.PutCount.ShouldBe(1);
         store.UsedBytes.ShouldBeGreaterThan(length);
@@ -31,11 +31,11 @@ public class BlobStoreTests
     {
         await using BlobStore store = await OpenAsync(new SimDisk());
         byte[] content = Content(1, 1000);
-        (await PutAsync(store, 1, content)).ShouldBe(StoreError.None);
+        (await PutAsync(store, 1, content)).ShouldBe(PeerError.None);
         long lsn = store.LastLsn;
-        (await PutAsync(store, 1, content)).ShouldBe(StoreError.None);
-        (await PutAsync(store, 1, Content(2, 1000))).ShouldBe(StoreError.AlreadyExists);
-        (await PutAsync(store, 1, content[..999])).ShouldBe(StoreError.AlreadyExists);
+        (await PutAsync(store, 1, content)).ShouldBe(PeerError.None);
+        (await PutAsync(store, 1, Content(2, 1000))).ShouldBe(PeerError.AlreadyExists);
+        (await PutAsync(store, 1, content[..999])).ShouldBe(PeerError.AlreadyExists);
         store.LastLsn.ShouldBe(lsn);
         await ShouldHoldAsync(store, 1, content);
     }
@@ -45,15 +45,15 @@ public class BlobStoreTests
     {
         await using BlobStore store = await OpenAsync(new SimDisk());
         byte[] content = Content(1, 1000);
-        (await DeleteAsync(store, 1)).ShouldBe(StoreError.NotFound);
+        (await DeleteAsync(store, 1)).ShouldBe(PeerError.NotFound);
         await PutAsync(store, 1, content);
-        (await DeleteAsync(store, 1)).ShouldBe(StoreError.None);
-        (await DeleteAsync(store, 1)).ShouldBe(StoreError.Deleted);
-        (await PutAsync(store, 1, content)).ShouldBe(StoreError.Deleted);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Deleted);
-        (await ErrorOfAsync(store, 2)).ShouldBe(StoreError.NotFound);
-        using StoreReadResult deleted = await GetAsync(store, 1, includeDeleted: true);
-        deleted.Error.ShouldBe(StoreError.None);
+        (await DeleteAsync(store, 1)).ShouldBe(PeerError.None);
+        (await DeleteAsync(store, 1)).ShouldBe(PeerError.Deleted);
+        (await PutAsync(store, 1, content)).ShouldBe(PeerError.Deleted);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Deleted);
+        (await ErrorOfAsync(store, 2)).ShouldBe(PeerError.NotFound);
+        using GetBlobResponse deleted = await GetAsync(store, 1, includeDeleted: true);
+        deleted.Error.ShouldBe(PeerError.None);
         deleted.Content.ToArray().ShouldBe(content);
         store.DeleteCount.ShouldBe(1);
     }
@@ -65,15 +65,15 @@ public class BlobStoreTests
         await using BlobStore store = await OpenAsync(new SimDisk(), time: time);
         await store.PutAsync(Put(1, [1, 2, 3], Start.AddSeconds(10)), CancellationToken.None);
         time.Advance(TimeSpan.FromMilliseconds(9_999));
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.None);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.None);
         time.Advance(TimeSpan.FromMilliseconds(1));
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Expired);
-        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(StoreError.Expired);
-        using StoreReadResult expired = await GetAsync(store, 1, includeExpired: true);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Expired);
+        (await ErrorOfAsync(store, 1, includeDeleted: true)).ShouldBe(PeerError.Expired);
+        using GetBlobResponse expired = await GetAsync(store, 1, includeExpired: true);
         expired.Content.ToArray().ShouldBe([1, 2, 3]);
         expired.Properties.ShouldBe(new BlobProperties(3, Start, Start.AddSeconds(10)));
-        (await DeleteAsync(store, 1)).ShouldBe(StoreError.None);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Deleted, "deleted comes before expired");
+        (await DeleteAsync(store, 1)).ShouldBe(PeerError.None);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Deleted, "deleted comes before expired");
     }
 
     [Fact]
@@ -89,9 +89,9 @@ public class BlobStoreTests
         {
             foreach (int? length in lengths)
             {
-                using StoreReadResult result = await GetAsync(store, 1, offset, length);
+                using GetBlobResponse result = await GetAsync(store, 1, offset, length);
                 byte[] expected = content.Skip(offset).Take(length ?? int.MaxValue).ToArray();
-                result.Error.ShouldBe(StoreError.None);
+                result.Error.ShouldBe(PeerError.None);
                 result.Content.Span.SequenceEqual(expected).ShouldBeTrue($"{length} bytes from {offset}");
                 result.Properties!.SizeBytes.ShouldBe(content.Length);
             }
@@ -113,11 +113,11 @@ public class BlobStoreTests
         await using BlobStore store = await OpenAsync(new SimDisk());
         byte[] metadata = Content(2, metadataLength);
         byte[] content = Content(1, length);
-        (await PutAsync(store, Put(1, content) with { UserMetadata = metadata })).ShouldBe(StoreError.None);
+        (await PutAsync(store, Put(1, content) with { UserMetadata = metadata })).ShouldBe(PeerError.None);
         foreach ((int from, int? count) in new (int, int?)[] { (0, null), (0, 0), (length / 2, 10), (length, null) })
         {
-            using StoreReadResult result = await GetAsync(store, 1, from, count);
-            result.Error.ShouldBe(StoreError.None);
+            using GetBlobResponse result = await GetAsync(store, 1, from, count);
+            result.Error.ShouldBe(PeerError.None);
             result.UserMetadata.ToArray().ShouldBe(metadata);
             result.Content.ToArray().ShouldBe(content.Skip(from).Take(count ?? int.MaxValue).ToArray());
         }
@@ -133,9 +133,9 @@ public class BlobStoreTests
         byte[] metadata = Content(2, 100);
         await PutAsync(store, Put(1, Content(1, length)) with { UserMetadata = metadata });
         disk.FlipBit(LogFile(disk), Find(disk, LogFile(disk), metadata) + 50, 1);
-        (await ErrorOfRangeAsync(store, 0, null)).ShouldBe(StoreError.Corrupt);
-        (await ErrorOfRangeAsync(store, 0, 0)).ShouldBe(StoreError.Corrupt);
-        (await ErrorOfRangeAsync(store, length - 1, 1)).ShouldBe(StoreError.Corrupt);
+        (await ErrorOfRangeAsync(store, 0, null)).ShouldBe(PeerError.Corrupt);
+        (await ErrorOfRangeAsync(store, 0, 0)).ShouldBe(PeerError.Corrupt);
+        (await ErrorOfRangeAsync(store, length - 1, 1)).ShouldBe(PeerError.Corrupt);
     }
 
     [Fact]
@@ -148,12 +148,12 @@ public class BlobStoreTests
         await PutAsync(store, 2, content[..100]);
         int at = Find(disk, LogFile(disk), content.AsSpan(0, 64));
         disk.FlipBit(LogFile(disk), at + Block + 5, 3);
-        (await ErrorOfRangeAsync(store, 0, Block)).ShouldBe(StoreError.None);
-        (await ErrorOfRangeAsync(store, 2 * Block, null)).ShouldBe(StoreError.None);
-        (await ErrorOfRangeAsync(store, (2 * Block) - 1, 1)).ShouldBe(StoreError.Corrupt);
-        (await ErrorOfRangeAsync(store, 0, Block + 1)).ShouldBe(StoreError.Corrupt);
-        (await ErrorOfRangeAsync(store, 0, null)).ShouldBe(StoreError.Corrupt);
-        (await ErrorOfRangeAsync(store, 0, 0)).ShouldBe(StoreError.None, "properties alone are intact");
+        (await ErrorOfRangeAsync(store, 0, Block)).ShouldBe(PeerError.None);
+        (await ErrorOfRangeAsync(store, 2 * Block, null)).ShouldBe(PeerError.None);
+        (await ErrorOfRangeAsync(store, (2 * Block) - 1, 1)).ShouldBe(PeerError.Corrupt);
+        (await ErrorOfRangeAsync(store, 0, Block + 1)).ShouldBe(PeerError.Corrupt);
+        (await ErrorOfRangeAsync(store, 0, null)).ShouldBe(PeerError.Corrupt);
+        (await ErrorOfRangeAsync(store, 0, 0)).ShouldBe(PeerError.None, "properties alone are intact");
         await ShouldHoldAsync(store, 2, content[..100]);
         store.Status.State.ShouldBe(StoreState.Running);
     }
@@ -162,18 +162,18 @@ public class BlobStoreTests
     public async Task Requests_that_break_a_limit_or_name_another_partition_are_refused()
     {
         await using BlobStore store = await OpenAsync(new SimDisk());
-        (await PutAsync(store, 1, new byte[BlobLimits.MaxContentBytes + 1])).ShouldBe(StoreError.TooLarge);
+        (await PutAsync(store, 1, new byte[BlobLimits.MaxContentBytes + 1])).ShouldBe(PeerError.TooLarge);
         PutBlobRequest request = Put(1, [1]);
         (await PutAsync(store, request with { UserMetadata = new byte[BlobLimits.MaxUserMetadataBytes + 1] }))
-            .ShouldBe(StoreError.TooLarge);
+            .ShouldBe(PeerError.TooLarge);
         (await PutAsync(store, request with { Properties = request.Properties with { SizeBytes = 2 } }))
-            .ShouldBe(StoreError.BadRequest);
+            .ShouldBe(PeerError.BadRequest);
         var foreign = new BlobId(new DataCenterId(1), 1, 2, new PartitionId(8), BlobKind.Simple, Guid.Empty);
-        (await PutAsync(store, request with { Id = foreign })).ShouldBe(StoreError.BadRequest);
+        (await PutAsync(store, request with { Id = foreign })).ShouldBe(PeerError.BadRequest);
         (await store.DeleteAsync(new DeleteBlobRequest(foreign, Start), CancellationToken.None))
-            .ShouldBe(StoreError.BadRequest);
-        using StoreReadResult negative = await GetAsync(store, 1, offset: -1);
-        negative.Error.ShouldBe(StoreError.BadRequest);
+            .ShouldBe(PeerError.BadRequest);
+        using GetBlobResponse negative = await GetAsync(store, 1, offset: -1);
+        negative.Error.ShouldBe(PeerError.BadRequest);
         store.LastLsn.ShouldBe(0);
     }
 
@@ -185,19 +185,19 @@ public class BlobStoreTests
         var barrier = new TaskCompletionSource();
         disk.SyncBarrier = barrier.Task;
         byte[][] contents = [.. Enumerable.Range(0, 8).Select(i => Content(i % 2, 100))];
-        Task<StoreError>[] puts = [.. contents.Select(content => PutAsync(store, 1, content))];
-        Task<StoreError>[] deletes = [.. Enumerable.Range(0, 4).Select(_ => DeleteAsync(store, 1))];
+        Task<PeerError>[] puts = [.. contents.Select(content => PutAsync(store, 1, content))];
+        Task<PeerError>[] deletes = [.. Enumerable.Range(0, 4).Select(_ => DeleteAsync(store, 1))];
         puts[0].IsCompleted.ShouldBeFalse("its sync has not come back");
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.NotFound, "the index does not lead the log");
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.NotFound, "the index does not lead the log");
         disk.SyncBarrier = null;
         barrier.SetResult();
-        StoreError[] put = await Task.WhenAll(puts);
-        StoreError[] deleted = await Task.WhenAll(deletes);
-        put[0].ShouldBe(StoreError.None);
+        PeerError[] put = await Task.WhenAll(puts);
+        PeerError[] deleted = await Task.WhenAll(deletes);
+        put[0].ShouldBe(PeerError.None);
         put.ShouldAllBe(
-            error => error == StoreError.None || error == StoreError.AlreadyExists || error == StoreError.Deleted);
-        deleted.Count(error => error == StoreError.None).ShouldBe(1);
-        deleted.Count(error => error == StoreError.Deleted).ShouldBe(3);
+            error => error == PeerError.None || error == PeerError.AlreadyExists || error == PeerError.Deleted);
+        deleted.Count(error => error == PeerError.None).ShouldBe(1);
+        deleted.Count(error => error == PeerError.Deleted).ShouldBe(3);
         store.LastLsn.ShouldBe(2, "one put and one delete");
     }
 
@@ -238,15 +238,15 @@ public class BlobStoreTests
         (await reopened.FindSinceAsync(51, 9, CancellationToken.None)).Entries.ShouldBeEmpty();
     }
 
-    private static async Task<StoreError> PutAsync(BlobStore store, PutBlobRequest request) =>
+    private static async Task<PeerError> PutAsync(BlobStore store, PutBlobRequest request) =>
         await store.PutAsync(request, CancellationToken.None);
 
-    private static Task<StoreError> PutAsync(BlobStore store, int number, byte[] content) =>
+    private static Task<PeerError> PutAsync(BlobStore store, int number, byte[] content) =>
         StoreKit.PutAsync(store, number, content);
 
-    private static async Task<StoreError> ErrorOfRangeAsync(BlobStore store, long offset, int? length)
+    private static async Task<PeerError> ErrorOfRangeAsync(BlobStore store, long offset, int? length)
     {
-        using StoreReadResult result = await GetAsync(store, 1, offset, length);
+        using GetBlobResponse result = await GetAsync(store, 1, offset, length);
         return result.Error;
     }
 }

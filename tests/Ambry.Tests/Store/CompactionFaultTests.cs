@@ -30,22 +30,22 @@ public class CompactionFaultTests(ITestOutputHelper output)
         disk.WriteFault = path => IsOfCompaction(path) ? new DiskFullException("full", null!) : null;
         for (int i = 0; i < 3; i++)
         {
-            (await CompactAsync(store)).Error.ShouldBe(StoreError.Full);
+            (await CompactAsync(store)).Error.ShouldBe(PeerError.Full);
         }
 
         Files(disk).Except(["log/manifest", "log/manifest.tmp"]).ShouldBe(before);
         store.UsedBytes.ShouldBe(used);
         store.Status.State.ShouldBe(StoreState.Running);
         _logger.Warnings.Count(line => line.Contains("cannot be compacted")).ShouldBe(1);
-        (await PutAsync(store, 500, Bytes(500))).ShouldBe(StoreError.None);
+        (await PutAsync(store, 500, Bytes(500))).ShouldBe(PeerError.None);
         await ShouldHoldAsync(store, 0, Bytes(0));
 
         disk.WriteFault = null;
         CompactionResult result = await CompactAsync(store);
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
         result.BytesFreed.ShouldBeGreaterThan(0);
         disk.WriteFault = path => IsOfCompaction(path) ? new DiskFullException("full", null!) : null;
-        (await CompactAsync(store)).Error.ShouldBe(StoreError.Full);
+        (await CompactAsync(store)).Error.ShouldBe(PeerError.Full);
         _logger.Warnings.Count(line => line.Contains("cannot be compacted")).ShouldBe(2);
     }
 
@@ -58,7 +58,7 @@ public class CompactionFaultTests(ITestOutputHelper output)
             disk.DirectorySyncFault = path => path.EndsWith("/log", StringComparison.Ordinal)
                 ? new IOException("broken")
                 : null;
-            (await CompactAsync(store)).Error.ShouldBe(StoreError.Unavailable);
+            (await CompactAsync(store)).Error.ShouldBe(PeerError.ReplicaUnavailable);
             store.Status.State.ShouldBe(StoreState.Failed);
         }
 
@@ -89,7 +89,7 @@ public class CompactionFaultTests(ITestOutputHelper output)
             result = await CompactAsync(store);
         }
 
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
         store.Maintenance.ExcludedSegments.ShouldBe([damaged.Number]);
         store.Maintenance.Damaged.ShouldHaveSingleItem().Lsn.ShouldBe(entry.Lsn);
         _logger.Errors.Count(line => line.Contains("out of compaction")).ShouldBe(1);
@@ -98,7 +98,7 @@ public class CompactionFaultTests(ITestOutputHelper output)
         after.Segments.Single(s => s.Number == damaged.Number).IsExcluded.ShouldBeTrue();
         var others = new CompactionRange(damaged.LastLsn + 1, long.MaxValue);
         result = await store.CompactAsync(others, null, CancellationToken.None);
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
         result.RecordsDropped.ShouldBeGreaterThan(0);
     }
 
@@ -113,7 +113,7 @@ public class CompactionFaultTests(ITestOutputHelper output)
             ? new DiskException(DiskFault.Device, "unreadable sector", null)
             : null;
         var range = new CompactionRange(one.FirstLsn, one.LastLsn);
-        (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(StoreError.Corrupt);
+        (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(PeerError.Corrupt);
         store.Maintenance.ExcludedSegments.ShouldBe([1u]);
         disk.ReadFault = null;
         Files(disk).Except(["log/manifest"]).ShouldBe(before);
@@ -135,12 +135,12 @@ public class CompactionFaultTests(ITestOutputHelper output)
         string segment = $"{Folder}/log/0000000000.log";
         disk.FlipBit(segment, Find(disk, segment, Bytes(0)) + 100, 1);
         CompactionResult result = await CompactAsync(store);
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
         result.RecordsDamaged.ShouldBe(1);
         store.Maintenance.Damaged.ShouldHaveSingleItem().Id.ShouldBe(Id(0));
-        (await ErrorOfAsync(store, 0)).ShouldBe(StoreError.None);
-        using StoreReadResult read = await GetAsync(store, 0);
-        read.Error.ShouldBe(StoreError.Corrupt);
+        (await ErrorOfAsync(store, 0)).ShouldBe(PeerError.None);
+        using GetBlobResponse read = await GetAsync(store, 0);
+        read.Error.ShouldBe(PeerError.Corrupt);
         await ShouldHoldAsync(store, 4, Bytes(4));
     }
 
@@ -173,7 +173,7 @@ public class CompactionFaultTests(ITestOutputHelper output)
         Task<StoreStatistics?> waiting = store.CollectStatisticsAsync(null, CancellationToken.None).AsTask();
         compacting.IsCompleted.ShouldBeFalse();
         await store.DisposeAsync();
-        (await compacting).Error.ShouldBe(StoreError.Unavailable);
+        (await compacting).Error.ShouldBe(PeerError.ReplicaUnavailable);
         (await waiting).ShouldBeNull();
         await using BlobStore again = await CompactionKit.OpenAsync(disk, _time);
         await ShouldBeAsync(again);
@@ -190,11 +190,11 @@ public class CompactionFaultTests(ITestOutputHelper output)
         Task<ScrubStep> scrubbing = store.ScrubAsync(1 << 20, CancellationToken.None).AsTask();
         await PutManyAsync(store, 300, 30);
         await DeleteAtAsync(store, 300, Start);
-        (await UndeleteAsync(store, 300, Start)).ShouldBe(StoreError.None);
+        (await UndeleteAsync(store, 300, Start)).ShouldBe(PeerError.None);
         scrubbing.IsCompleted.ShouldBeFalse();
         stop.Cancel();
         await Should.ThrowAsync<OperationCanceledException>(() => compacting);
-        (await scrubbing).Error.ShouldBe(StoreError.None);
+        (await scrubbing).Error.ShouldBe(PeerError.None);
     }
 
     [Fact]
@@ -217,7 +217,7 @@ public class CompactionFaultTests(ITestOutputHelper output)
                 await using BlobStore store = await CompactionKit.OpenAsync(left, _time);
                 store.Status.ShouldBe(new StoreStatus(StoreState.Running), $"call {call}");
                 await ShouldBeAsync(store);
-                (await CompactAsync(store)).Error.ShouldBe(StoreError.None);
+                (await CompactAsync(store)).Error.ShouldBe(PeerError.None);
                 await ShouldBeAsync(store);
                 crashes++;
             }
@@ -272,7 +272,7 @@ public class CompactionFaultTests(ITestOutputHelper output)
             }
             else
             {
-                (await ErrorOfAsync(store, number)).ShouldBe(StoreError.Deleted);
+                (await ErrorOfAsync(store, number)).ShouldBe(PeerError.Deleted);
             }
         }
     }

@@ -59,7 +59,7 @@ internal static class CompactionKit
                 BytesCopied = sum.BytesCopied + result.BytesCopied,
                 RecordsDamaged = sum.RecordsDamaged + result.RecordsDamaged,
             };
-            if (result.Error != StoreError.None || result.IsRangeDone)
+            if (result.Error != PeerError.None || result.IsRangeDone)
             {
                 return sum;
             }
@@ -78,18 +78,18 @@ internal static class CompactionKit
     {
         for (int number = first; number < first + count; number++)
         {
-            (await PutAsync(store, number, Bytes(number))).ShouldBe(StoreError.None);
+            (await PutAsync(store, number, Bytes(number))).ShouldBe(PeerError.None);
         }
     }
 
     public static async Task DeleteAtAsync(BlobStore store, int number, DateTimeOffset at) =>
         (await store.DeleteAsync(new DeleteBlobRequest(Id(number), at), CancellationToken.None))
-            .ShouldBe(StoreError.None);
+            .ShouldBe(PeerError.None);
 
-    public static async Task<StoreError> UndeleteAsync(BlobStore store, int number, DateTimeOffset at) =>
+    public static async Task<PeerError> UndeleteAsync(BlobStore store, int number, DateTimeOffset at) =>
         await store.UndeleteAsync(new UndeleteBlobRequest(Id(number), at), CancellationToken.None);
 
-    public static async Task<StoreError> UpdateTtlAsync(
+    public static async Task<PeerError> UpdateTtlAsync(
         BlobStore store, int number, DateTimeOffset expiresAt) =>
         await store.UpdateTtlAsync(new UpdateTtlRequest(Id(number), expiresAt, Start), CancellationToken.None);
 

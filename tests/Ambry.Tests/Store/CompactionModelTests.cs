@@ -178,23 +178,23 @@ public class CompactionModelTests
             switch (command.Step)
             {
                 case Step.Compact:
-                    (await CompactionKit.CompactAsync(Store)).Error.ShouldBe(StoreError.None);
+                    (await CompactionKit.CompactAsync(Store)).Error.ShouldBe(PeerError.None);
                     break;
                 case Step.CompactSome:
                     long first = 1 + (command.Amount % Math.Max(1, Store.LastLsn));
                     (await Store.CompactAsync(
                         new CompactionRange(first, first + 20), null, CancellationToken.None))
-                        .Error.ShouldBe(StoreError.None);
+                        .Error.ShouldBe(PeerError.None);
                     break;
                 case Step.Erase:
-                    (await Store.EraseDeletedAsync(0, 1 << 20, CancellationToken.None)).Error.ShouldBe(StoreError.None);
+                    (await Store.EraseDeletedAsync(0, 1 << 20, CancellationToken.None)).Error.ShouldBe(PeerError.None);
                     break;
                 case Step.MoveFloor:
                     _floor = Store.LastLsn;
                     _purgeable.UnionWith(_model.Where(p => p.Value.Lsn <= _floor).Select(p => p.Key));
                     break;
                 case Step.Flush:
-                    (await Store.FlushIndexAsync(CancellationToken.None)).ShouldBe(StoreError.None);
+                    (await Store.FlushIndexAsync(CancellationToken.None)).ShouldBe(PeerError.None);
                     break;
                 case Step.Reopen:
                     await Store.DisposeAsync();
@@ -217,12 +217,12 @@ public class CompactionModelTests
                 ? _clock + (long)TimeSpan.FromHours(command.Amount % 300).TotalMilliseconds
                 : UnixMillis.Never;
             long before = Store.LastLsn;
-            StoreError error = await Store.PutAsync(
+            PeerError error = await Store.PutAsync(
                 StoreKit.Put(number, content, UnixMillis.ToTimeOrNull(expires)), CancellationToken.None);
             if (Store.LastLsn > before)
             {
                 // New, or a blob that is gone so thoroughly that its id is free again.
-                error.ShouldBe(StoreError.None);
+                error.ShouldBe(PeerError.None);
                 (!_model.TryGetValue(number, out Blob? blob) || IsForgotten(number, blob)).ShouldBeTrue();
                 _model[number] = new Blob(content, expires, null, Store.LastLsn);
                 _purgeable.Remove(number);
@@ -230,33 +230,33 @@ public class CompactionModelTests
             }
 
             Blob known = _model[number];
-            if (error == StoreError.Expired)
+            if (error == PeerError.Expired)
             {
                 // The content went before the record that says how long it lived.
                 IsForgotten(number, known).ShouldBeTrue($"put of {number}");
                 return;
             }
 
-            error.ShouldBe(known.DeletedAt is null ? StoreError.None : StoreError.Deleted, $"put of {number}");
+            error.ShouldBe(known.DeletedAt is null ? PeerError.None : PeerError.Deleted, $"put of {number}");
         }
 
         private async Task DeleteAsync(int number)
         {
-            StoreError error = await Store.DeleteAsync(
+            PeerError error = await Store.DeleteAsync(
                 new DeleteBlobRequest(Id(number), DateTimeOffset.FromUnixTimeMilliseconds(Now)),
                 CancellationToken.None);
             if (!_model.TryGetValue(number, out Blob? blob))
             {
-                error.ShouldBe(StoreError.NotFound);
+                error.ShouldBe(PeerError.NotFound);
             }
-            else if (error == StoreError.NotFound)
+            else if (error == PeerError.NotFound)
             {
                 IsForgotten(number, blob).ShouldBeTrue($"delete of {number}");
             }
             else
             {
-                error.ShouldBe(blob.DeletedAt is null ? StoreError.None : StoreError.Deleted, $"delete of {number}");
-                if (error == StoreError.None)
+                error.ShouldBe(blob.DeletedAt is null ? PeerError.None : PeerError.Deleted, $"delete of {number}");
+                if (error == PeerError.None)
                 {
                     _model[number] = blob with { DeletedAt = Now, Lsn = Store.LastLsn };
                     _purgeable.Remove(number);
@@ -266,23 +266,23 @@ public class CompactionModelTests
 
         private async Task UndeleteAsync(int number)
         {
-            StoreError error = await CompactionKit.UndeleteAsync(
+            PeerError error = await CompactionKit.UndeleteAsync(
                 Store, number, DateTimeOffset.FromUnixTimeMilliseconds(Now));
             if (!_model.TryGetValue(number, out Blob? blob))
             {
-                error.ShouldBe(StoreError.NotFound);
+                error.ShouldBe(PeerError.NotFound);
                 return;
             }
 
             bool mayComeBack = blob.DeletedAt is { } at && Now - at <= (long)Retention.TotalMilliseconds
                 && !IsExpired(blob);
             bool mayBeGone = blob.DeletedAt is { } then && _latest - then > (long)Retention.TotalMilliseconds;
-            if (error == StoreError.None || !mayBeGone)
+            if (error == PeerError.None || !mayBeGone)
             {
-                (error == StoreError.None).ShouldBe(mayComeBack, $"undelete of {number}: {error}");
+                (error == PeerError.None).ShouldBe(mayComeBack, $"undelete of {number}: {error}");
             }
 
-            if (error == StoreError.None)
+            if (error == PeerError.None)
             {
                 _model[number] = blob with { DeletedAt = null, Lsn = Store.LastLsn };
             }
@@ -291,9 +291,9 @@ public class CompactionModelTests
         private async Task UpdateTtlAsync(Command command)
         {
             long expires = Now + (long)TimeSpan.FromHours(command.Amount).TotalMilliseconds;
-            StoreError error = await CompactionKit.UpdateTtlAsync(
+            PeerError error = await CompactionKit.UpdateTtlAsync(
                 Store, command.Number, DateTimeOffset.FromUnixTimeMilliseconds(expires));
-            if (error == StoreError.None)
+            if (error == PeerError.None)
             {
                 Blob blob = _model[command.Number];
                 blob.DeletedAt.ShouldBeNull();
@@ -304,24 +304,24 @@ public class CompactionModelTests
 
         private async Task CheckAsync(int number)
         {
-            using StoreReadResult read = await GetAsync(Store, number);
+            using GetBlobResponse read = await GetAsync(Store, number);
             if (!_model.TryGetValue(number, out Blob? blob))
             {
-                read.Error.ShouldBe(StoreError.NotFound);
+                read.Error.ShouldBe(PeerError.NotFound);
             }
             else if (blob.DeletedAt is not null)
             {
-                (read.Error == StoreError.Deleted || (read.Error == StoreError.NotFound && IsForgotten(number, blob)))
+                (read.Error == PeerError.Deleted || (read.Error == PeerError.NotFound && IsForgotten(number, blob)))
                     .ShouldBeTrue($"{number} is {read.Error}");
             }
             else if (IsExpired(blob))
             {
-                (read.Error == StoreError.Expired || (read.Error == StoreError.NotFound && IsForgotten(number, blob)))
+                (read.Error == PeerError.Expired || (read.Error == PeerError.NotFound && IsForgotten(number, blob)))
                     .ShouldBeTrue($"{number} is {read.Error}");
             }
             else
             {
-                read.Error.ShouldBe(StoreError.None, $"blob {number}");
+                read.Error.ShouldBe(PeerError.None, $"blob {number}");
                 read.Content.Span.SequenceEqual(blob.Content).ShouldBeTrue();
                 read.Properties.ShouldNotBeNull().ExpiresAt.ShouldBe(UnixMillis.ToTimeOrNull(blob.ExpiresAt));
             }

@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Store.Compaction;
 using Ambry.Testing;
@@ -39,7 +40,7 @@ public class CompactionRaceTests
                 }
 
                 CompactionResult result = await CompactAsync(store);
-                result.Error.ShouldBe(StoreError.None);
+                result.Error.ShouldBe(PeerError.None);
                 cycles += result.RecordsDropped > 0 ? 1 : 0;
             }
         }
@@ -68,10 +69,10 @@ public class CompactionRaceTests
             // The last instant within the retention, which passes while both run.
             time.Advance(Retention);
             Task<CompactionResult> compacting = Task.Run(() => CompactAsync(store));
-            Task<StoreError> undeleting = Task.Run(() => UndeleteAsync(store, 5, time.GetUtcNow()));
+            Task<PeerError> undeleting = Task.Run(() => UndeleteAsync(store, 5, time.GetUtcNow()));
             time.Advance(TimeSpan.FromMilliseconds(1));
-            (await compacting).Error.ShouldBe(StoreError.None);
-            if (await undeleting == StoreError.None)
+            (await compacting).Error.ShouldBe(PeerError.None);
+            if (await undeleting == PeerError.None)
             {
                 await ShouldHoldAsync(store, 5, Bytes(5));
                 await CompactAsync(store);
@@ -79,7 +80,7 @@ public class CompactionRaceTests
             }
             else
             {
-                (await ErrorOfAsync(store, 5)).ShouldBeOneOf(StoreError.Deleted, StoreError.NotFound);
+                (await ErrorOfAsync(store, 5)).ShouldBeOneOf(PeerError.Deleted, PeerError.NotFound);
             }
         }
     }
@@ -106,15 +107,15 @@ public class CompactionRaceTests
 
         compacting.IsCompleted.ShouldBeFalse();
         clock.Now = Start.AddHours(1);
-        (await UndeleteAsync(store, 2, clock.Now)).ShouldBe(StoreError.UndeleteRefused);
+        (await UndeleteAsync(store, 2, clock.Now)).ShouldBe(PeerError.UndeleteRefused);
         while (!compacting.IsCompleted)
         {
             _time.Advance(TimeSpan.FromSeconds(10));
             await Task.Yield();
         }
 
-        (await compacting).Error.ShouldBe(StoreError.None);
-        (await ErrorOfAsync(store, 2)).ShouldBe(StoreError.Deleted);
+        (await compacting).Error.ShouldBe(PeerError.None);
+        (await ErrorOfAsync(store, 2)).ShouldBe(PeerError.Deleted);
     }
 
     private static async Task<long> ReadAsync(BlobStore store, int reader, CancellationToken stop)
@@ -124,7 +125,7 @@ public class CompactionRaceTests
         {
             int number = i % 30;
             await ShouldHoldAsync(store, number, Bytes(number));
-            using StoreReadResult range = await GetAsync(store, number, offset: 100, length: 50);
+            using GetBlobResponse range = await GetAsync(store, number, offset: 100, length: 50);
             range.Content.ToArray().ShouldBe(Bytes(number).AsSpan(100, 50).ToArray());
             reads++;
         }

@@ -24,30 +24,30 @@ public class CompactionStoreTests
         await using BlobStore store = await OpenAsync(_disk, _time, Small(retention: TimeSpan.Zero));
         byte[] list = Content(1, 500);
         var put = new PutBlobRequest(composite, new BlobProperties(list.Length, Start), default, list);
-        (await store.PutAsync(put, CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.PutAsync(put, CancellationToken.None)).ShouldBe(PeerError.None);
         await PutManyAsync(store, 2, 1);
         var deletion = new DeleteBlobRequest(composite, Start);
-        (await store.DeleteAsync(deletion, CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.DeleteAsync(deletion, CancellationToken.None)).ShouldBe(PeerError.None);
         await DeleteAtAsync(store, 2, Start);
         await PutManyAsync(store, 100, 20);
 
         _time.Advance(TimeSpan.FromHours(24));
         await CompactAsync(store);
-        (await ReadListAsync()).ShouldBe(StoreError.None);
-        using (StoreReadResult other = await GetAsync(store, 2, includeDeleted: true))
+        (await ReadListAsync()).ShouldBe(PeerError.None);
+        using (GetBlobResponse other = await GetAsync(store, 2, includeDeleted: true))
         {
-            other.Error.ShouldBe(StoreError.Deleted);
+            other.Error.ShouldBe(PeerError.Deleted);
         }
 
         _time.Advance(TimeSpan.FromSeconds(1));
-        (await ReadListAsync()).ShouldBe(StoreError.Deleted);
+        (await ReadListAsync()).ShouldBe(PeerError.Deleted);
         (await CompactAsync(store)).RecordsDropped.ShouldBeGreaterThan(0);
 
-        async Task<StoreError> ReadListAsync()
+        async Task<PeerError> ReadListAsync()
         {
             var request = new GetBlobRequest(composite, IncludeDeleted: true);
-            using StoreReadResult result = await store.GetAsync(request, CancellationToken.None);
-            if (result.Error == StoreError.None)
+            using GetBlobResponse result = await store.GetAsync(request, CancellationToken.None);
+            if (result.Error == PeerError.None)
             {
                 result.Content.Span.SequenceEqual(list).ShouldBeTrue();
             }
@@ -75,7 +75,7 @@ public class CompactionStoreTests
         _time.Advance(Retention + TimeSpan.FromSeconds(1));
         CompactionResult result = await CompactAsync(store);
 
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
         result.RecordsDropped.ShouldBeGreaterThan(30);
         store.UsedBytes.ShouldBe(usedBefore - result.BytesFreed);
         result.BytesFreed.ShouldBeGreaterThan(4 * SegmentBytes);
@@ -97,7 +97,7 @@ public class CompactionStoreTests
                 }
                 else
                 {
-                    (await ErrorOfAsync(store, number)).ShouldBe(StoreError.Deleted);
+                    (await ErrorOfAsync(store, number)).ShouldBe(PeerError.Deleted);
                 }
             }
         }
@@ -129,17 +129,17 @@ public class CompactionStoreTests
     {
         await using BlobStore store = await OpenAsync(_disk, _time);
         DateTimeOffset first = Start.AddDays(3);
-        (await store.PutAsync(Put(1, Bytes(1), first), CancellationToken.None)).ShouldBe(StoreError.None);
-        (await UpdateTtlAsync(store, 1, Start.AddDays(90))).ShouldBe(StoreError.None);
-        (await UpdateTtlAsync(store, 1, Start.AddDays(100))).ShouldBe(StoreError.None);
+        (await store.PutAsync(Put(1, Bytes(1), first), CancellationToken.None)).ShouldBe(PeerError.None);
+        (await UpdateTtlAsync(store, 1, Start.AddDays(90))).ShouldBe(PeerError.None);
+        (await UpdateTtlAsync(store, 1, Start.AddDays(100))).ShouldBe(PeerError.None);
         await DeleteAtAsync(store, 1, Start);
         await PutManyAsync(store, 10, 20);
         _time.Advance(TimeSpan.FromDays(6));
         (await CompactAsync(store)).RecordsDropped.ShouldBe(1);
 
-        (await UndeleteAsync(store, 1, _time.GetUtcNow())).ShouldBe(StoreError.None);
+        (await UndeleteAsync(store, 1, _time.GetUtcNow())).ShouldBe(PeerError.None);
         await ShouldHoldAsync(store, 1, Bytes(1));
-        using StoreReadResult read = await GetAsync(store, 1);
+        using GetBlobResponse read = await GetAsync(store, 1);
         read.Properties.ShouldNotBeNull().ExpiresAt.ShouldBe(Start.AddDays(100));
     }
 
@@ -147,20 +147,20 @@ public class CompactionStoreTests
     public async Task Expired_blobs_go_a_day_after_their_expiry()
     {
         await using BlobStore store = await OpenAsync(_disk, _time);
-        (await store.PutAsync(Put(1, Bytes(1), Start.AddHours(1)), CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.PutAsync(Put(1, Bytes(1), Start.AddHours(1)), CancellationToken.None)).ShouldBe(PeerError.None);
         await PutManyAsync(store, 10, 20);
         _time.Advance(TimeSpan.FromHours(24));
         (await CompactAsync(store)).RecordsDropped.ShouldBe(0);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.Expired);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.Expired);
         _time.Advance(TimeSpan.FromHours(2));
         (await CompactAsync(store)).RecordsDropped.ShouldBe(1);
-        (await ErrorOfAsync(store, 1)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(store, 1)).ShouldBe(PeerError.NotFound);
     }
 
     [Theory]
-    [InlineData(0, StoreError.Deleted)]
-    [InlineData(long.MaxValue, StoreError.NotFound)]
-    public async Task Tombstones_stay_until_every_replica_has_them(long floor, StoreError expected)
+    [InlineData(0, PeerError.Deleted)]
+    [InlineData(long.MaxValue, PeerError.NotFound)]
+    public async Task Tombstones_stay_until_every_replica_has_them(long floor, PeerError expected)
     {
         await using BlobStore store = await OpenAsync(_disk, _time, Small(floor));
         await PutManyAsync(store, 0, 10);
@@ -169,7 +169,7 @@ public class CompactionStoreTests
         _time.Advance(Retention + TimeSpan.FromSeconds(1));
         await CompactAsync(store);
         (await ErrorOfAsync(store, 3)).ShouldBe(expected);
-        store.DeleteCount.ShouldBe(expected == StoreError.Deleted ? 1 : 0);
+        store.DeleteCount.ShouldBe(expected == PeerError.Deleted ? 1 : 0);
         store.PutCount.ShouldBe(29);
     }
 
@@ -210,17 +210,17 @@ public class CompactionStoreTests
         int number = 0;
         for (; !store.IsSealed; number++)
         {
-            (await PutAsync(store, number, Content(number, 1000))).ShouldBe(StoreError.None);
+            (await PutAsync(store, number, Content(number, 1000))).ShouldBe(PeerError.None);
         }
 
-        (await PutAsync(store, 100_000, Bytes(1))).ShouldBe(StoreError.ReadOnly);
+        (await PutAsync(store, 100_000, Bytes(1))).ShouldBe(PeerError.PartitionReadOnly);
         await DeleteAtAsync(store, 0, Start);
         _time.Advance(Retention + TimeSpan.FromSeconds(1));
 
         // One blob less is above 90 % still.
         await CompactAsync(store);
         store.UsedBytes.ShouldBeGreaterThan((long)(options.CapacityBytes * 0.9));
-        (await PutAsync(store, 100_000, Bytes(1))).ShouldBe(StoreError.ReadOnly);
+        (await PutAsync(store, 100_000, Bytes(1))).ShouldBe(PeerError.PartitionReadOnly);
         for (int deleted = 1; deleted < number / 2; deleted++)
         {
             await DeleteAtAsync(store, deleted, Start);
@@ -228,7 +228,7 @@ public class CompactionStoreTests
 
         await CompactAsync(store);
         store.UsedBytes.ShouldBeLessThan((long)(options.CapacityBytes * 0.9));
-        (await PutAsync(store, 100_000, Bytes(1))).ShouldBe(StoreError.None);
+        (await PutAsync(store, 100_000, Bytes(1))).ShouldBe(PeerError.None);
         await ShouldHoldAsync(store, number - 1, Content(number - 1, 1000));
     }
 
@@ -282,7 +282,7 @@ public class CompactionStoreTests
         int rounds = 0;
         while (new StatsBasedPolicy().Choose(await StatisticsAsync(store)) is { } range)
         {
-            (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(StoreError.None);
+            (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(PeerError.None);
             (++rounds).ShouldBeLessThan(20);
         }
 
@@ -298,7 +298,7 @@ public class CompactionStoreTests
         (await store.CompactAsync(all, null, CancellationToken.None)).IsRangeDone.ShouldBeTrue();
         await PutManyAsync(store, 0, 3);
         CompactionResult result = await store.CompactAsync(all, null, CancellationToken.None);
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
         result.RecordsKept.ShouldBe(0);
     }
 
@@ -328,7 +328,7 @@ public class CompactionStoreTests
         int number = 0;
         for (; !store.IsSealed; number++)
         {
-            (await PutAsync(store, number, Bytes(number))).ShouldBe(StoreError.None);
+            (await PutAsync(store, number, Bytes(number))).ShouldBe(PeerError.None);
         }
 
         for (int deleted = 0; deleted < number; deleted++)
@@ -343,7 +343,7 @@ public class CompactionStoreTests
         int rounds = 0;
         while (StatsBasedPolicy.Thorough.Choose(await StatisticsAsync(store)) is { } range)
         {
-            (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(StoreError.None);
+            (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(PeerError.None);
             (++rounds).ShouldBeLessThan(20);
         }
 
@@ -373,7 +373,7 @@ public class CompactionStoreTests
         string next = $"{Folder}/log/{segments:D10}.log";
         _disk.WriteFault = path => path == next && _disk.Contents(path).Length > 0 ? new IOException("broken") : null;
         int number = 100;
-        while (await PutAsync(store, number, Content(number, 9000)) == StoreError.None)
+        while (await PutAsync(store, number, Content(number, 9000)) == PeerError.None)
         {
             number++;
         }
@@ -382,7 +382,7 @@ public class CompactionStoreTests
         _disk.WriteFault = null;
         SimDisk disk = _disk.Kill();
         store = await OpenAsync(disk, _time, larger);
-        (await PutAsync(store, 500, Content(500, 200_000))).ShouldBe(StoreError.None);
+        (await PutAsync(store, 500, Content(500, 200_000))).ShouldBe(PeerError.None);
         for (int deleted = 0; deleted < 20; deleted++)
         {
             await DeleteAtAsync(store, deleted, Start - Retention - TimeSpan.FromHours(1));
@@ -390,18 +390,18 @@ public class CompactionStoreTests
 
         for (int more = 501; more < 510; more++)
         {
-            (await PutAsync(store, more, Content(more, 200_000))).ShouldBe(StoreError.None);
+            (await PutAsync(store, more, Content(more, 200_000))).ShouldBe(PeerError.None);
         }
 
         (await StatisticsAsync(store)).Segments.ShouldAllBe(s => s.LastLsn >= s.FirstLsn);
         int rounds = 0;
         while (StatsBasedPolicy.Thorough.Choose(await StatisticsAsync(store)) is { } range)
         {
-            (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(StoreError.None);
+            (await store.CompactAsync(range, null, CancellationToken.None)).Error.ShouldBe(PeerError.None);
             (++rounds).ShouldBeLessThan(20);
         }
 
-        (await CompactAsync(store)).Error.ShouldBe(StoreError.None);
+        (await CompactAsync(store)).Error.ShouldBe(PeerError.None);
         store.Status.State.ShouldBe(StoreState.Running);
         await ShouldHoldAsync(store, 500, Content(500, 200_000));
         await store.DisposeAsync();

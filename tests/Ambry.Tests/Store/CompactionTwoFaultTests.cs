@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Testing;
 using Microsoft.Extensions.Time.Testing;
@@ -67,10 +68,10 @@ public class CompactionTwoFaultTests
         try
         {
             await using BlobStore store = await CompactionKit.OpenAsync(disk, _time);
-            StoreError error = erases
+            PeerError error = erases
                 ? (await store.EraseDeletedAsync(0, 1 << 20, CancellationToken.None)).Error
                 : (await CompactAsync(store)).Error;
-            return error == StoreError.None;
+            return error == PeerError.None;
         }
         catch (IOException)
         {
@@ -103,11 +104,11 @@ public class CompactionTwoFaultTests
             }
             else
             {
-                (await ErrorOfAsync(store, number)).ShouldBe(StoreError.Deleted, at);
+                (await ErrorOfAsync(store, number)).ShouldBe(PeerError.Deleted, at);
             }
         }
 
-        (await CompactAsync(store)).Error.ShouldBe(StoreError.None, at);
+        (await CompactAsync(store)).Error.ShouldBe(PeerError.None, at);
         store.Maintenance.Damaged.ShouldBeEmpty(at);
     }
 }

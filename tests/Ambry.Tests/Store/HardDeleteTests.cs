@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Store.Compaction;
 using Ambry.Testing;
@@ -30,8 +31,8 @@ public class HardDeleteTests
         IsOnDisk(Bytes(12)).ShouldBeFalse();
         IsOnDisk(Content(1_000_012, 12)).ShouldBeFalse();
         IsOnDisk(Bytes(13)).ShouldBeTrue();
-        (await ErrorOfAsync(store, 12, includeDeleted: true)).ShouldBe(StoreError.Deleted);
-        (await UndeleteAsync(store, 12, _time.GetUtcNow())).ShouldBe(StoreError.UndeleteRefused);
+        (await ErrorOfAsync(store, 12, includeDeleted: true)).ShouldBe(PeerError.Deleted);
+        (await UndeleteAsync(store, 12, _time.GetUtcNow())).ShouldBe(PeerError.UndeleteRefused);
         await ShouldHoldAsync(store, 13, Bytes(13));
 
         // Once is enough, and what was erased is no damage.
@@ -57,13 +58,13 @@ public class HardDeleteTests
 
         await using BlobStore again = await OpenAsync(killed, _time, Small(floor: long.MaxValue), _logger);
         again.Status.State.ShouldBe(StoreState.Running);
-        (await ErrorOfAsync(again, 12)).ShouldBe(StoreError.Deleted);
+        (await ErrorOfAsync(again, 12)).ShouldBe(PeerError.Deleted);
         await PutManyAsync(again, 100, 20);
         CompactionResult result = await CompactAsync(again);
-        result.Error.ShouldBe(StoreError.None);
+        result.Error.ShouldBe(PeerError.None);
         result.RecordsDropped.ShouldBe(2);
         result.RecordsDamaged.ShouldBe(0);
-        (await ErrorOfAsync(again, 12)).ShouldBe(StoreError.NotFound);
+        (await ErrorOfAsync(again, 12)).ShouldBe(PeerError.NotFound);
     }
 
     [Fact]
@@ -84,7 +85,7 @@ public class HardDeleteTests
         await using BlobStore store = await OpenAsync(_disk, _time);
         await PutManyAsync(store, 0, 30);
         await DeleteAtAsync(store, 12, Start);
-        (await UndeleteAsync(store, 12, Start)).ShouldBe(StoreError.None);
+        (await UndeleteAsync(store, 12, Start)).ShouldBe(PeerError.None);
         _time.Advance(Retention * 2);
         (await EraseAsync(store)).ShouldBe(0);
         await ShouldHoldAsync(store, 12, Bytes(12));
@@ -106,7 +107,7 @@ public class HardDeleteTests
         for (EraseStep step = default; !step.IsPassDone; steps++)
         {
             step = await store.EraseDeletedAsync(step.NextLsn, 20_000, CancellationToken.None);
-            step.Error.ShouldBe(StoreError.None);
+            step.Error.ShouldBe(PeerError.None);
             step.Bytes.ShouldBeLessThan(45_000);
             erased += step.Erased;
         }
@@ -148,7 +149,7 @@ public class HardDeleteTests
                 await ShouldHoldAsync(again, number, Bytes(number));
             }
 
-            if (step.Error == StoreError.None)
+            if (step.Error == PeerError.None)
             {
                 step.Erased.ShouldBe(6);
                 call.ShouldBeGreaterThan(4);
@@ -160,7 +161,7 @@ public class HardDeleteTests
     private static async Task<int> EraseAsync(BlobStore store)
     {
         EraseStep step = await store.EraseDeletedAsync(0, 1 << 20, CancellationToken.None);
-        step.Error.ShouldBe(StoreError.None);
+        step.Error.ShouldBe(PeerError.None);
         step.IsPassDone.ShouldBeTrue();
         return step.Erased;
     }

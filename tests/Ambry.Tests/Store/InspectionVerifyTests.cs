@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Log;
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Store.Inspection;
 using Ambry.Testing;
@@ -50,7 +51,7 @@ public sealed class InspectionVerifyTests
         await using BlobStore store = await SampleWriter.OpenAsync(disk);
         foreach (SampleBlob blob in SamplesV1.Closed)
         {
-            (await store.PutAsync(blob.Put(), default)).ShouldBe(StoreError.None);
+            (await store.PutAsync(blob.Put(), default)).ShouldBe(PeerError.None);
             VerifyReport report = await InspectionKit.ShouldBeRightAsync(disk, Folder);
             report.Counts.Records.ShouldBe(store.LastLsn);
             report.Notes.ShouldBeEmpty();
@@ -364,7 +365,7 @@ public sealed class InspectionVerifyTests
         for (int i = 0; i < Blobs; i++)
         {
             SampleBlob blob = template with { Number = i + 1 };
-            (await store.PutAsync(blob.Put() with { Content = template.Content }, default)).ShouldBe(StoreError.None);
+            (await store.PutAsync(blob.Put() with { Content = template.Content }, default)).ShouldBe(PeerError.None);
         }
 
         await store.DisposeAsync();

@@ -45,33 +45,33 @@ public class LifetimeRulesTests
     }
 
     [Theory]
-    [InlineData(StoreRecordKind.Put, 30, 40, StoreError.None)]
-    [InlineData(StoreRecordKind.Put, 30, null, StoreError.None)]
-    [InlineData(StoreRecordKind.TtlUpdate, 30, 40, StoreError.None)]
-    [InlineData(StoreRecordKind.Undelete, 30, 40, StoreError.None)]
-    [InlineData(StoreRecordKind.Put, 30, 30, StoreError.AlreadyUpdated)]
-    [InlineData(StoreRecordKind.Put, 30, 29, StoreError.TtlUpdateRefused)]
-    [InlineData(StoreRecordKind.Put, 24, 40, StoreError.None)]
-    [InlineData(StoreRecordKind.Put, 23, 40, StoreError.TtlUpdateRefused)]
-    [InlineData(StoreRecordKind.Put, 23, null, StoreError.TtlUpdateRefused)]
-    [InlineData(StoreRecordKind.Put, 0, 40, StoreError.Expired)]
-    [InlineData(StoreRecordKind.Put, null, 40, StoreError.AlreadyUpdated)]
-    [InlineData(StoreRecordKind.TtlUpdate, null, null, StoreError.AlreadyUpdated)]
-    [InlineData(StoreRecordKind.Delete, null, null, StoreError.Deleted)]
+    [InlineData(StoreRecordKind.Put, 30, 40, PeerError.None)]
+    [InlineData(StoreRecordKind.Put, 30, null, PeerError.None)]
+    [InlineData(StoreRecordKind.TtlUpdate, 30, 40, PeerError.None)]
+    [InlineData(StoreRecordKind.Undelete, 30, 40, PeerError.None)]
+    [InlineData(StoreRecordKind.Put, 30, 30, PeerError.AlreadyUpdated)]
+    [InlineData(StoreRecordKind.Put, 30, 29, PeerError.TtlUpdateRefused)]
+    [InlineData(StoreRecordKind.Put, 24, 40, PeerError.None)]
+    [InlineData(StoreRecordKind.Put, 23, 40, PeerError.TtlUpdateRefused)]
+    [InlineData(StoreRecordKind.Put, 23, null, PeerError.TtlUpdateRefused)]
+    [InlineData(StoreRecordKind.Put, 0, 40, PeerError.Expired)]
+    [InlineData(StoreRecordKind.Put, null, 40, PeerError.AlreadyUpdated)]
+    [InlineData(StoreRecordKind.TtlUpdate, null, null, PeerError.AlreadyUpdated)]
+    [InlineData(StoreRecordKind.Delete, null, null, PeerError.Deleted)]
     public void A_client_may_only_let_a_blob_live_longer_and_early_enough(
-        StoreRecordKind newest, int? expiresInHours, int? wantedInHours, StoreError expected) =>
+        StoreRecordKind newest, int? expiresInHours, int? wantedInHours, PeerError expected) =>
         LifetimeRules.CheckTtlUpdate(Entry(newest, expires: In(expiresInHours)), In(wantedInHours), Now, Buffer)
             .ShouldBe(expected);
 
     [Theory]
-    [InlineData(0, null, StoreError.None)]
-    [InlineData(7 * 24, null, StoreError.None)]
-    [InlineData((7 * 24) + 1, null, StoreError.UndeleteRefused)]
-    [InlineData(1, 0, StoreError.Expired)]
-    [InlineData(1, 1, StoreError.None)]
-    [InlineData((7 * 24) + 1, 0, StoreError.UndeleteRefused)]
+    [InlineData(0, null, PeerError.None)]
+    [InlineData(7 * 24, null, PeerError.None)]
+    [InlineData((7 * 24) + 1, null, PeerError.UndeleteRefused)]
+    [InlineData(1, 0, PeerError.Expired)]
+    [InlineData(1, 1, PeerError.None)]
+    [InlineData((7 * 24) + 1, 0, PeerError.UndeleteRefused)]
     public void A_client_may_undelete_within_the_retention(
-        int deletedHoursAgo, int? expiresInHours, StoreError expected)
+        int deletedHoursAgo, int? expiresInHours, PeerError expected)
     {
         IndexEntry put = Entry(StoreRecordKind.Put, expires: In(expiresInHours));
         IndexEntry delete = Entry(StoreRecordKind.Delete, lsn: 2, time: Now - (deletedHoursAgo * Hour));
@@ -83,12 +83,12 @@ public class LifetimeRulesTests
     {
         IndexEntry put = Entry(StoreRecordKind.Put);
         IndexEntry delete = Entry(StoreRecordKind.Delete, lsn: 2, time: Now);
-        Check(put).ShouldBe(StoreError.NotDeleted);
-        Check(Entry(StoreRecordKind.TtlUpdate, lsn: 2, expires: Now), put).ShouldBe(StoreError.Expired);
-        Check(delete).ShouldBe(StoreError.NotFound);
-        Check(delete with { LifeVersion = ushort.MaxValue }, put).ShouldBe(StoreError.UndeleteRefused);
+        Check(put).ShouldBe(PeerError.NotDeleted);
+        Check(Entry(StoreRecordKind.TtlUpdate, lsn: 2, expires: Now), put).ShouldBe(PeerError.Expired);
+        Check(delete).ShouldBe(PeerError.NotFound);
+        Check(delete with { LifeVersion = ushort.MaxValue }, put).ShouldBe(PeerError.UndeleteRefused);
 
-        static StoreError Check(params IndexEntry[] entries) =>
+        static PeerError Check(params IndexEntry[] entries) =>
             LifetimeRules.CheckUndelete(StateOf(entries), Now, Retention);
     }
 
@@ -109,42 +109,42 @@ public class LifetimeRulesTests
 
     // Here: what this replica has, as kind and life version; null for nothing. An expiry of 30 hours, or none.
     [Theory]
-    [InlineData(null, 0, D, 0, null, StoreError.None, D)]
-    [InlineData(null, 0, P, 0, null, StoreError.NotFound, null)]
-    [InlineData(null, 0, T, 0, null, StoreError.NotFound, null)]
-    [InlineData(null, 0, U, 1, null, StoreError.NotFound, null)]
-    [InlineData(P, 0, P, 0, 30, StoreError.AlreadyUpdated, null)]
-    [InlineData(P, 0, P, 0, 40, StoreError.None, T)]
-    [InlineData(P, 0, T, 0, 40, StoreError.None, T)]
-    [InlineData(P, 0, T, 0, 20, StoreError.AlreadyUpdated, null)]
-    [InlineData(P, 0, T, 1, 20, StoreError.None, T)]
-    [InlineData(P, 0, U, 2, 30, StoreError.None, U)]
-    [InlineData(P, 0, P, 1, 30, StoreError.None, U)]
-    [InlineData(P, 0, D, 0, null, StoreError.None, D)]
-    [InlineData(P, 1, D, 0, null, StoreError.LifeVersionConflict, null)]
-    [InlineData(U, 1, P, 0, 40, StoreError.LifeVersionConflict, null)]
-    [InlineData(U, 1, U, 1, 30, StoreError.AlreadyUpdated, null)]
-    [InlineData(U, 1, U, 1, 40, StoreError.None, T)]
-    [InlineData(D, 0, P, 0, 30, StoreError.Deleted, null)]
-    [InlineData(D, 0, T, 0, 20, StoreError.Deleted, null)]
-    [InlineData(D, 0, P, 0, 40, StoreError.None, D)]
-    [InlineData(D, 0, T, 0, 40, StoreError.None, D)]
-    [InlineData(D, 0, D, 0, 20, StoreError.Deleted, null)]
-    [InlineData(D, 0, D, 0, 40, StoreError.None, D)]
-    [InlineData(D, 0, D, 0, null, StoreError.Deleted, null)]
-    [InlineData(D, 0, D, 1, null, StoreError.None, D)]
-    [InlineData(D, 0, U, 1, 30, StoreError.None, U)]
-    [InlineData(D, 0, T, 1, 30, StoreError.None, T)]
-    [InlineData(D, 1, U, 1, 30, StoreError.Deleted, null)]
-    [InlineData(D, 1, U, 1, 40, StoreError.None, D)]
-    [InlineData(D, 1, U, 0, 40, StoreError.LifeVersionConflict, null)]
+    [InlineData(null, 0, D, 0, null, PeerError.None, D)]
+    [InlineData(null, 0, P, 0, null, PeerError.NotFound, null)]
+    [InlineData(null, 0, T, 0, null, PeerError.NotFound, null)]
+    [InlineData(null, 0, U, 1, null, PeerError.NotFound, null)]
+    [InlineData(P, 0, P, 0, 30, PeerError.AlreadyUpdated, null)]
+    [InlineData(P, 0, P, 0, 40, PeerError.None, T)]
+    [InlineData(P, 0, T, 0, 40, PeerError.None, T)]
+    [InlineData(P, 0, T, 0, 20, PeerError.AlreadyUpdated, null)]
+    [InlineData(P, 0, T, 1, 20, PeerError.None, T)]
+    [InlineData(P, 0, U, 2, 30, PeerError.None, U)]
+    [InlineData(P, 0, P, 1, 30, PeerError.None, U)]
+    [InlineData(P, 0, D, 0, null, PeerError.None, D)]
+    [InlineData(P, 1, D, 0, null, PeerError.LifeVersionConflict, null)]
+    [InlineData(U, 1, P, 0, 40, PeerError.LifeVersionConflict, null)]
+    [InlineData(U, 1, U, 1, 30, PeerError.AlreadyUpdated, null)]
+    [InlineData(U, 1, U, 1, 40, PeerError.None, T)]
+    [InlineData(D, 0, P, 0, 30, PeerError.Deleted, null)]
+    [InlineData(D, 0, T, 0, 20, PeerError.Deleted, null)]
+    [InlineData(D, 0, P, 0, 40, PeerError.None, D)]
+    [InlineData(D, 0, T, 0, 40, PeerError.None, D)]
+    [InlineData(D, 0, D, 0, 20, PeerError.Deleted, null)]
+    [InlineData(D, 0, D, 0, 40, PeerError.None, D)]
+    [InlineData(D, 0, D, 0, null, PeerError.Deleted, null)]
+    [InlineData(D, 0, D, 1, null, PeerError.None, D)]
+    [InlineData(D, 0, U, 1, 30, PeerError.None, U)]
+    [InlineData(D, 0, T, 1, 30, PeerError.None, T)]
+    [InlineData(D, 1, U, 1, 30, PeerError.Deleted, null)]
+    [InlineData(D, 1, U, 1, 40, PeerError.None, D)]
+    [InlineData(D, 1, U, 0, 40, PeerError.LifeVersionConflict, null)]
     public void What_another_replica_has_is_taken_as_far_as_it_is_newer(
         StoreRecordKind? here,
         ushort hereLife,
         StoreRecordKind there,
         ushort thereLife,
         int? thereHours,
-        StoreError error,
+        PeerError error,
         StoreRecordKind? written)
     {
         IndexEntry[] entries = here switch
@@ -160,7 +160,7 @@ public class LifetimeRulesTests
         MergeDecision verdict = LifetimeRules.Merge(BlobState.Of(entries), hasContent: true, record);
         verdict.Error.ShouldBe(error);
         verdict.Kind.ShouldBe(written ?? default);
-        if (error == StoreError.None && written != StoreRecordKind.Delete)
+        if (error == PeerError.None && written != StoreRecordKind.Delete)
         {
             long later = In(Math.Max(30, thereHours!.Value));
             verdict.ExpiresAtMillis.ShouldBe(later, "no replica forgets the later expiry");
@@ -184,10 +184,10 @@ public class LifetimeRulesTests
         BlobState after = StateOf(again, here.Newest, here.Put!.Value);
         after.IsDeleted.ShouldBeTrue();
         after.ExpiresAtMillis.ShouldBe(In(thereHours));
-        LifetimeRules.Merge(after, hasContent: true, update).Error.ShouldBe(StoreError.Deleted, "it is known now");
-        LifetimeRules.Merge(after, hasContent: true, again.ToStoreEntry()).Error.ShouldBe(StoreError.Deleted);
+        LifetimeRules.Merge(after, hasContent: true, update).Error.ShouldBe(PeerError.Deleted, "it is known now");
+        LifetimeRules.Merge(after, hasContent: true, again.ToStoreEntry()).Error.ShouldBe(PeerError.Deleted);
         LifetimeRules.Merge(here, hasContent: true, again.ToStoreEntry()).ShouldBe(verdict, "it travels on");
-        LifetimeRules.Merge(here, hasContent: false, update).Error.ShouldBe(StoreError.Deleted);
+        LifetimeRules.Merge(here, hasContent: false, update).Error.ShouldBe(PeerError.Deleted);
     }
 
     [Fact]
@@ -206,9 +206,9 @@ public class LifetimeRulesTests
     {
         BlobState expired = StateOf(Entry(StoreRecordKind.Put, expires: Now - (9 * Day)));
         var same = new StoreEntry(1, Id(1), StoreRecordKind.Put, 0, Start, UnixMillis.ToTime(Now - (9 * Day)), 0, 0);
-        LifetimeRules.Merge(expired, hasContent: false, same).Error.ShouldBe(StoreError.AlreadyUpdated);
+        LifetimeRules.Merge(expired, hasContent: false, same).Error.ShouldBe(PeerError.AlreadyUpdated);
         LifetimeRules.Merge(expired, hasContent: false, same with { ExpiresAt = null }).Error
-            .ShouldBe(StoreError.NotFound);
+            .ShouldBe(PeerError.NotFound);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Ambry.Disks;
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Store.Compaction;
 using Ambry.Testing;
@@ -26,8 +27,8 @@ public class ScrubTests
         await using BlobStore store = await CompactionKit.OpenAsync(_disk, _time, logger: _logger);
         await PutManyAsync(store, 0, 30);
         await DeleteAtAsync(store, 3, Start);
-        (await UpdateTtlAsync(store, 4, Start.AddDays(5))).ShouldBe(StoreError.AlreadyUpdated);
-        (await UndeleteAsync(store, 3, Start)).ShouldBe(StoreError.None);
+        (await UpdateTtlAsync(store, 4, Start.AddDays(5))).ShouldBe(PeerError.AlreadyUpdated);
+        (await UndeleteAsync(store, 3, Start)).ShouldBe(PeerError.None);
         await CompactAsync(store);
         ScrubPass pass = await PassAsync(store);
         pass.Records.ShouldBe(32);
@@ -35,7 +36,7 @@ public class ScrubTests
         pass.Bytes.ShouldBeGreaterThan(Enumerable.Range(0, 30).Sum(i => (long)Bytes(i).Length));
         pass.EndedAt.ShouldNotBeNull();
         store.Maintenance.Damaged.ShouldBeEmpty();
-        (await store.ScrubIndexAsync(null, CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.ScrubIndexAsync(null, CancellationToken.None)).ShouldBe(PeerError.None);
         _logger.Errors.ShouldBeEmpty();
     }
 
@@ -73,9 +74,9 @@ public class ScrubTests
         await store.ScrubAsync(1 << 20, CancellationToken.None);
         store.Status.State.ShouldBe(StoreState.Quarantined);
         store.Status.Reason.ShouldNotBeNull().ShouldContain("4 damaged records");
-        (await ErrorOfAsync(store, 10)).ShouldBe(StoreError.Unavailable);
-        (await store.ScrubAsync(1 << 20, CancellationToken.None)).Error.ShouldBe(StoreError.Unavailable);
-        (await CompactAsyncAfterQuarantine(store)).Error.ShouldBe(StoreError.Unavailable);
+        (await ErrorOfAsync(store, 10)).ShouldBe(PeerError.ReplicaUnavailable);
+        (await store.ScrubAsync(1 << 20, CancellationToken.None)).Error.ShouldBe(PeerError.ReplicaUnavailable);
+        (await CompactAsyncAfterQuarantine(store)).Error.ShouldBe(PeerError.ReplicaUnavailable);
     }
 
     [Fact]
@@ -92,7 +93,7 @@ public class ScrubTests
         store.Maintenance.Damaged.ShouldHaveSingleItem().Reason.ShouldContain("unreadable sector");
         store.Status.State.ShouldBe(StoreState.Running);
         _disk.ReadFault = _ => new DiskException(DiskFault.Device, "dead", null);
-        (await store.ScrubAsync(1 << 20, CancellationToken.None)).Error.ShouldBe(StoreError.Unavailable);
+        (await store.ScrubAsync(1 << 20, CancellationToken.None)).Error.ShouldBe(PeerError.ReplicaUnavailable);
         store.Status.State.ShouldBe(StoreState.Failed);
     }
 
@@ -102,7 +103,7 @@ public class ScrubTests
         await using BlobStore store = await CompactionKit.OpenAsync(_disk, _time, Small(scrubThreshold: 1), _logger);
         for (int number = 0; number < 60; number++)
         {
-            (await PutAsync(store, number, Content(number, 100))).ShouldBe(StoreError.None);
+            (await PutAsync(store, number, Content(number, 100))).ShouldBe(PeerError.None);
         }
 
         _disk.BadSector = (LogFile(_disk), 4096, 8192);
@@ -115,7 +116,7 @@ public class ScrubTests
         foreach (int number in Enumerable.Range(0, 60))
         {
             (await store.RepairAsync(Put(number, Content(number, 100)), CancellationToken.None))
-                .ShouldBe(StoreError.None);
+                .ShouldBe(PeerError.None);
         }
 
         (await PassAsync(store)).Damaged.ShouldBe(0);
@@ -134,13 +135,13 @@ public class ScrubTests
     {
         await using BlobStore store = await OpenDamagedAsync(offset);
         (await PassAsync(store)).Damaged.ShouldBe(1);
-        (await store.RepairAsync(Put(33, Bytes(33)), CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.RepairAsync(Put(33, Bytes(33)), CancellationToken.None)).ShouldBe(PeerError.None);
         (await PassAsync(store)).Damaged.ShouldBe(0);
         await ShouldHoldAsync(store, 33, Bytes(33));
 
         // Nothing is written for what is sound.
         long before = store.UsedBytes;
-        (await store.RepairAsync(Put(33, Bytes(33)), CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.RepairAsync(Put(33, Bytes(33)), CancellationToken.None)).ShouldBe(PeerError.None);
         store.UsedBytes.ShouldBe(before);
     }
 
@@ -169,11 +170,11 @@ public class ScrubTests
     {
         await using BlobStore store = await CompactionKit.OpenAsync(_disk, _time, logger: _logger);
         await PutManyAsync(store, 0, 30);
-        (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(PeerError.None);
         string file = $"{Folder}/index/{_disk.ListFiles($"{Folder}/index").Order().First()}";
         byte[] before = _disk.Contents(file);
         _disk.FlipBit(file, before.Length / 2, 5);
-        (await store.ScrubIndexAsync(null, CancellationToken.None)).ShouldBe(StoreError.None);
+        (await store.ScrubIndexAsync(null, CancellationToken.None)).ShouldBe(PeerError.None);
         _disk.Contents(file).ShouldBe(before);
         (await PassAsync(store)).Damaged.ShouldBe(0);
     }
@@ -236,7 +237,7 @@ public class ScrubTests
         for (int i = 0; i < 1000; i++)
         {
             ScrubStep step = await store.ScrubAsync(20_000, CancellationToken.None);
-            step.Error.ShouldBe(StoreError.None);
+            step.Error.ShouldBe(PeerError.None);
             if (step.IsPassDone)
             {
                 return store.Maintenance.Scrub.ShouldNotBeNull();

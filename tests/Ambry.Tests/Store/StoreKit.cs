@@ -66,21 +66,21 @@ internal static class StoreKit
         Content(number + 1_000_000, number % 50),
         content);
 
-    public static async Task<StoreError> PutAsync(BlobStore store, int number, byte[] content) =>
+    public static async Task<PeerError> PutAsync(BlobStore store, int number, byte[] content) =>
         await store.PutAsync(Put(number, content), CancellationToken.None);
 
-    public static async Task<StoreError> DeleteAsync(BlobStore store, int number, DateTimeOffset? now = null) =>
+    public static async Task<PeerError> DeleteAsync(BlobStore store, int number, DateTimeOffset? now = null) =>
         await store.DeleteAsync(new DeleteBlobRequest(Id(number), now ?? Start), CancellationToken.None);
 
-    public static async Task<StoreError> UpdateTtlAsync(
+    public static async Task<PeerError> UpdateTtlAsync(
         BlobStore store, int number, DateTimeOffset? expiresAt, DateTimeOffset? now = null) =>
         await store.UpdateTtlAsync(
             new UpdateTtlRequest(Id(number), expiresAt, now ?? Start), CancellationToken.None);
 
-    public static async Task<StoreError> UndeleteAsync(BlobStore store, int number, DateTimeOffset? now = null) =>
+    public static async Task<PeerError> UndeleteAsync(BlobStore store, int number, DateTimeOffset? now = null) =>
         await store.UndeleteAsync(new UndeleteBlobRequest(Id(number), now ?? Start), CancellationToken.None);
 
-    public static ValueTask<StoreReadResult> GetAsync(
+    public static ValueTask<GetBlobResponse> GetAsync(
         BlobStore store,
         int number,
         long offset = 0,
@@ -89,17 +89,17 @@ internal static class StoreKit
         bool includeExpired = false) => store.GetAsync(
         new GetBlobRequest(Id(number), offset, length, includeDeleted, includeExpired), CancellationToken.None);
 
-    public static async Task<StoreError> ErrorOfAsync(
+    public static async Task<PeerError> ErrorOfAsync(
         BlobStore store, int number, bool includeDeleted = false, bool includeExpired = false)
     {
-        using StoreReadResult result = await GetAsync(store, number, 0, 0, includeDeleted, includeExpired);
+        using GetBlobResponse result = await GetAsync(store, number, 0, 0, includeDeleted, includeExpired);
         return result.Error;
     }
 
     public static async Task ShouldHoldAsync(BlobStore store, int number, byte[] content)
     {
-        using StoreReadResult result = await GetAsync(store, number);
-        result.Error.ShouldBe(StoreError.None, $"blob {number}");
+        using GetBlobResponse result = await GetAsync(store, number);
+        result.Error.ShouldBe(PeerError.None, $"blob {number}");
         result.Content.Span.SequenceEqual(content).ShouldBeTrue($"content of blob {number}");
         result.UserMetadata.Span.SequenceEqual(Content(number + 1_000_000, number % 50))
             .ShouldBeTrue($"metadata of blob {number}");

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Ambry.Log;
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Testing;
 using Shouldly;
@@ -36,10 +37,10 @@ public sealed class StoreMetricsTests : IMeterFactory
         await PutAsync(store, 1, Content(1, 500));
         await PutAsync(store, 1, Content(1, 500));
         await PutAsync(store, 1, Content(2, 500));
-        (await ErrorOfAsync(store, 2)).ShouldBe(StoreError.NotFound);
-        using (StoreReadResult read = await GetAsync(store, 1, offset: 100, length: 50))
+        (await ErrorOfAsync(store, 2)).ShouldBe(PeerError.NotFound);
+        using (GetBlobResponse read = await GetAsync(store, 1, offset: 100, length: 50))
         {
-            read.Error.ShouldBe(StoreError.None);
+            read.Error.ShouldBe(PeerError.None);
         }
 
         await DeleteAsync(store, 1);
@@ -84,7 +85,7 @@ public sealed class StoreMetricsTests : IMeterFactory
         await PutAsync(store, 1, content);
         await PutAsync(store, 2, Content(2, 500));
         _disk.FlipBit(LogFile(_disk), Find(_disk, LogFile(_disk), content), 3);
-        (await ReadAsync(store)).ShouldBe(StoreError.Corrupt);
+        (await ReadAsync(store)).ShouldBe(PeerError.Corrupt);
         ShouldHave("ambry.store.corrupt.blobs", 1, "disk=simulated");
         ShouldHave("ambry.store.errors", 1, "disk=simulated,operation=get,error=Corrupt");
         await store.DisposeAsync();
@@ -113,9 +114,9 @@ public sealed class StoreMetricsTests : IMeterFactory
         _meters.ForEach(meter => meter.Dispose());
     }
 
-    private static async Task<StoreError> ReadAsync(BlobStore store)
+    private static async Task<PeerError> ReadAsync(BlobStore store)
     {
-        using StoreReadResult read = await GetAsync(store, 1);
+        using GetBlobResponse read = await GetAsync(store, 1);
         return read.Error;
     }
 

@@ -31,7 +31,7 @@ public class SyncedRecordsTests
             var disk = new SimDisk();
             BlobStore store = await OpenAsync(disk, options);
             await PutAllAsync(store, 0, 4);
-            (await store.FlushIndexAsync(NoToken)).ShouldBe(StoreError.None);
+            (await store.FlushIndexAsync(NoToken)).ShouldBe(PeerError.None);
             await PutAllAsync(store, 4, 8);
             long token = await PullAllAsync(store, 0, []);
             store.LastLsn.ShouldBe(8);
@@ -41,7 +41,7 @@ public class SyncedRecordsTests
             await using BlobStore again = await OpenAsync(after, options);
             long kept = again.LastLsn;
             await PutAllAsync(again, 100, 110);
-            (await again.FlushIndexAsync(NoToken)).ShouldBe(StoreError.None);
+            (await again.FlushIndexAsync(NoToken)).ShouldBe(PeerError.None);
 
             List<BlobId> pulled = [];
             await PullAllAsync(again, token, pulled);
@@ -60,9 +60,9 @@ public class SyncedRecordsTests
         await PutAllAsync(interval, 0, 3);
         (interval.LastLsn, interval.SyncedLsn).ShouldBe((3, 0));
         StoreEntries none = await interval.FindSinceAsync(0, 10, NoToken);
-        (none.Error, none.Entries.Count, none.CoveredTo).ShouldBe((StoreError.None, 0, 0));
+        (none.Error, none.Entries.Count, none.CoveredTo).ShouldBe((PeerError.None, 0, 0));
 
-        (await interval.FlushIndexAsync(NoToken)).ShouldBe(StoreError.None);
+        (await interval.FlushIndexAsync(NoToken)).ShouldBe(PeerError.None);
         interval.SyncedLsn.ShouldBe(3);
         StoreEntries all = await interval.FindSinceAsync(0, 10, NoToken);
         (all.Entries.Count, all.CoveredTo).ShouldBe((3, 3));
@@ -94,13 +94,13 @@ public class SyncedRecordsTests
         await PutAllAsync(store, 0, 1);
         StoreEntry put = (await store.FindSinceAsync(0, 1, NoToken)).Entries[0];
 
-        (await store.PreviewAsync(put, NoToken)).ShouldBe(StoreError.AlreadyUpdated);
-        (await store.PreviewAsync(put with { ContentCrc = 1 }, NoToken)).ShouldBe(StoreError.AlreadyExists);
-        (await store.PreviewAsync(put with { Id = Id(9) }, NoToken)).ShouldBe(StoreError.NotFound);
+        (await store.PreviewAsync(put, NoToken)).ShouldBe(PeerError.AlreadyUpdated);
+        (await store.PreviewAsync(put with { ContentCrc = 1 }, NoToken)).ShouldBe(PeerError.AlreadyExists);
+        (await store.PreviewAsync(put with { Id = Id(9) }, NoToken)).ShouldBe(PeerError.NotFound);
         StoreEntry delete = put with { Kind = StoreRecordKind.Delete, SizeBytes = 0, ContentCrc = 0 };
-        (await store.PreviewAsync(delete, NoToken)).ShouldBe(StoreError.None);
-        (await store.ApplyAsync(delete, NoToken)).ShouldBe(StoreError.None);
-        (await store.PreviewAsync(delete, NoToken)).ShouldBe(StoreError.Deleted);
+        (await store.PreviewAsync(delete, NoToken)).ShouldBe(PeerError.None);
+        (await store.ApplyAsync(delete, NoToken)).ShouldBe(PeerError.None);
+        (await store.PreviewAsync(delete, NoToken)).ShouldBe(PeerError.Deleted);
         store.LastLsn.ShouldBe(2);
     }
 
@@ -110,7 +110,7 @@ public class SyncedRecordsTests
         await using BlobStore store = await OpenAsync(new SimDisk(), Options(segmentBytes: 128 << 10));
         for (int number = 0; number < 100; number++)
         {
-            (await PutAsync(store, number, Content(number, 8000))).ShouldBe(StoreError.None);
+            (await PutAsync(store, number, Content(number, 8000))).ShouldBe(PeerError.None);
         }
 
         store.EstimateBytesSince(0).ShouldBeInRange(100 * 8000, 100 * 12_000);
@@ -123,7 +123,7 @@ public class SyncedRecordsTests
     {
         for (int number = from; number < to; number++)
         {
-            (await PutAsync(store, number, Content(number, 100))).ShouldBe(StoreError.None);
+            (await PutAsync(store, number, Content(number, 100))).ShouldBe(PeerError.None);
         }
     }
 
@@ -132,7 +132,7 @@ public class SyncedRecordsTests
         while (true)
         {
             StoreEntries found = await store.FindSinceAsync(token, 2, NoToken);
-            found.Error.ShouldBe(StoreError.None);
+            found.Error.ShouldBe(PeerError.None);
             ids.AddRange(found.Entries.Select(entry => entry.Id));
             if (found.CoveredTo == token)
             {

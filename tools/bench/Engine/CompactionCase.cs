@@ -40,9 +40,9 @@ internal sealed class CompactionCase : IEngineCase
         var deleted = time.GetUtcNow();
         for (int number = 0; number < blobs; number += 2)
         {
-            StoreError error = await store.DeleteAsync(
+            PeerError error = await store.DeleteAsync(
                 new DeleteBlobRequest(StoreFixture.IdOf(number), deleted), token);
-            if (error != StoreError.None)
+            if (error != PeerError.None)
             {
                 throw new InvalidOperationException($"Delete {number} answered {error}.");
             }
@@ -83,7 +83,7 @@ internal sealed class CompactionCase : IEngineCase
             while (range.FirstLsn <= range.LastLsn)
             {
                 var cycle = await store.CompactAsync(range, throttle, token);
-                if (cycle.Error != StoreError.None)
+                if (cycle.Error != PeerError.None)
                 {
                     throw new InvalidOperationException($"A cycle answered {cycle.Error}.");
                 }
@@ -123,7 +123,7 @@ internal sealed class CompactionCase : IEngineCase
             long asked = context.Time.GetTimestamp();
             using var found = await store.GetAsync(request, token);
             var elapsed = context.Time.GetElapsedTime(asked);
-            if (found.Error != StoreError.None || found.Content.Length != BlobBytes)
+            if (found.Error != PeerError.None || found.Content.Length != BlobBytes)
             {
                 throw new InvalidOperationException($"A read answered {found.Error}.");
             }

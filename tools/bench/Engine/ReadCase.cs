@@ -72,7 +72,7 @@ internal sealed class ReadCase : IEngineCase
             {
                 var request = new GetBlobRequest(StoreFixture.IdOf(random.Next(blobs)));
                 using var found = await store.GetAsync(request, token);
-                if (found.Error != StoreError.None || found.Content.Length != BlobBytes)
+                if (found.Error != PeerError.None || found.Content.Length != BlobBytes)
                 {
                     throw new InvalidOperationException($"A read answered {found.Error}.");
                 }

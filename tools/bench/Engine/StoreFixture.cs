@@ -61,8 +61,8 @@ internal static class StoreFixture
                 number = Interlocked.Increment(ref next))
             {
                 var put = new PutBlobRequest(IdOf(number), new BlobProperties(bytes, Created), default, content);
-                StoreError error = await store.PutAsync(put, token);
-                if (error != StoreError.None)
+                PeerError error = await store.PutAsync(put, token);
+                if (error != PeerError.None)
                 {
                     throw new InvalidOperationException($"Put {number} answered {error}.");
                 }

@@ -57,7 +57,7 @@ internal sealed class CrashCheck(CrashModel model, DurabilityMode mode = Durabil
         BlobStore store, Dictionary<int, KnownState> states, CrashMark mark, string when)
     {
         // In interval mode peers are told only of what is synced.
-        (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(StoreError.None, when);
+        (await store.FlushIndexAsync(CancellationToken.None)).ShouldBe(PeerError.None, when);
         Dictionary<int, KnownState> observed = await CrashObservation.OfAsync(store, mark.Now, when);
         foreach (int blob in states.Keys.Union(observed.Keys))
         {
@@ -71,21 +71,21 @@ internal sealed class CrashCheck(CrashModel model, DurabilityMode mode = Durabil
         BlobStore store, Dictionary<int, KnownState> states, FakeTimeProvider time, string when)
     {
         int fresh = CrashKit.FirstAfterCrash;
-        (await StoreKit.PutAsync(store, fresh, CrashKit.Content(fresh))).ShouldBe(StoreError.None, when);
+        (await StoreKit.PutAsync(store, fresh, CrashKit.Content(fresh))).ShouldBe(PeerError.None, when);
         states[fresh] = new KnownState(BlobPresence.Live);
         foreach (int blob in states.Where(pair => pair.Value.IsLive).Select(pair => pair.Key).Order().Take(1).ToList())
         {
             var request = new DeleteBlobRequest(StoreKit.Id(blob), time.GetUtcNow());
-            (await store.DeleteAsync(request, CancellationToken.None)).ShouldBe(StoreError.None, when);
+            (await store.DeleteAsync(request, CancellationToken.None)).ShouldBe(PeerError.None, when);
             states[blob] = states[blob].AfterDelete(time.GetUtcNow()) with { ExpiresAt = null };
         }
 
         var all = new CompactionRange(1, long.MaxValue);
         CompactionResult compacted = await store.CompactAsync(all, null, CancellationToken.None);
         compacted.ShouldSatisfyAllConditions(
-            when, () => compacted.Error.ShouldBe(StoreError.None), () => compacted.RecordsDamaged.ShouldBe(0));
+            when, () => compacted.Error.ShouldBe(PeerError.None), () => compacted.RecordsDamaged.ShouldBe(0));
         ScrubStep scrubbed = await store.ScrubAsync(long.MaxValue, CancellationToken.None);
         scrubbed.ShouldSatisfyAllConditions(
-            when, () => scrubbed.Error.ShouldBe(StoreError.None), () => scrubbed.Damaged.ShouldBe(0));
+            when, () => scrubbed.Error.ShouldBe(PeerError.None), () => scrubbed.Damaged.ShouldBe(0));
     }
 }

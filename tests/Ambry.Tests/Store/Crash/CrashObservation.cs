@@ -41,13 +41,13 @@ internal static class CrashObservation
     public static async Task<List<StoreEntry>> SequenceAsync(BlobStore store, string when)
     {
         // In interval mode what is not synced yet is not told.
-        (await store.SyncAsync(CancellationToken.None)).ShouldBe(StoreError.None, when);
+        (await store.SyncAsync(CancellationToken.None)).ShouldBe(PeerError.None, when);
         List<StoreEntry> all = [];
         long token = 0;
         while (true)
         {
             StoreEntries page = await store.FindSinceAsync(token, PageEntries, CancellationToken.None);
-            page.Error.ShouldBe(StoreError.None, when);
+            page.Error.ShouldBe(PeerError.None, when);
             foreach (StoreEntry entry in page.Entries)
             {
                 (entry.Lsn > token).ShouldBeTrue($"{when}: {entry} follows LSN {token}");
@@ -73,19 +73,19 @@ internal static class CrashObservation
     private static async Task CheckReadAsync(
         BlobStore store, int blob, KnownState state, DateTimeOffset now, string when)
     {
-        using StoreReadResult read = await StoreKit.GetAsync(store, blob);
-        StoreError expected = state.Presence switch
+        using GetBlobResponse read = await StoreKit.GetAsync(store, blob);
+        PeerError expected = state.Presence switch
         {
-            BlobPresence.Absent => StoreError.NotFound,
-            BlobPresence.Deleted => StoreError.Deleted,
-            _ => state.ExpiresAt <= now ? StoreError.Expired : StoreError.None,
+            BlobPresence.Absent => PeerError.NotFound,
+            BlobPresence.Deleted => PeerError.Deleted,
+            _ => state.ExpiresAt <= now ? PeerError.Expired : PeerError.None,
         };
         if (read.Error != expected)
         {
             throw new ShouldAssertException($"{when}: blob {blob} answers {read.Error}, its records say {state}");
         }
 
-        if (read.Error == StoreError.None)
+        if (read.Error == PeerError.None)
         {
             bool isWhole = IsWhole(read, blob) && read.Properties?.ExpiresAt == state.ExpiresAt;
             isWhole.ShouldBeTrue($"{when}: blob {blob} is not what was put");
@@ -101,14 +101,14 @@ internal static class CrashObservation
         BlobStore store, int blob, KnownState state, DateTimeOffset now, string when)
     {
         var request = new GetBlobRequest(StoreKit.Id(blob), IncludeDeleted: true, IncludeExpired: true);
-        using StoreReadResult read = await store.GetAsync(request, CancellationToken.None);
+        using GetBlobResponse read = await store.GetAsync(request, CancellationToken.None);
         bool isRight = now <= state.DeletedAt + CrashKit.Rules.Retention
-            ? read.Error == StoreError.None && IsWhole(read, blob)
-            : read.Error == StoreError.Deleted;
+            ? read.Error == PeerError.None && IsWhole(read, blob)
+            : read.Error == PeerError.Deleted;
         isRight.ShouldBeTrue($"{when}: deleted blob {blob} answers {read.Error}, {state}");
     }
 
-    private static bool IsWhole(StoreReadResult read, int blob) =>
+    private static bool IsWhole(GetBlobResponse read, int blob) =>
         read.Content.Span.SequenceEqual(CrashKit.Content(blob))
         && read.UserMetadata.Span.SequenceEqual(CrashKit.UserMetadata(blob));
 }

@@ -156,7 +156,7 @@ internal sealed class CrashScript(IDisk disk, DurabilityMode mode = DurabilityMo
     private async Task CompactEachAsync()
     {
         StoreStatistics? statistics = await Store.CollectStatisticsAsync(null, CancellationToken.None);
-        Accept(statistics is null ? StoreError.Unavailable : StoreError.None);
+        Accept(statistics is null ? PeerError.ReplicaUnavailable : PeerError.None);
         foreach (SegmentUse segment in statistics!.Segments.Where(segment => segment.CanBeCompacted).Reverse())
         {
             await CompactAsync(new CompactionRange(segment.FirstLsn, segment.LastLsn));
@@ -192,7 +192,7 @@ internal sealed class CrashScript(IDisk disk, DurabilityMode mode = DurabilityMo
     }
 
     private async Task StepAsync(
-        int[] blobs, Func<int, KnownState> next, Func<int, ValueTask<StoreError>> change)
+        int[] blobs, Func<int, KnownState> next, Func<int, ValueTask<PeerError>> change)
     {
         if (blobs.Length == 0)
         {
@@ -210,14 +210,14 @@ internal sealed class CrashScript(IDisk disk, DurabilityMode mode = DurabilityMo
         }
     }
 
-    private static void Accept(StoreError error)
+    private static void Accept(PeerError error)
     {
-        if (error == StoreError.Unavailable)
+        if (error == PeerError.ReplicaUnavailable)
         {
             throw new IOException("The store met the stop.");
         }
 
-        error.ShouldBe(StoreError.None);
+        error.ShouldBe(PeerError.None);
     }
 
     private static DateTimeOffset? ExpiryOf(int blob) =>

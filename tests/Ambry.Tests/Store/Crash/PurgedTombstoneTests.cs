@@ -21,19 +21,19 @@ public class PurgedTombstoneTests
     {
         var options = new CrashOptions { TombstonesMayGo = true };
         await using BlobStore store = await StoreKit.OpenAsync(new SimDisk(), options.Value, _time);
-        (await StoreKit.PutAsync(store, Blob, [1, 2, 3])).ShouldBe(StoreError.None);
+        (await StoreKit.PutAsync(store, Blob, [1, 2, 3])).ShouldBe(PeerError.None);
         long put = await FillSegmentAsync(store);
-        (await DeleteAsync(store)).ShouldBe(StoreError.None);
+        (await DeleteAsync(store)).ShouldBe(PeerError.None);
         (await store.UndeleteAsync(new UndeleteBlobRequest(StoreKit.Id(Blob), _time.GetUtcNow()), default))
-            .ShouldBe(StoreError.None);
+            .ShouldBe(PeerError.None);
         long undelete = await FillSegmentAsync(store);
-        (await DeleteAsync(store)).ShouldBe(StoreError.None);
+        (await DeleteAsync(store)).ShouldBe(PeerError.None);
         long delete = await FillSegmentAsync(store);
         _time.Advance(CrashKit.Rules.Retention + TimeSpan.FromDays(1));
 
         (await store.CompactAsync(new CompactionRange(1, put), null, default)).RecordsDropped.ShouldBe(1);
         await store.CompactAsync(new CompactionRange(undelete + 1, delete), null, default);
-        (await StoreKit.ErrorOfAsync(store, Blob)).ShouldBe(StoreError.Deleted);
+        (await StoreKit.ErrorOfAsync(store, Blob)).ShouldBe(PeerError.Deleted);
 
         CompactionResult result = default;
         do
@@ -42,10 +42,10 @@ public class PurgedTombstoneTests
         }
         while (!result.IsRangeDone);
 
-        (await StoreKit.ErrorOfAsync(store, Blob)).ShouldBe(StoreError.NotFound);
+        (await StoreKit.ErrorOfAsync(store, Blob)).ShouldBe(PeerError.NotFound);
     }
 
-    private ValueTask<StoreError> DeleteAsync(BlobStore store) =>
+    private ValueTask<PeerError> DeleteAsync(BlobStore store) =>
         store.DeleteAsync(new DeleteBlobRequest(StoreKit.Id(Blob), _time.GetUtcNow()), CancellationToken.None);
 
     /// <summary>Puts until a new segment has begun; the last LSN of the one before.</summary>
@@ -55,7 +55,7 @@ public class PurgedTombstoneTests
         {
             long last = store.LastLsn;
             long used = store.UsedBytes;
-            (await StoreKit.PutAsync(store, _filler++, StoreKit.Content(1, 9000))).ShouldBe(StoreError.None);
+            (await StoreKit.PutAsync(store, _filler++, StoreKit.Content(1, 9000))).ShouldBe(PeerError.None);
             if (used / (64 * 1024) != store.UsedBytes / (64 * 1024))
             {
                 return last;

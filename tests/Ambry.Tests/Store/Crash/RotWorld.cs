@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Store;
 using Ambry.Testing;
 using Ambry.Testing.Simulation;
@@ -95,7 +96,7 @@ internal sealed class RotWorld
         bool isCorrupt = false;
         foreach (int blob in _model.Blobs)
         {
-            isCorrupt |= await AskAsync(store, blob, what) == StoreError.Corrupt;
+            isCorrupt |= await AskAsync(store, blob, what) == PeerError.Corrupt;
         }
 
         await AskSequenceAsync(store, what);
@@ -107,17 +108,17 @@ internal sealed class RotWorld
         };
     }
 
-    private async Task<StoreError> AskAsync(BlobStore store, int blob, string what)
+    private async Task<PeerError> AskAsync(BlobStore store, int blob, string what)
     {
-        using StoreReadResult read = await StoreKit.GetAsync(store, blob);
+        using GetBlobResponse read = await StoreKit.GetAsync(store, blob);
         KnownState state = _model[blob];
         bool isAllowed = read.Error switch
         {
-            StoreError.Unavailable => store.Status.State != StoreState.Running,
-            StoreError.NotFound => blob == _mayBeLost || state.MayBeSeenAs(default, _mark),
-            StoreError.Deleted => state.Presence == BlobPresence.Deleted,
-            StoreError.Expired => state.IsLive && state.ExpiresAt <= _mark.Now,
-            StoreError.Corrupt => state.IsLive,
+            PeerError.ReplicaUnavailable => store.Status.State != StoreState.Running,
+            PeerError.NotFound => blob == _mayBeLost || state.MayBeSeenAs(default, _mark),
+            PeerError.Deleted => state.Presence == BlobPresence.Deleted,
+            PeerError.Expired => state.IsLive && state.ExpiresAt <= _mark.Now,
+            PeerError.Corrupt => state.IsLive,
             _ => state.IsLive && read.Content.Span.SequenceEqual(CrashKit.Content(blob)),
         };
         return isAllowed ? read.Error : throw new ShouldAssertException($"{what}: {state} {blob} answers {read.Error}");
@@ -126,7 +127,7 @@ internal sealed class RotWorld
     private async Task AskSequenceAsync(BlobStore store, string what)
     {
         if (store.Status.State == StoreState.Running
-            && (await store.FindSinceAsync(0, 1, CancellationToken.None)).Error == StoreError.None)
+            && (await store.FindSinceAsync(0, 1, CancellationToken.None)).Error == PeerError.None)
         {
             Dictionary<int, KnownState> newest = await CrashObservation.StatesAsync(store, what);
             foreach (int blob in _model.Blobs)
