@@ -19,8 +19,8 @@ public sealed class ObjectReader : IAsyncDisposable
     /// <exception cref="IOException">The rest is unreadable; the caller must abort its operation.</exception>
     public ValueTask<ReadOnlyMemory<byte>> ReadAsync(CancellationToken token) => _blob.ReadAsync(token);
 
-    /// <summary>As <see cref="IBlobReader.TryLend"/>.</summary>
-    public bool TryLend(int consumedBytes) => _blob.TryLend(consumedBytes);
+    /// <summary>As <see cref="IBlobReader.TryOffer"/>.</summary>
+    public bool TryOffer(int consumedBytes) => _blob.TryOffer(consumedBytes);
 
     public ValueTask DisposeAsync() => _blob.DisposeAsync();
 }

@@ -18,5 +18,5 @@ public interface IBlobReader : IAsyncDisposable
     /// </summary>
     /// <param name="consumedBytes">The bytes consumed from the last returned block.</param>
     /// <returns>False if the reader keeps the block; the caller then continues with the rest of it.</returns>
-    bool TryLend(int consumedBytes) => false;
+    bool TryOffer(int consumedBytes) => false;
 }

@@ -49,7 +49,7 @@ internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, 
         _position += count;
 
         // The caller may wait for memory next, so offer the rest of the block for reclaiming.
-        _block = !_block.IsEmpty && reader.TryLend(count) ? default : _block[count..];
+        _block = !_block.IsEmpty && reader.TryOffer(count) ? default : _block[count..];
         return count;
     }
 

@@ -43,7 +43,7 @@ public sealed class ContentSender(PipeWriter output, TimeProvider time)
 
             var slice = block[..Math.Min(block.Length, _sliceBytes)];
             output.Write(slice.Span);
-            var isLent = reader.TryLend(slice.Length);
+            var isOffered = reader.TryOffer(slice.Length);
 
             // Returns only when the client's window has room again.
             var asked = time.GetTimestamp();
@@ -55,7 +55,7 @@ public sealed class ContentSender(PipeWriter output, TimeProvider time)
 
             FollowRate(time.GetElapsedTime(asked));
             SentBytes += slice.Length;
-            block = isLent || slice.Length == block.Length ? default : block[slice.Length..];
+            block = isOffered || slice.Length == block.Length ? default : block[slice.Length..];
             if (block.IsEmpty && SentBytes < length)
             {
                 block = await reader.ReadAsync(token);

@@ -61,7 +61,7 @@ internal static class S3Component
             parts.Drive("uploads", sweep.RunOnceAsync, SweepInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
         }
 
-        var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Catalogue, metrics, time, logs);
+        var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
         return new OpenS3(gateway, consistency);
     }
 
@@ -82,12 +82,12 @@ internal static class S3Component
 }
 
 /// <summary>The dependencies of a process's S3 gateway. Immutable.</summary>
-/// <param name="Catalogue">Lists the existing blobs.</param>
+/// <param name="Listing">Lists the existing blobs.</param>
 internal sealed record S3ComponentSetup(
     GatewayOptions Options,
     ICredentialStore Accounts,
     BlobRouter Router,
-    IBlobCatalogue Catalogue,
+    IBlobListing Listing,
     IIdSource Ids,
     TimeProvider Time,
     ILoggerFactory Logs,

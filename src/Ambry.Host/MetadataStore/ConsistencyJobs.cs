@@ -13,7 +13,7 @@ namespace Ambry.Host.MetadataStore;
 internal sealed class ConsistencyJobs(
     IMetadataStore metadataStore,
     IBlobRouter router,
-    IBlobCatalogue catalogue,
+    IBlobListing listing,
     ObjectsMetrics? metrics,
     TimeProvider time,
     ILoggerFactory logs)
@@ -56,7 +56,7 @@ internal sealed class ConsistencyJobs(
     /// <summary>Finds unreferenced blobs, and deletes them unless this is a dry run.</summary>
     public JobWork Orphans(GarbageScanOptions options) => async (job, token) =>
     {
-        var scan = new GarbageScan(catalogue, metadataStore, router, time, logs.CreateLogger<GarbageScan>(), metrics);
+        var scan = new GarbageScan(listing, metadataStore, router, time, logs.CreateLogger<GarbageScan>(), metrics);
         var progress = new GarbageScanProgress();
         await using (new Pulse(time, ProgressPeriod, () => Count(job, progress.ToReport())))
         {
@@ -115,7 +115,7 @@ internal sealed class ConsistencyJobs(
     public JobWork Rebuild(RebuildOptions options) => async (job, token) =>
     {
         var rebuilder = new MetadataRebuilder(
-            catalogue, metadataStore, router, time, logs.CreateLogger<MetadataRebuilder>());
+            listing, metadataStore, router, time, logs.CreateLogger<MetadataRebuilder>());
         RebuildReport report = await rebuilder.RunAsync(options, token);
         if (report.Error == RebuildError.NotEmpty)
         {

@@ -217,7 +217,7 @@ internal sealed class ServerNode : IAsyncDisposable
             options,
             Secrets.Accounts!,
             Router,
-            new ClusterBlobCatalogue(Maps.Live, ReplicationClient()),
+            new ClusterBlobListing(Maps.Live, ReplicationClient()),
             _node.Ids,
             _node.Time,
             _node.Logs,

@@ -23,7 +23,7 @@ internal sealed class GarbagePolicy(
     private readonly Dictionary<(uint Bucket, ObjectKey Key), KeyReferences> _owningKeys = [];
 
     /// <param name="isFinal">Rereads all mutable state; used before a deletion.</param>
-    public async ValueTask<ScannedBlob> DecideAsync(CatalogueBlob blob, bool isFinal, CancellationToken token)
+    public async ValueTask<ScannedBlob> DecideAsync(BlobListItem blob, bool isFinal, CancellationToken token)
     {
         if (blob.Id.Account != ObjectStore.Account || blob.Id.Container != ObjectStore.Container)
         {
@@ -57,7 +57,7 @@ internal sealed class GarbagePolicy(
         return Verdict(blob, verdict, blobMetadata.BucketName) with { Generation = blobMetadata.StoreId };
     }
 
-    private static ScannedBlob Verdict(in CatalogueBlob blob, GarbageScanResult verdict, string bucket = "") =>
+    private static ScannedBlob Verdict(in BlobListItem blob, GarbageScanResult verdict, string bucket = "") =>
         new(blob.Id, blob.CreatedAt, blob.SizeBytes, verdict, bucket, Guid.Empty);
 
     private bool IsOld(DateTimeOffset createdAt) => time.GetUtcNow() - createdAt >= options.MinAge;

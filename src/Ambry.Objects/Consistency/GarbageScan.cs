@@ -16,7 +16,7 @@ public sealed class GarbageScan
     /// <summary>Pages without progress before a partition is left for a later scan.</summary>
     private const int StallsMax = 3;
 
-    private readonly IBlobCatalogue _catalogue;
+    private readonly IBlobListing _listing;
     private readonly IMetadataStore _metadataStore;
     private readonly IBlobRouter _router;
     private readonly SharedPartRelease _sharedParts;
@@ -26,14 +26,14 @@ public sealed class GarbageScan
 
     /// <param name="metrics">Null for none.</param>
     public GarbageScan(
-        IBlobCatalogue catalogue,
+        IBlobListing listing,
         IMetadataStore metadataStore,
         IBlobRouter router,
         TimeProvider time,
         ILogger<GarbageScan> logger,
         ObjectsMetrics? metrics = null)
     {
-        _catalogue = catalogue;
+        _listing = listing;
         _metadataStore = metadataStore;
         _router = router;
         _sharedParts = new SharedPartRelease(metadataStore, router, logger);
@@ -66,7 +66,7 @@ public sealed class GarbageScan
             new Pace(_time, options.BlobsPerSecond),
             new Pace(_time, options.BytesPerSecond));
         progress.Begin(options.IsDryRun);
-        foreach (var partition in _catalogue.Partitions)
+        foreach (var partition in _listing.Partitions)
         {
             if (!progress.IsDone(partition) && !await TryWalkAsync(run, partition, token))
             {
@@ -103,11 +103,11 @@ public sealed class GarbageScan
 
     private async ValueTask<bool> TryWalkAsync(Run run, PartitionId partition, CancellationToken token)
     {
-        var replicas = _catalogue.ReplicasOf(partition);
+        var replicas = _listing.ReplicasOf(partition);
         var begun = run.Progress.PositionOf(partition);
         var starts = replicas
             .OrderBy(node => node == begun?.Node ? 0 : 1)
-            .Select(node => node == begun?.Node ? begun.Value : CataloguePosition.Start(partition, node));
+            .Select(node => node == begun?.Node ? begun.Value : BlobListPosition.Start(partition, node));
         foreach (var start in starts.ToList())
         {
             if (await TryWalkAsync(run, start, token))
@@ -121,13 +121,13 @@ public sealed class GarbageScan
     }
 
     /// <summary>Returns false if the replica stopped responding. Its earlier pages remain valid.</summary>
-    private async ValueTask<bool> TryWalkAsync(Run run, CataloguePosition position, CancellationToken token)
+    private async ValueTask<bool> TryWalkAsync(Run run, BlobListPosition position, CancellationToken token)
     {
         long end = -1;
         int stalls = 0;
         while (stalls < StallsMax)
         {
-            var page = await _catalogue.ReadAsync(position, run.Options.PageRecords, token);
+            var page = await _listing.ReadAsync(position, run.Options.PageRecords, token);
             if (page.Error != RouterError.None)
             {
                 return false;
@@ -152,7 +152,7 @@ public sealed class GarbageScan
         return false;
     }
 
-    private async ValueTask ExamineAsync(Run run, CatalogueBlob blob, CancellationToken token)
+    private async ValueTask ExamineAsync(Run run, BlobListItem blob, CancellationToken token)
     {
         await run.Blobs.SpendAsync(1, token);
         var scanned = await run.Judge.DecideAsync(blob, isFinal: false, token);
@@ -166,7 +166,7 @@ public sealed class GarbageScan
     }
 
     /// <summary>Rechecks a blob and deletes it if it is still unreferenced.</summary>
-    private async ValueTask<ScannedBlob> DeleteAsync(Run run, CatalogueBlob blob, CancellationToken token)
+    private async ValueTask<ScannedBlob> DeleteAsync(Run run, BlobListItem blob, CancellationToken token)
     {
         var scanned = await run.Judge.DecideAsync(blob, isFinal: true, token);
         if (scanned.Verdict != GarbageScanResult.Orphan)

@@ -14,7 +14,7 @@ public sealed class GarbageScanProgress
     private readonly Dictionary<GarbageScanResult, int> _listedOf = [];
     private readonly List<ScannedBlob> _listed = [];
     private readonly Dictionary<Guid, FormerGeneration> _former = [];
-    private readonly Dictionary<PartitionId, CataloguePosition> _positions = [];
+    private readonly Dictionary<PartitionId, BlobListPosition> _positions = [];
     private readonly HashSet<PartitionId> _done = [];
     private readonly HashSet<PartitionId> _skipped = [];
     private BlobTally _deleted;
@@ -28,7 +28,7 @@ public sealed class GarbageScanProgress
     }
 
     /// <summary>For a scan that resumes where an earlier process stopped.</summary>
-    public GarbageScanProgress(IEnumerable<CataloguePosition> positions)
+    public GarbageScanProgress(IEnumerable<BlobListPosition> positions)
     {
         foreach (var position in positions)
         {
@@ -75,7 +75,7 @@ public sealed class GarbageScanProgress
         }
     }
 
-    internal CataloguePosition? PositionOf(PartitionId partition)
+    internal BlobListPosition? PositionOf(PartitionId partition)
     {
         lock (_gate)
         {
@@ -142,7 +142,7 @@ public sealed class GarbageScanProgress
         }
     }
 
-    internal void MoveTo(CataloguePosition position)
+    internal void MoveTo(BlobListPosition position)
     {
         lock (_gate)
         {

@@ -79,7 +79,7 @@ public sealed record GarbageScanReport(
     BlobTally Deleted,
     IReadOnlyList<ScannedBlob> Listed,
     IReadOnlyList<FormerGeneration> Former,
-    IReadOnlyList<CataloguePosition> Positions,
+    IReadOnlyList<BlobListPosition> Positions,
     IReadOnlyList<PartitionId> SkippedPartitions,
     bool IsComplete)
 {

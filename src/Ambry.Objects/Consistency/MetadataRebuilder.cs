@@ -15,20 +15,20 @@ public sealed class MetadataRebuilder
 {
     private const int PageRecords = 2048;
 
-    private readonly IBlobCatalogue _catalogue;
+    private readonly IBlobListing _listing;
     private readonly IMetadataStore _metadata;
     private readonly IBlobRouter _router;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
     public MetadataRebuilder(
-        IBlobCatalogue catalogue,
+        IBlobListing listing,
         IMetadataStore metadata,
         IBlobRouter router,
         TimeProvider time,
         ILogger<MetadataRebuilder> logger)
     {
-        _catalogue = catalogue;
+        _listing = listing;
         _metadata = metadata;
         _router = router;
         _time = time;
@@ -69,11 +69,11 @@ public sealed class MetadataRebuilder
             _logger, report.Buckets.Sum(b => b.Objects), report.Buckets.Count, report.IsComplete, report.Error);
         return report;
 
-        void CountInStatistics(ObjectBlobMetadata root, CatalogueBlob blob) => run.Statistics.Add(root, blob.CreatedAt);
+        void CountInStatistics(ObjectBlobMetadata root, BlobListItem blob) => run.Statistics.Add(root, blob.CreatedAt);
     }
 
     private static void Compete(
-        RebuildRun run, RebuildWinners winners, ObjectBlobMetadata root, CatalogueBlob blob)
+        RebuildRun run, RebuildWinners winners, ObjectBlobMetadata root, BlobListItem blob)
     {
         if (run.Statistics.IsCurrent(root) && winners.Add(root, blob.CreatedAt, blob.Id) is { } lost)
         {
@@ -83,16 +83,16 @@ public sealed class MetadataRebuilder
     }
 
     private async ValueTask WalkAsync(
-        RebuildRun run, Action<ObjectBlobMetadata, CatalogueBlob> found, CancellationToken token)
+        RebuildRun run, Action<ObjectBlobMetadata, BlobListItem> found, CancellationToken token)
     {
-        foreach (var partition in _catalogue.Partitions)
+        foreach (var partition in _listing.Partitions)
         {
-            var replicas = _catalogue.ReplicasOf(partition);
+            var replicas = _listing.ReplicasOf(partition);
             int walked = 0;
             run.BeginPartition();
             foreach (var node in replicas)
             {
-                walked += await TryWalkAsync(run, CataloguePosition.Start(partition, node), found, token) ? 1 : 0;
+                walked += await TryWalkAsync(run, BlobListPosition.Start(partition, node), found, token) ? 1 : 0;
             }
 
             run.EndPartition(partition, walked, replicas.Count);
@@ -128,12 +128,12 @@ public sealed class MetadataRebuilder
     }
 
     private async ValueTask<bool> TryWalkAsync(
-        RebuildRun run, CataloguePosition position, Action<ObjectBlobMetadata, CatalogueBlob> found,
+        RebuildRun run, BlobListPosition position, Action<ObjectBlobMetadata, BlobListItem> found,
         CancellationToken token)
     {
         while (true)
         {
-            var page = await _catalogue.ReadAsync(position, PageRecords, token);
+            var page = await _listing.ReadAsync(position, PageRecords, token);
             if (page.Error != RouterError.None)
             {
                 return false;
@@ -154,7 +154,7 @@ public sealed class MetadataRebuilder
     }
 
     private async ValueTask ExamineAsync(
-        RebuildRun run, CatalogueBlob blob, Action<ObjectBlobMetadata, CatalogueBlob> found, CancellationToken token)
+        RebuildRun run, BlobListItem blob, Action<ObjectBlobMetadata, BlobListItem> found, CancellationToken token)
     {
         // Chunks are reached through their composite.
         bool isOfUse = run.IsOfSharedParts ? blob.Id.Kind == BlobKind.Loan : blob.Id.Kind != BlobKind.Chunk;

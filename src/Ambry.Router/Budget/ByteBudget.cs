@@ -119,7 +119,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     /// Offers bytes that the caller holds and will soon release, so that they can be reclaimed earlier. The caller must
     /// still release them, even after the callback.
     /// </summary>
-    public void Lend(AheadReservation reservation)
+    public void Offer(AheadReservation reservation)
     {
         bool isNeeded;
         lock (_gate)
@@ -135,7 +135,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         }
     }
 
-    /// <summary>Withdraws the offer made by <see cref="Lend"/>, if any.</summary>
+    /// <summary>Withdraws the offer made by <see cref="Offer"/>, if any.</summary>
     public void TakeBack(AheadReservation? reservation)
     {
         if (reservation is not null)

@@ -57,8 +57,8 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
         // A replica that is out of service was not asked, and may have the blob.
         if (tracker.AllKnown && (tracker.Successes > 0 || replicas.Count == partition.Replicas.Count))
         {
-            RouterError verdict = tracker.Successes > 0 ? RouterError.None : RouterError.NotFound;
-            return new DeleteOneResult(verdict, AllAnswered: true, BelowQuorum: tracker.Successes > 0);
+            RouterError result = tracker.Successes > 0 ? RouterError.None : RouterError.NotFound;
+            return new DeleteOneResult(result, AllAnswered: true, BelowQuorum: tracker.Successes > 0);
         }
 
         return new DeleteOneResult(

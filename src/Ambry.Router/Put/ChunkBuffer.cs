@@ -8,7 +8,7 @@ internal sealed class ChunkBuffer : IDisposable
     private readonly ByteBudget _budget;
     private readonly int _reservedBytes;
     private IMemoryOwner<byte>? _owner;
-    private AheadReservation? _lent;
+    private AheadReservation? _offer;
 
     private ChunkBuffer(ByteBudget budget, IMemoryOwner<byte> owner, int capacityBytes)
     {
@@ -59,11 +59,11 @@ internal sealed class ChunkBuffer : IDisposable
     }
 
     /// <summary>Offers the memory for reclaiming. The buffer must still be disposed.</summary>
-    public void Lend(Action callBack)
+    public void Offer(Action callBack)
     {
         Share?.Dispose();
-        _lent = new AheadReservation(_reservedBytes, callBack);
-        _budget.Lend(_lent);
+        _offer = new AheadReservation(_reservedBytes, callBack);
+        _budget.Offer(_offer);
     }
 
     public void Dispose()
@@ -72,7 +72,7 @@ internal sealed class ChunkBuffer : IDisposable
         if (owner is not null)
         {
             owner.Dispose();
-            _budget.TakeBack(_lent);
+            _budget.TakeBack(_offer);
             _budget.Release(_reservedBytes);
             Share?.Dispose();
         }

@@ -81,7 +81,7 @@ internal sealed class ChunkWriter(
     {
         if (fanOut is not null && !fanOut.Settled.IsCompleted)
         {
-            buffer.Lend(() => fanOut.Abandon(areHanging: false));
+            buffer.Offer(() => fanOut.Abandon(areHanging: false));
             using ITimer timer = services.Time.CreateTimer(
                 static state => ((FanOut)state!).Abandon(areHanging: true),
                 fanOut,

@@ -12,7 +12,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     private readonly CancellationTokenSource _abort = new();
     private FetchedBlock? _current;
     private CursorStep _currentStep;
-    private LentBlock? _lent;
+    private OfferedBlock? _offered;
 
     // The rest of a block that was reclaimed from a slow client, and the step size for fetching it again. A client that
     // was slow once gets no read-ahead.
@@ -39,7 +39,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
         token.ThrowIfCancellationRequested();
-        if (TakeLent() is { Length: > 0 } rest)
+        if (TakeOffer() is { Length: > 0 } rest)
         {
             return rest;
         }
@@ -53,12 +53,12 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
                 : "A block of the blob could not be had from any replica.");
     }
 
-    public bool TryLend(int consumedBytes)
+    public bool TryOffer(int consumedBytes)
     {
         if (_current is not null)
         {
-            _lent ??= new LentBlock(_current, services.Time);
-            _lent.Lend(consumedBytes);
+            _offered ??= new OfferedBlock(_current, services.Time);
+            _offered.Offer(consumedBytes);
         }
 
         return true;
@@ -85,22 +85,22 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     }
 
     /// <summary>Returns the rest of the offered block; empty if the next block is due.</summary>
-    private ReadOnlyMemory<byte> TakeLent()
+    private ReadOnlyMemory<byte> TakeOffer()
     {
-        if (_lent is not { } lent)
+        if (_offered is not { } offered)
         {
             return ReadOnlyMemory<byte>.Empty;
         }
 
-        if (lent.TryTakeRest(out ReadOnlyMemory<byte> rest))
+        if (offered.TryTakeRest(out ReadOnlyMemory<byte> rest))
         {
             return rest;
         }
 
         // The block may itself be a piece of a reclaimed block, whose rest then follows it.
         CursorStep whole = _currentStep with { Length = _currentStep.Length + _lost.Length };
-        _lost = Behind(whole, lent.ConsumedBytes);
-        _lostStepBytes = lent.NextStepBytes;
+        _lost = Behind(whole, offered.ConsumedBytes);
+        _lostStepBytes = offered.NextStepBytes;
         return ReadOnlyMemory<byte>.Empty;
     }
 
@@ -113,7 +113,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
             static state => ((CancellationTokenSource)state!).Cancel(), _abort);
         _current?.Dispose();
         _current = null;
-        _lent = null;
+        _offered = null;
         if (_failure != RouterError.None)
         {
             return _failure;
@@ -125,7 +125,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
         {
             CursorStep piece = _lost with { Length = Math.Min(_lost.Length, _lostStepBytes) };
             _lost = Behind(_lost, piece.Length);
-            return await TryFetchAsync(piece) ? Judge(token) : _failure;
+            return await TryFetchAsync(piece) ? CheckBlock(token) : _failure;
         }
 
         await FillAsync();
@@ -140,16 +140,16 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
         {
             // Waits for the fetch in flight, which would otherwise overlap with the second one.
             (await head.TakeAsync())?.Dispose();
-            return await TryFetchAsync(head.Step) ? Judge(token) : _failure;
+            return await TryFetchAsync(head.Step) ? CheckBlock(token) : _failure;
         }
 
         _currentStep = head.Step;
         _current = await head.TakeAsync();
-        return Judge(token);
+        return CheckBlock(token);
     }
 
     /// <summary>Evaluates the result of the awaited block.</summary>
-    private RouterError Judge(CancellationToken token)
+    private RouterError CheckBlock(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         if (_current is null)
@@ -185,7 +185,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     /// </summary>
     private async ValueTask FillAsync()
     {
-        int blocks = _lostStepBytes is > 0 and < LentBlock.StepBytesMax ? 1 : services.Options.ChunksInFlight;
+        int blocks = _lostStepBytes is > 0 and < OfferedBlock.StepBytesMax ? 1 : services.Options.ChunksInFlight;
         while (!_ended && _window.Count < blocks)
         {
             bool mustWait = _window.Count == 0;

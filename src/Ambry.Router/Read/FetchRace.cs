@@ -28,7 +28,7 @@ internal sealed class FetchRace
 
     // Bytes reserved for a second response, in addition to the caller's reservation for the first.
     private int _spareBytes;
-    private AheadReservation? _lent;
+    private AheadReservation? _offer;
 
     public FetchRace(RouterServices services, ClusterView view, OperationTracker tracker, FetchRequest request)
     {
@@ -51,7 +51,7 @@ internal sealed class FetchRace
 
         if (first is null)
         {
-            return new FetchResult(_tracker.Verdict, null);
+            return new FetchResult(_tracker.Result, null);
         }
 
         using CancellationTokenRegistration registration =
@@ -87,7 +87,7 @@ internal sealed class FetchRace
         }
 
         GetBlobResponse response = await pending;
-        PeerError error = _request.Judge(_services, attempt.Replica, response);
+        PeerError error = _request.CheckBlock(_services, attempt.Replica, response);
         Learn(attempt, error);
         Finish(attempt, response, error);
     }
@@ -113,7 +113,7 @@ internal sealed class FetchRace
     {
         FetchAttempt? next = null;
         FetchResult? result = null;
-        AheadReservation? lent = null;
+        AheadReservation? offer = null;
         int spareBytes = 0;
         bool won = false;
         lock (_gate)
@@ -131,7 +131,7 @@ internal sealed class FetchRace
                 {
                     // This response is dropped or empty. A single attempt needs only the caller's reservation.
                     (spareBytes, _spareBytes) = (_spareBytes, 0);
-                    (lent, _lent) = (_lent, null);
+                    (offer, _offer) = (_offer, null);
                 }
             }
 
@@ -141,7 +141,7 @@ internal sealed class FetchRace
         if (!won)
         {
             response.Dispose();
-            _services.Budget.TakeBack(lent);
+            _services.Budget.TakeBack(offer);
             _services.Budget.Release(spareBytes);
         }
 
@@ -170,7 +170,7 @@ internal sealed class FetchRace
         _tracker.Report(attempt.Replica, error);
         next = TakeNextLocked(AttemptReason.Failure);
         bool isOver = next is null && (_tracker.IsFinal || _running.Count == 0);
-        return isOver ? new FetchResult(_tracker.Verdict, null, _tracker.IsAbsent) : null;
+        return isOver ? new FetchResult(_tracker.Result, null, _tracker.IsAbsent) : null;
     }
 
     private void Decide(FetchResult result, FetchAttempt last, bool won)
@@ -190,36 +190,36 @@ internal sealed class FetchRace
             spareBytes = loser is null ? 0 : _spareBytes;
             if (loser is not null && spareBytes > 0)
             {
-                _lent = new AheadReservation(spareBytes, loser.Abort);
+                _offer = new AheadReservation(spareBytes, loser.Abort);
             }
         }
 
         if (loser is not null && spareBytes > 0)
         {
-            LendToOthers(_lent);
+            OfferToOthers(_offer);
         }
 
         _decided.TrySetResult(result);
     }
 
     /// <summary>Offers the loser's reservation for reclaiming, unless its response has arrived meanwhile.</summary>
-    private void LendToOthers(AheadReservation? lent)
+    private void OfferToOthers(AheadReservation? offer)
     {
-        if (lent is null)
+        if (offer is null)
         {
             return;
         }
 
-        _services.Budget.Lend(lent);
+        _services.Budget.Offer(offer);
         bool isStale;
         lock (_gate)
         {
-            isStale = !ReferenceEquals(_lent, lent);
+            isStale = !ReferenceEquals(_offer, offer);
         }
 
         if (isStale)
         {
-            _services.Budget.TakeBack(lent);
+            _services.Budget.TakeBack(offer);
         }
     }
 

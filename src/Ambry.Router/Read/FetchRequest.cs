@@ -35,7 +35,7 @@ internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int An
         }
     }
 
-    public PeerError Judge(RouterServices services, Replica replica, GetBlobResponse response)
+    public PeerError CheckBlock(RouterServices services, Replica replica, GetBlobResponse response)
     {
         if (response.Error != PeerError.None || ExactLength is null || response.Content.Length == ExactLength)
         {

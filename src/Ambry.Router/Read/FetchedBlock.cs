@@ -11,7 +11,7 @@ internal sealed class FetchedBlock : IDisposable
     private readonly ByteBudget _budget;
     private readonly GetBlobResponse? _response;
     private readonly int _reservedBytes;
-    private AheadReservation? _lent;
+    private AheadReservation? _offer;
     private int _isDisposed;
 
     public FetchedBlock(ByteBudget budget, int reservedBytes, FetchResult result)
@@ -31,24 +31,24 @@ internal sealed class FetchedBlock : IDisposable
     public ReadOnlyMemory<byte> Content => _response?.Content ?? ReadOnlyMemory<byte>.Empty;
 
     /// <summary>Offers the memory, which can be reclaimed until <see cref="TryTakeBack"/>.</summary>
-    public void Lend()
+    public void Offer()
     {
-        _lent = new AheadReservation(_reservedBytes, Dispose);
-        _budget.Lend(_lent);
+        _offer = new AheadReservation(_reservedBytes, Dispose);
+        _budget.Offer(_offer);
     }
 
     /// <summary>Returns false if the memory was reclaimed.</summary>
     public bool TryTakeBack()
     {
-        (AheadReservation? lent, _lent) = (_lent, null);
-        return lent is null || _budget.TryKeep(lent);
+        (AheadReservation? offer, _offer) = (_offer, null);
+        return offer is null || _budget.TryKeep(offer);
     }
 
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
-            _budget.TakeBack(_lent);
+            _budget.TakeBack(_offer);
             _response?.Dispose();
             _budget.Release(_reservedBytes);
         }

@@ -64,7 +64,7 @@ internal sealed class OperationTracker
     public bool IsAbsent => !_gone && !_corrupt && _absences >= _absencesNeeded;
 
     /// <summary>The result once no replica is left to ask and none succeeded.</summary>
-    public RouterError Verdict
+    public RouterError Result
     {
         get
         {

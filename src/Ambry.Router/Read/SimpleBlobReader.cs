@@ -12,7 +12,7 @@ internal sealed class SimpleBlobReader(
     RouterServices services, BlobFetcher fetcher, BlobId id, FetchedBlock block, long offset, long end) : IBlobReader
 {
     // Null if the caller consumes the block whole, as most do.
-    private LentBlock? _lent;
+    private OfferedBlock? _offered;
     private bool _isBegun;
     private CompositeBlobReader? _rest;
 
@@ -31,39 +31,39 @@ internal sealed class SimpleBlobReader(
         }
 
         ReadOnlyMemory<byte> left = default;
-        bool isWhole = _lent?.TryTakeRest(out left) ?? true;
+        bool isWhole = _offered?.TryTakeRest(out left) ?? true;
         if (left.Length > 0)
         {
             return ValueTask.FromResult(left);
         }
 
         block.Dispose();
-        int consumedBytes = _lent?.ConsumedBytes ?? 0;
+        int consumedBytes = _offered?.ConsumedBytes ?? 0;
         long next = offset + (isWhole ? block.Length : consumedBytes);
         if (next >= end)
         {
             return ValueTask.FromResult(ReadOnlyMemory<byte>.Empty);
         }
 
-        _rest = ReadFrom(next, consumedBytes > 0 ? _lent!.NextStepBytes : services.Options.ReadBlockBytesMin);
+        _rest = ReadFrom(next, consumedBytes > 0 ? _offered!.NextStepBytes : services.Options.ReadBlockBytesMin);
         return _rest.ReadAsync(token);
     }
 
-    public bool TryLend(int consumedBytes)
+    public bool TryOffer(int consumedBytes)
     {
         if (_rest is not null)
         {
-            return _rest.TryLend(consumedBytes);
+            return _rest.TryOffer(consumedBytes);
         }
 
-        if (_lent is null && consumedBytes == block.Length)
+        if (_offered is null && consumedBytes == block.Length)
         {
             block.Dispose();
         }
         else
         {
-            _lent ??= new LentBlock(block, services.Time);
-            _lent.Lend(consumedBytes);
+            _offered ??= new OfferedBlock(block, services.Time);
+            _offered.Offer(consumedBytes);
         }
 
         return true;

@@ -141,7 +141,7 @@ public abstract partial class MetadataStoreBehaviour
 
     private static string Text(Setting setting) => Encoding.UTF8.GetString(setting.Value.Span);
 
-    /// <summary>A copy of the catalogue may follow within a second.</summary>
+    /// <summary>A copy of the listing may follow within a second.</summary>
     private async Task<BucketRecord?> FindBucketAsync(BucketRecord expected)
     {
         long begun = TimeProvider.System.GetTimestamp();

@@ -85,7 +85,7 @@ public sealed class ConsistencyOverNodesTests
         private readonly NodesWorld _world;
         private readonly LocalMetadataStore _metadata;
         private readonly BlobRouter _router;
-        private readonly ClusterBlobCatalogue _catalogue;
+        private readonly ClusterBlobListing _listing;
 
         private Site(NodesWorld world, int nodes, LocalMetadataStore metadata, string folder)
         {
@@ -101,7 +101,7 @@ public sealed class ConsistencyOverNodesTests
                 new SequentialIds(seed),
                 world.Time,
                 NullLogger<BlobRouter>.Instance);
-            _catalogue = new ClusterBlobCatalogue(map, peers);
+            _listing = new ClusterBlobListing(map, peers);
             Store = new ObjectStore(
                 metadata, _router, new SequentialIds(seed + 100), world.Time, NullLogger<ObjectStore>.Instance);
             GarbageCollector = new GarbageCollector(metadata, _router, NullLogger<GarbageCollector>.Instance);
@@ -152,7 +152,7 @@ public sealed class ConsistencyOverNodesTests
         }
 
         public async Task<GarbageScanReport> ScanAsync() => await new GarbageScan(
-            _catalogue, _metadata, _router, _world.Time, NullLogger<GarbageScan>.Instance)
+            _listing, _metadata, _router, _world.Time, NullLogger<GarbageScan>.Instance)
             .RunAsync(ObjectsWorld.Unpaced(), new GarbageScanProgress(), default);
 
         public async Task<VerifyReport> VerifyAsync() => await new MetadataVerifier(
@@ -161,7 +161,7 @@ public sealed class ConsistencyOverNodesTests
                 new VerifyOptions { ReadsContent = true, BlobsPerSecond = 0, BytesPerSecond = 0 }, null, default);
 
         public async Task<RebuildReport> RebuildAsync() => await new MetadataRebuilder(
-            _catalogue, _metadata, _router, _world.Time, NullLogger<MetadataRebuilder>.Instance)
+            _listing, _metadata, _router, _world.Time, NullLogger<MetadataRebuilder>.Instance)
             .RunAsync(new RebuildOptions(), default);
 
         public ValueTask DisposeAsync() => _metadata.DisposeAsync();

@@ -347,14 +347,14 @@ public sealed class GarbageScanTests
         await LeakAsync(world, "leaked", Small);
         var blob = world.LiveBlobs.Single();
         world.Age();
-        world.Nodes.Silent.Add(world.Catalogue.ReplicasOf(blob.Partition)[0]);
+        world.Nodes.Silent.Add(world.Listing.ReplicasOf(blob.Partition)[0]);
 
         (await world.ScanAsync()).Deleted.Blobs.ShouldBe(1);
 
         world.Nodes.Silent.UnionWith(world.Routing.Nodes);
         var silent = await world.ScanAsync();
         silent.IsComplete.ShouldBeFalse();
-        silent.SkippedPartitions.Count.ShouldBe(world.Catalogue.Partitions.Count);
+        silent.SkippedPartitions.Count.ShouldBe(world.Listing.Partitions.Count);
     }
 
     [Fact]

@@ -208,7 +208,7 @@ public sealed class MetadataRebuilderTests
         var blob = world.LiveBlobs.Single();
         await world.Routing.PutAsync(Small, RouterWorld.Plain);
         await world.Routing.PutAsync(Small, new PutBlobOptions(1, 1, new byte[] { 9 }));
-        var replicas = world.Catalogue.ReplicasOf(blob.Partition);
+        var replicas = world.Listing.ReplicasOf(blob.Partition);
         world.Routing.Peers.Forget(replicas[0], blob);
         world.LoseMetadata();
 
@@ -240,7 +240,7 @@ public sealed class MetadataRebuilderTests
         var options = new RebuildOptions();
         configure?.Invoke(options);
         var rebuilder = new MetadataRebuilder(
-            world.Catalogue,
+            world.Listing,
             world.Metadata,
             world.Routing.Router,
             world.Routing.Time,

@@ -29,7 +29,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     private ObjectsWorld()
     {
         Nodes = new MemoryCatalogueNodes(Routing.Peers);
-        Catalogue = new ClusterBlobCatalogue(Routing.Map, Nodes);
+        Listing = new ClusterBlobListing(Routing.Map, Nodes);
         LoseMetadata();
     }
 
@@ -37,7 +37,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
 
     public MemoryCatalogueNodes Nodes { get; }
 
-    public ClusterBlobCatalogue Catalogue { get; }
+    public ClusterBlobListing Listing { get; }
 
     public ScriptedMetadataStore Metadata { get; private set; } = null!;
 
@@ -93,7 +93,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     }
 
     public GarbageScan NewScan() => new(
-        Catalogue, Metadata, Routing.Router, Routing.Time, NullLogger<GarbageScan>.Instance);
+        Listing, Metadata, Routing.Router, Routing.Time, NullLogger<GarbageScan>.Instance);
 
     public async Task SetVersioningAsync(VersioningMode mode)
     {

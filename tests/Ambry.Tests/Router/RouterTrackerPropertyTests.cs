@@ -37,8 +37,8 @@ public class RouterTrackerPropertyTests
                     replica, holders.Contains(replica) || random.Next(3) == 0 ? Pick(random) : PeerError.NotFound);
             }
 
-            tracker.Verdict.ShouldNotBe(RouterError.NotFound, $"round {round}");
-            tracker.Verdict.ShouldNotBe(RouterError.None, $"round {round}");
+            tracker.Result.ShouldNotBe(RouterError.NotFound, $"round {round}");
+            tracker.Result.ShouldNotBe(RouterError.None, $"round {round}");
             tracker.IsAbsent.ShouldBeFalse();
         }
     }
@@ -64,7 +64,7 @@ public class RouterTrackerPropertyTests
                 tracker.Report(replica, lacksIt ? PeerError.NotFound : Pick(random));
             }
 
-            (tracker.Verdict == RouterError.NotFound).ShouldBe(notFoundVotes >= needed, $"round {round}");
+            (tracker.Result == RouterError.NotFound).ShouldBe(notFoundVotes >= needed, $"round {round}");
         }
     }
 

@@ -10,7 +10,7 @@ public class ChecksumTests
 {
     private static readonly byte[] Check = "123456789"u8.ToArray();
 
-    // The check values of the catalogue of CRCs, and of FIPS 180 tools for the hashes.
+    // The check values of the listing of CRCs, and of FIPS 180 tools for the hashes.
     [Theory]
     [InlineData(ChecksumAlgorithm.Crc32, "cbf43926")]
     [InlineData(ChecksumAlgorithm.Crc32C, "e3069283")]

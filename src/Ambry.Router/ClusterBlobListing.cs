@@ -7,10 +7,10 @@ namespace Ambry.Router;
 /// Lists blobs by requesting a replica's records as a peer would. It uses a requester name that no peer has, so that it
 /// does not delay tombstone purging. Thread safe and stateless.
 /// </summary>
-public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient nodes) : IBlobCatalogue
+public sealed class ClusterBlobListing(LiveClusterMap map, IReplicationClient nodes) : IBlobListing
 {
     /// <summary>Not a real node. A peer's name would delay tombstone purging.</summary>
-    private static readonly DataNodeId Requester = new("catalogue", 1);
+    private static readonly DataNodeId Requester = new("listing", 1);
 
     public IReadOnlyList<PartitionId> Partitions =>
         [.. map.Current.Partitions.Select(partition => partition.Id).OrderBy(id => id.Value)];
@@ -30,8 +30,8 @@ public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient 
             : [];
     }
 
-    public async ValueTask<CataloguePage> ReadAsync(
-        CataloguePosition after, int maxRecords, CancellationToken token)
+    public async ValueTask<BlobListPage> ReadAsync(
+        BlobListPosition after, int maxRecords, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxRecords, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(maxRecords, PeerLimits.MaxEntriesPerResponse);
@@ -41,18 +41,18 @@ public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient 
         if (response.Error != PeerError.None || response.Partitions is not [{ Error: PeerError.None } changes]
             || changes.Partition != after.Partition || changes.Next.Incarnation == Guid.Empty)
         {
-            return new CataloguePage(RouterError.Unavailable, [], after, 0);
+            return new BlobListPage(RouterError.Unavailable, [], after, 0);
         }
 
-        return new CataloguePage(
+        return new BlobListPage(
             RouterError.None, Summarise(changes.Entries), after with { Token = changes.Next }, changes.LastLsn);
     }
 
     /// <summary>The blobs that are live after the records of one page.</summary>
-    private static List<CatalogueBlob> Summarise(IReadOnlyList<StoreEntry> entries)
+    private static List<BlobListItem> Summarise(IReadOnlyList<StoreEntry> entries)
     {
         var places = new Dictionary<BlobId, int>();
-        var blobs = new List<CatalogueBlob>();
+        var blobs = new List<BlobListItem>();
         foreach (StoreEntry entry in entries)
         {
             bool isListed = places.TryGetValue(entry.Id, out int place);
@@ -60,7 +60,7 @@ public sealed class ClusterBlobCatalogue(LiveClusterMap map, IReplicationClient 
             {
                 case StoreRecordKind.Put when !isListed:
                     places[entry.Id] = blobs.Count;
-                    blobs.Add(new CatalogueBlob(entry.Id, entry.OperationTime, entry.SizeBytes, entry.ExpiresAt));
+                    blobs.Add(new BlobListItem(entry.Id, entry.OperationTime, entry.SizeBytes, entry.ExpiresAt));
                     break;
                 case StoreRecordKind.TtlUpdate or StoreRecordKind.Undelete or StoreRecordKind.Put when isListed:
                     blobs[place] = blobs[place] with { ExpiresAt = entry.ExpiresAt };

@@ -4,7 +4,7 @@ namespace Ambry.Router;
 /// The block being sent to a client, and the client's progress. Its memory can be reclaimed between two pieces. A slow
 /// client then gets the rest in smaller blocks, sized for a second or two at its rate. One caller at a time.
 /// </summary>
-internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
+internal sealed class OfferedBlock(FetchedBlock block, TimeProvider time)
 {
     /// <summary>The smallest refetch. A request costs as much as copying this many bytes.</summary>
     private const int StepBytesMin = 64 * 1024;
@@ -16,7 +16,7 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
     private const int RateBytesMin = 16 * 1024;
 
     private readonly long _begunAt = time.GetTimestamp();
-    private bool _isLent;
+    private bool _isOffered;
 
     /// <summary>The bytes that the client has consumed.</summary>
     public int ConsumedBytes { get; private set; }
@@ -30,7 +30,7 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
     public bool IsOver => ConsumedBytes == block.Length;
 
     /// <summary>Adds consumed bytes and offers the memory for reclaiming.</summary>
-    public void Lend(int consumedBytes)
+    public void Offer(int consumedBytes)
     {
         ConsumedBytes += consumedBytes;
         if (IsOver)
@@ -39,8 +39,8 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
             return;
         }
 
-        _isLent = true;
-        block.Lend();
+        _isOffered = true;
+        block.Offer();
     }
 
     /// <summary>Returns false if the block was reclaimed and its rest must be fetched again.</summary>
@@ -48,12 +48,12 @@ internal sealed class LentBlock(FetchedBlock block, TimeProvider time)
     public bool TryTakeRest(out ReadOnlyMemory<byte> rest)
     {
         rest = default;
-        if (!_isLent)
+        if (!_isOffered)
         {
             return true;
         }
 
-        _isLent = false;
+        _isOffered = false;
         if (!block.TryTakeBack())
         {
             return false;

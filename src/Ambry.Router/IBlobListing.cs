@@ -6,7 +6,7 @@ namespace Ambry.Router;
 /// Lists a cluster's blobs by partition, as replicas report them, for comparing blobs with keys. A replica may lack
 /// blobs or deletes, so a listing yields candidates, never proof. Thread safe.
 /// </summary>
-public interface IBlobCatalogue
+public interface IBlobListing
 {
     /// <summary>In order of their numbers.</summary>
     IReadOnlyList<PartitionId> Partitions { get; }
@@ -21,13 +21,13 @@ public interface IBlobCatalogue
     /// </summary>
     /// <param name="maxRecords">1 to <see cref="PeerLimits.MaxEntriesPerResponse"/>. A page may have fewer blobs or
     /// none, because updates are records too.</param>
-    ValueTask<CataloguePage> ReadAsync(CataloguePosition after, int maxRecords, CancellationToken token);
+    ValueTask<BlobListPage> ReadAsync(BlobListPosition after, int maxRecords, CancellationToken token);
 }
 
 /// <summary>A position in one replica's blob listing, valid for the lifetime of its store.</summary>
-public readonly record struct CataloguePosition(PartitionId Partition, DataNodeId Node, FindToken Token)
+public readonly record struct BlobListPosition(PartitionId Partition, DataNodeId Node, FindToken Token)
 {
-    public static CataloguePosition Start(PartitionId partition, DataNodeId node) =>
+    public static BlobListPosition Start(PartitionId partition, DataNodeId node) =>
         new(partition, node, FindToken.Start);
 }
 
@@ -35,10 +35,10 @@ public readonly record struct CataloguePosition(PartitionId Partition, DataNodeI
 /// <param name="Next">The position of the next page.</param>
 /// <param name="LastLsn">The replica's newest record. A scan that reaches this LSN's initial value has seen every blob
 /// that existed at its start.</param>
-public sealed record CataloguePage(
-    RouterError Error, IReadOnlyList<CatalogueBlob> Blobs, CataloguePosition Next, long LastLsn);
+public sealed record BlobListPage(
+    RouterError Error, IReadOnlyList<BlobListItem> Blobs, BlobListPosition Next, long LastLsn);
 
 /// <param name="SizeBytes">The size of the blob's own content; for a composite, of its part list.</param>
 /// <param name="ExpiresAt">Null for never.</param>
-public readonly record struct CatalogueBlob(
+public readonly record struct BlobListItem(
     BlobId Id, DateTimeOffset CreatedAt, int SizeBytes, DateTimeOffset? ExpiresAt);

@@ -7,7 +7,7 @@ using Xunit;
 namespace Ambry.Tests.Router;
 
 /// <summary>Readers that lend their blocks while their clients take what they have.</summary>
-public sealed class LentBlockTests
+public sealed class OfferedBlockTests
 {
     private const int Kibi = 1024;
     private const int Mebi = 1024 * Kibi;
@@ -137,7 +137,7 @@ public sealed class LentBlockTests
             _block.Span[..taken].SequenceEqual(content.AsSpan(_position, taken)).ShouldBeTrue();
             _position += taken;
             _taken += taken;
-            _block = lends && _reader.TryLend(_taken) ? default : _block[taken..];
+            _block = lends && _reader.TryOffer(_taken) ? default : _block[taken..];
         }
     }
 }
