@@ -18,7 +18,7 @@ public sealed class AppendLog : IAppendLog
     private readonly LogSegmentSet _segments;
     private readonly AppendQueue _queue;
     private readonly AppendLoop _loop;
-    private readonly SegmentReclaimer _reclaimer;
+    private readonly SegmentRecycler _recycler;
     private readonly SegmentEditor _editor;
     private readonly LogEraser _eraser;
     private readonly LogReader _reader;
@@ -33,8 +33,8 @@ public sealed class AppendLog : IAppendLog
         _segments = new LogSegmentSet(recovered.Segments);
         _queue = new AppendQueue(disk, folder, options);
         _loop = new AppendLoop(disk, folder, options, _queue, _segments, recovered, time, logger);
-        _reclaimer = new SegmentReclaimer(disk, recovered.Pool, _segments, _queue, logger);
-        _editor = new SegmentEditor(disk, folder, options, recovered, _segments, _queue, _loop, _reclaimer, logger);
+        _recycler = new SegmentRecycler(disk, recovered.Pool, _segments, _queue, logger);
+        _editor = new SegmentEditor(disk, folder, options, recovered, _segments, _queue, _loop, _recycler, logger);
         _eraser = new LogEraser(disk, folder, _segments, _queue, _editor);
         _reader = new LogReader(_segments, _editor);
         _scanner = new LogScanner(_segments, _loop, _editor);
@@ -162,8 +162,9 @@ public sealed class AppendLog : IAppendLog
         _editor.BeginRewriteAsync(segment, token);
 
     /// <remarks>
-    /// Erases at most <see cref="EraseRedo.MaxRecords"/> records. No rewrite may be running, because its copies would
-    /// survive the erasure. A reader that has the old header gets a checksum error; the new header shows the reason.
+    /// Erases at most <see cref="EraseJournal.MaxRecords"/> records. No rewrite may be running, because its copies
+    /// would survive the erasure. A reader that has the old header gets a checksum error; the new header shows the
+    /// reason.
     /// </remarks>
     /// <exception cref="InvalidOperationException">The log is being rewritten.</exception>
     public ValueTask EraseAsync(IReadOnlyList<LogPosition> records, byte erasedKind, CancellationToken token) =>
@@ -182,7 +183,7 @@ public sealed class AppendLog : IAppendLog
             }
 
             _segments.ReleaseAll();
-            await _reclaimer.WhenDiscardedAsync();
+            await _recycler.WhenDiscardedAsync();
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class LogEraser(
         IReadOnlyList<LogPosition> records, byte erasedKind, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfZero(erasedKind);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(records.Count, EraseRedo.MaxRecords, nameof(records));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(records.Count, EraseJournal.MaxRecords, nameof(records));
         token.ThrowIfCancellationRequested();
         queue.ThrowIfClosed();
         await editor.RunExclusiveAsync(() => EraseLockedAsync(records, erasedKind, token));
@@ -92,7 +92,7 @@ internal sealed class LogEraser(
         {
             await eraser.PublishAsync();
             await eraser.EraseAsync(erased, held);
-            await eraser.RemoveRedoAsync();
+            await eraser.RemoveJournalAsync();
         }
         catch (IOException fault)
         {

@@ -3,13 +3,13 @@ namespace Ambry.Log;
 /// <summary>The contents of a log's folder, as <see cref="LogInspector"/> found them.</summary>
 /// <param name="Manifest">Null when there is none, or when it is damaged.</param>
 /// <param name="ManifestDamage">Describes the manifest's damage; null if there is none.</param>
-/// <param name="HasEraseRedo">An erasure was interrupted; opening the log replays it.</param>
+/// <param name="HasEraseJournal">An erasure was interrupted; opening the log replays it.</param>
 /// <param name="Segments">Live segments in log order, then missing and left-over ones.</param>
 public sealed record LogInspection(
     string Folder,
     InspectedManifest? Manifest,
     string? ManifestDamage,
-    bool HasEraseRedo,
+    bool HasEraseJournal,
     IReadOnlyList<InspectedSegment> Segments)
 {
     /// <summary>

@@ -31,7 +31,7 @@ public static class LogInspector
             folder,
             manifest is null ? null : Show(manifest),
             damage,
-            disk.FileExists($"{folder}/{EraseRedo.FileName}"),
+            disk.FileExists($"{folder}/{EraseJournal.FileName}"),
             segments)
         {
             Erasing = await ReadErasingAsync(disk, folder, segments, token),
@@ -89,10 +89,10 @@ public static class LogInspector
         try
         {
             byte[]? bytes = await disk.TryReadAllAsync(
-                $"{folder}/{EraseRedo.FileName}", EraseRedo.MaxBytes, token);
+                $"{folder}/{EraseJournal.FileName}", EraseJournal.MaxBytes, token);
             Guid? logId = segments.Find(segment => segment.IsHeaderIntact)?.LogId;
             return bytes is null ? []
-                : EraseRedo.TryDecode(bytes, logId ?? default, out List<ErasedRecord> records)
+                : EraseJournal.TryDecode(bytes, logId ?? default, out List<ErasedRecord> records)
                     ? [.. records.Select(record => record.Position)]
                     : null;
         }

@@ -51,7 +51,7 @@ internal sealed class LogRecovery(
             }
 
             LiveSegment[] live = segments.Live();
-            if (await new RecordEraser(disk, folder).RedoAsync(live, token) is var erased and > 0)
+            if (await new RecordEraser(disk, folder).ReplayAsync(live, token) is var erased and > 0)
             {
                 logger.ErasedAgain(folder, erased);
             }

@@ -7,7 +7,7 @@ namespace Ambry.Log;
 /// thread safe; the log allows one rewrite at a time.
 /// </summary>
 internal sealed class LogRewrite(
-    SegmentEditor editor, SegmentReclaimer reclaimer, LogSegmentSet segments, long firstLsn) : ILogRewrite
+    SegmentEditor editor, SegmentRecycler recycler, LogSegmentSet segments, long firstLsn) : ILogRewrite
 {
     // Reads and writes of this size keep a hard disk from seeking for most of its time.
     private const int BlockBytes = 1024 * 1024;
@@ -110,7 +110,7 @@ internal sealed class LogRewrite(
         token.ThrowIfCancellationRequested();
         Expect(Step.Committed);
         _step = Step.Released;
-        await reclaimer.ReleaseAsync(_released);
+        await recycler.ReleaseAsync(_released);
     }
 
     public async ValueTask DisposeAsync()
@@ -126,7 +126,7 @@ internal sealed class LogRewrite(
         _target.Dispose();
         if (isUseless && _target.Segment is { } segment && (!_isInSet || segments.RemoveBeside(segment)))
         {
-            segment.Retire(reclaimer.Discard);
+            segment.Retire(recycler.Discard);
         }
 
         await editor.EndRewriteAsync();

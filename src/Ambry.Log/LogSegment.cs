@@ -13,9 +13,9 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
     private const long MarkEveryBytes = 256 * 1024;
 
     private readonly Lock _gate = new();
-    private readonly List<SegmentCursor> _marks = [new(header.FirstLsn, SegmentHeader.Bytes, 0)];
+    private readonly List<SegmentCursor> _seekPoints = [new(header.FirstLsn, SegmentHeader.Bytes, 0)];
     private Action<LogSegment>? _discard;
-    private int _holders = 1;
+    private int _references = 1;
 
     public SegmentHeader Header => header;
 
@@ -39,16 +39,16 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
     /// <summary>Returns false if the last reference has already been released.</summary>
     public bool TryAcquire()
     {
-        int holders = Volatile.Read(ref _holders);
-        while (holders > 0)
+        int references = Volatile.Read(ref _references);
+        while (references > 0)
         {
-            int seen = Interlocked.CompareExchange(ref _holders, holders + 1, holders);
-            if (seen == holders)
+            int seen = Interlocked.CompareExchange(ref _references, references + 1, references);
+            if (seen == references)
             {
                 return true;
             }
 
-            holders = seen;
+            references = seen;
         }
 
         return false;
@@ -56,7 +56,7 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
 
     public void Release()
     {
-        if (Interlocked.Decrement(ref _holders) == 0)
+        if (Interlocked.Decrement(ref _references) == 0)
         {
             file.Dispose();
             _discard?.Invoke(this);
@@ -77,9 +77,9 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
     {
         lock (_gate)
         {
-            if (record.Offset - (long)_marks[^1].Offset >= MarkEveryBytes)
+            if (record.Offset - (long)_seekPoints[^1].Offset >= MarkEveryBytes)
             {
-                _marks.Add(record);
+                _seekPoints.Add(record);
             }
         }
     }
@@ -90,10 +90,10 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
         lock (_gate)
         {
             // The first mark is the start of the segment and is always valid.
-            int kept = _marks.FindIndex(1, mark => mark.Lsn >= lsn);
+            int kept = _seekPoints.FindIndex(1, mark => mark.Lsn >= lsn);
             if (kept > 0)
             {
-                _marks.RemoveRange(kept, _marks.Count - kept);
+                _seekPoints.RemoveRange(kept, _seekPoints.Count - kept);
             }
         }
     }
@@ -104,14 +104,14 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
         lock (_gate)
         {
             int low = 0;
-            int high = _marks.Count - 1;
+            int high = _seekPoints.Count - 1;
             while (low < high)
             {
                 int middle = (low + high + 1) / 2;
-                (low, high) = _marks[middle].Lsn <= lsn ? (middle, high) : (low, middle - 1);
+                (low, high) = _seekPoints[middle].Lsn <= lsn ? (middle, high) : (low, middle - 1);
             }
 
-            return _marks[low];
+            return _seekPoints[low];
         }
     }
 

@@ -11,8 +11,8 @@ internal sealed class RecordEraser(IDisk disk, string folder)
 {
     private static readonly byte[] Zeros = new byte[1024 * 1024];
 
-    private readonly string _path = $"{folder}/{EraseRedo.FileName}";
-    private readonly string _staged = $"{folder}/{EraseRedo.FileName}{DiskExtensions.TemporarySuffix}";
+    private readonly string _path = $"{folder}/{EraseJournal.FileName}";
+    private readonly string _staged = $"{folder}/{EraseJournal.FileName}{DiskExtensions.TemporarySuffix}";
 
     /// <summary>The header of a record when its parts 1 to 3 are zeros.</summary>
     public static LogRecordHeader Erased(LogRecordHeader header, byte kind) => header with
@@ -29,7 +29,7 @@ internal sealed class RecordEraser(IDisk disk, string folder)
     {
         using IDiskFile file = disk.Open(_staged, create: true);
         file.Truncate(0);
-        await file.WriteAsync(0, [EraseRedo.Encode(logId, records)], CancellationToken.None);
+        await file.WriteAsync(0, [EraseJournal.Encode(logId, records)], CancellationToken.None);
         await file.SyncAsync(CancellationToken.None);
     }
 
@@ -59,7 +59,7 @@ internal sealed class RecordEraser(IDisk disk, string folder)
         }
     }
 
-    public async ValueTask RemoveRedoAsync()
+    public async ValueTask RemoveJournalAsync()
     {
         disk.Delete(_path);
         await disk.SyncDirectoryAsync(folder, CancellationToken.None);
@@ -71,12 +71,12 @@ internal sealed class RecordEraser(IDisk disk, string folder)
     /// </summary>
     /// <exception cref="CorruptRecordException">The redo file is damaged, so the partly erased records are
     /// unknown.</exception>
-    public async ValueTask<int> RedoAsync(IReadOnlyList<LiveSegment> live, CancellationToken token)
+    public async ValueTask<int> ReplayAsync(IReadOnlyList<LiveSegment> live, CancellationToken token)
     {
         byte[]? bytes;
         try
         {
-            bytes = await disk.TryReadAllAsync(_path, EraseRedo.MaxBytes, token);
+            bytes = await disk.TryReadAllAsync(_path, EraseJournal.MaxBytes, token);
         }
         catch (InvalidDataException large)
         {
@@ -88,7 +88,7 @@ internal sealed class RecordEraser(IDisk disk, string folder)
             return 0;
         }
 
-        if (!EraseRedo.TryDecode(bytes, live[^1].Segment.LogId, out List<ErasedRecord> records))
+        if (!EraseJournal.TryDecode(bytes, live[^1].Segment.LogId, out List<ErasedRecord> records))
         {
             throw new CorruptRecordException($"{_path} is not the redo file of this log, or damaged.");
         }
@@ -96,7 +96,7 @@ internal sealed class RecordEraser(IDisk disk, string folder)
         // A killed process may have left the redo file's directory entry unsynced, and overwriting starts next.
         await disk.SyncDirectoryAsync(folder, CancellationToken.None);
         await EraseAsync(records, live.ToDictionary(one => one.Number, one => one.Segment));
-        await RemoveRedoAsync();
+        await RemoveJournalAsync();
         return records.Count;
     }
 

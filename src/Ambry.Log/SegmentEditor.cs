@@ -16,7 +16,7 @@ internal sealed class SegmentEditor(
     LogSegmentSet segments,
     AppendQueue queue,
     AppendLoop loop,
-    SegmentReclaimer reclaimer,
+    SegmentRecycler recycler,
     ILogger logger)
 {
     private readonly ManifestFile _manifestFile = new(disk, folder);
@@ -128,7 +128,7 @@ internal sealed class SegmentEditor(
                 ?? throw Absent(new LogPosition(segment, 0));
             return first.IsTail
                 ? throw new InvalidOperationException($"Segment {segment} of log {folder} still gets records.")
-                : _rewrite = new LogRewrite(this, reclaimer, segments, first.FirstLsn);
+                : _rewrite = new LogRewrite(this, recycler, segments, first.FirstLsn);
         }
         finally
         {
@@ -214,7 +214,7 @@ internal sealed class SegmentEditor(
 
     public async ValueTask EndRewriteAsync()
     {
-        await reclaimer.WhenDiscardedAsync();
+        await recycler.WhenDiscardedAsync();
         await EnterChangeAsync();
         _rewrite = null;
         _changing.Release();
@@ -232,7 +232,7 @@ internal sealed class SegmentEditor(
         {
             if (target is null)
             {
-                await reclaimer.DiscardAsync($"{folder}/{LogSegment.FileName(header.Number)}");
+                await recycler.DiscardAsync($"{folder}/{LogSegment.FileName(header.Number)}");
             }
         }
     }
@@ -266,10 +266,10 @@ internal sealed class SegmentEditor(
         await _manifestFile.PublishAsync();
         foreach (LogSegment segment in DropBelow(first.FirstLsn))
         {
-            segment.Retire(reclaimer.Discard);
+            segment.Retire(recycler.Discard);
         }
 
-        await reclaimer.WhenDiscardedAsync();
+        await recycler.WhenDiscardedAsync();
     }
 
     /// <summary>Removes every segment that ends below an LSN. The caller must release the returned segments.</summary>

@@ -263,7 +263,7 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         HashSet<uint> live = [.. _listed.Select(one => one.Number), .. _ordinary.Select(segment => segment.Number)];
         List<string> names = [.. numbers.Where(number => !live.Contains(number)).Select(LogSegment.FileName)];
         names.Add(LogManifest.FileName + DiskExtensions.TemporarySuffix);
-        names.Add(EraseRedo.FileName + DiskExtensions.TemporarySuffix);
+        names.Add(EraseJournal.FileName + DiskExtensions.TemporarySuffix);
         List<string> paths = [.. names.Select(name => $"{folder}/{name}").Where(disk.FileExists)];
         if (paths.Count == 0)
         {

@@ -168,10 +168,10 @@ internal sealed class BlobRequests(
     /// </summary>
     private PeerError Vote(HostedReplica replica, BlobId id, PeerError error, Standing before)
     {
-        PeerError said = replica.Vote(error, before.State);
-        return said == PeerError.NotFound && (before.MayLack || replication?.MayLack(id) == true)
+        PeerError vote = replica.Vote(error, before.State);
+        return vote == PeerError.NotFound && (before.MayLack || replication?.MayLack(id) == true)
             ? PeerError.NotLevel
-            : said;
+            : vote;
     }
 
     /// <summary>

@@ -24,7 +24,7 @@ public sealed class DiskWorker
     private readonly ReopenPause _diskPause;
     private readonly HashSet<HostedReplica> _stale = [];
     private DateTimeOffset _probedAt;
-    private bool _toldAllOut;
+    private bool _loggedAllOut;
 
     /// <param name="all">All disks of the node, this one too.</param>
     internal DiskWorker(
@@ -105,12 +105,12 @@ public sealed class DiskWorker
         _disk.Health.OnProbed(result, _disk.FreeBytes, disk.HungCalls);
         _probedAt = _time.GetUtcNow();
         bool allOut = _all().All(d => d.Health.State == DiskState.Failed);
-        if (allOut && !_toldAllOut)
+        if (allOut && !_loggedAllOut)
         {
             Log.AllDisksOut(_logger, _node);
         }
 
-        _toldAllOut = allOut;
+        _loggedAllOut = allOut;
         return 1;
     }
 

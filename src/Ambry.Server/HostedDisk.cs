@@ -126,8 +126,8 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
                 await store.DisposeAsync();
                 if (store.IsClosedCleanly && replica.NeedsCleanStop && _disk is { } disk)
                 {
-                    await new ReplicaMarks(disk, replica.Folder).SetAsync(
-                        ReplicaMarks.CleanStop, CancellationToken.None);
+                    await new ReplicaFlags(disk, replica.Folder).SetAsync(
+                        ReplicaFlags.CleanStop, CancellationToken.None);
                 }
             }
         }

@@ -168,10 +168,10 @@ internal sealed class LayoutFollower(
         try
         {
             // The decision is persisted first, so that it is resumed after a crash.
-            var marks = new ReplicaMarks(replica.Disk!, replica.Folder);
-            await marks.SetAsync(ReplicaMarks.Dropped, CancellationToken.None);
+            var flags = new ReplicaFlags(replica.Disk!, replica.Folder);
+            await flags.SetAsync(ReplicaFlags.Dropped, CancellationToken.None);
             await replica.Host.CloseStoreAsync(replica, logger);
-            await marks.DeleteFolderAsync(CancellationToken.None);
+            await flags.DeleteFolderAsync(CancellationToken.None);
             Log.ReplicaDropped(logger, replica.Partition, replica.Host.MountPath);
         }
         catch (IOException e)
@@ -214,12 +214,12 @@ internal sealed class LayoutFollower(
 
         try
         {
-            var marks = new ReplicaMarks(disk, replica.Folder);
-            await marks.SetAsync(ReplicaMarks.Bootstrap, CancellationToken.None);
+            var flags = new ReplicaFlags(disk, replica.Folder);
+            await flags.SetAsync(ReplicaFlags.Bootstrap, CancellationToken.None);
             if (replica.IsRemoved)
             {
                 // Any later move to this node is a new placement.
-                await marks.SetAsync(ReplicaMarks.Settled, CancellationToken.None);
+                await flags.SetAsync(ReplicaFlags.Settled, CancellationToken.None);
             }
         }
         catch (IOException e)

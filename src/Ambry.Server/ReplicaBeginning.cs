@@ -30,28 +30,28 @@ internal static class ReplicaBeginning
     public static async ValueTask<bool> PrepareAsync(
         IDisk disk, string folder, ReplicaPeers peers, DurabilityMode mode, bool isLeaving, CancellationToken token)
     {
-        var marks = new ReplicaMarks(disk, folder);
-        if (marks.HasDropped)
+        var flags = new ReplicaFlags(disk, folder);
+        if (flags.HasDropped)
         {
-            await marks.DeleteFolderAsync(token);
+            await flags.DeleteFolderAsync(token);
         }
 
-        (bool hasStore, bool isMarked, bool wasClosed) = (marks.HasStore, marks.HasBootstrap, marks.HasCleanStop);
+        (bool hasStore, bool isMarked, bool wasClosed) = (flags.HasStore, flags.HasBootstrap, flags.HasCleanStop);
         bool mayHaveLost = hasStore && mode == DurabilityMode.Interval && !wasClosed;
         bool isBehind = IsBehind(peers, !hasStore, isMarked, mayHaveLost || isLeaving);
         if (isBehind && !isMarked)
         {
-            await marks.SetAsync(ReplicaMarks.Bootstrap, token);
+            await flags.SetAsync(ReplicaFlags.Bootstrap, token);
         }
         else if (isMarked && !isBehind)
         {
-            await marks.ClearAsync(ReplicaMarks.Bootstrap, token);
+            await flags.ClearAsync(ReplicaFlags.Bootstrap, token);
         }
 
         // Cleared before the first append, after which a crash may lose data.
         if (wasClosed)
         {
-            await marks.ClearAsync(ReplicaMarks.CleanStop, token);
+            await flags.ClearAsync(ReplicaFlags.CleanStop, token);
         }
 
         return isBehind;

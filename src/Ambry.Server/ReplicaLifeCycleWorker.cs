@@ -13,7 +13,7 @@ namespace Ambry.Server;
 /// </summary>
 public sealed class ReplicaLifeCycleWorker
 {
-    private static readonly TimeSpan TellWaitsEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitLogInterval = TimeSpan.FromMinutes(1);
 
     // A peer that is silent for this long cannot be the leader.
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(30);
@@ -23,7 +23,7 @@ public sealed class ReplicaLifeCycleWorker
     private readonly StoreOpener _opener;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Dictionary<HostedReplica, DateTimeOffset> _toldAt = [];
+    private readonly Dictionary<HostedReplica, DateTimeOffset> _loggedAt = [];
 
     internal ReplicaLifeCycleWorker(
         HostedDisk disk, ReplicationEngine? replication, StoreOpener opener, TimeProvider time, ILogger logger)
@@ -38,9 +38,9 @@ public sealed class ReplicaLifeCycleWorker
     {
         int moved = 0;
         Rank();
-        foreach (HostedReplica gone in _toldAt.Keys.Except(_disk.Replicas).ToList())
+        foreach (HostedReplica gone in _loggedAt.Keys.Except(_disk.Replicas).ToList())
         {
-            _toldAt.Remove(gone);
+            _loggedAt.Remove(gone);
         }
 
         foreach (HostedReplica replica in _disk.Replicas)
@@ -86,9 +86,9 @@ public sealed class ReplicaLifeCycleWorker
         switch (replica.State)
         {
             case ReplicaState.Bootstrap when _replication?.IsInSync(replica.Partition) == true:
-                return await LevelAsync(replica, token);
+                return await CatchUpAsync(replica, token);
             case ReplicaState.Bootstrap:
-                TellWaits(replica);
+                LogWaits(replica);
                 return false;
             case ReplicaState.Inactive:
                 return Drain(replica);
@@ -98,7 +98,7 @@ public sealed class ReplicaLifeCycleWorker
     }
 
     /// <summary>Updates the marker file first. A crash must not leave a replica behind but unmarked.</summary>
-    private async ValueTask<bool> LevelAsync(HostedReplica replica, CancellationToken token)
+    private async ValueTask<bool> CatchUpAsync(HostedReplica replica, CancellationToken token)
     {
         await _disk.EnterAsync();
         try
@@ -110,7 +110,7 @@ public sealed class ReplicaLifeCycleWorker
                 return false;
             }
 
-            await new ReplicaMarks(disk, replica.Folder).ClearAsync(ReplicaMarks.Bootstrap, token);
+            await new ReplicaFlags(disk, replica.Folder).ClearAsync(ReplicaFlags.Bootstrap, token);
             bool isInSync = replica.OnInSync(store);
             if (isInSync)
             {
@@ -149,7 +149,7 @@ public sealed class ReplicaLifeCycleWorker
             Log.ReplicaOutrun(_logger, replica.Partition, _disk.MountPath);
 
             // After a crash in between, the remainder is marked as behind, and a peer reveals the rollback again.
-            await new ReplicaMarks(disk, replica.Folder).SetAsync(ReplicaMarks.Bootstrap, token);
+            await new ReplicaFlags(disk, replica.Folder).SetAsync(ReplicaFlags.Bootstrap, token);
             replica.BeginsAnew = true;
             await _disk.CloseStoreAsync(replica, _logger);
             return await _opener.OpenStoreAsync(_disk, replica, token) == StoreOpening.Opened;
@@ -177,17 +177,17 @@ public sealed class ReplicaLifeCycleWorker
         return replica.IsDrained && !wasDrained;
     }
 
-    private void TellWaits(HostedReplica replica)
+    private void LogWaits(HostedReplica replica)
     {
         DateTimeOffset now = _time.GetUtcNow();
-        if (!_toldAt.TryGetValue(replica, out DateTimeOffset told))
+        if (!_loggedAt.TryGetValue(replica, out DateTimeOffset loggedAt))
         {
             // The replica has just begun to catch up.
-            _toldAt[replica] = now;
+            _loggedAt[replica] = now;
         }
-        else if (now - told >= TellWaitsEvery || now < told)
+        else if (now - loggedAt >= WaitLogInterval || now < loggedAt)
         {
-            _toldAt[replica] = now;
+            _loggedAt[replica] = now;
             Log.ReplicaWaits(
                 _logger, replica.Partition, string.Join(", ", _replication?.AwaitedBy(replica.Partition) ?? []));
         }

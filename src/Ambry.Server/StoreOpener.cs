@@ -94,7 +94,7 @@ internal sealed class StoreOpener(
         await ReportFoldersAsync(disk, token);
         ReportCapacity(disk);
         using var places = new SemaphoreSlim(_options.Disks.OpeningsAtOnce);
-        await Task.WhenAll(disk.Replicas.Select(r => OpenInTurnAsync(disk, r, places, token)));
+        await Task.WhenAll(disk.Replicas.Select(r => OpenSeriallyAsync(disk, r, places, token)));
     }
 
     /// <summary>Opens one store on an open disk and returns the outcome. A failure is logged.</summary>
@@ -145,10 +145,10 @@ internal sealed class StoreOpener(
 
         try
         {
-            var marks = new ReplicaMarks(disk, replica.Folder);
-            if (marks.HasStore && !marks.HasSettled)
+            var flags = new ReplicaFlags(disk, replica.Folder);
+            if (flags.HasStore && !flags.HasSettled)
             {
-                await marks.SetAsync(ReplicaMarks.Settled, token);
+                await flags.SetAsync(ReplicaFlags.Settled, token);
             }
         }
         catch (IOException e)
@@ -164,17 +164,17 @@ internal sealed class StoreOpener(
     /// </summary>
     private async ValueTask DiscardAsync(IDisk disk, HostedReplica replica, CancellationToken token)
     {
-        var marks = new ReplicaMarks(disk, replica.Folder);
-        bool isOfEarlierPlace = IsMovedHere(replica.Partition) && marks.HasSettled;
+        var flags = new ReplicaFlags(disk, replica.Folder);
+        bool isOfEarlierPlace = IsMovedHere(replica.Partition) && flags.HasSettled;
         if (!replica.BeginsAnew && !isOfEarlierPlace)
         {
             return;
         }
 
-        if (marks.HasStore || isOfEarlierPlace)
+        if (flags.HasStore || isOfEarlierPlace)
         {
             Log.ReplicaDiscarded(_logger, replica.Partition, replica.Host.MountPath);
-            await marks.DeleteFolderAsync(token);
+            await flags.DeleteFolderAsync(token);
         }
 
         replica.BeginsAnew = false;
@@ -200,7 +200,7 @@ internal sealed class StoreOpener(
         : replication is null ? ReplicaPeers.OutOfReach
         : ReplicaPeers.Some;
 
-    private async Task OpenInTurnAsync(
+    private async Task OpenSeriallyAsync(
         HostedDisk disk, HostedReplica replica, SemaphoreSlim places, CancellationToken token)
     {
         await EnterAsync(places);
@@ -254,10 +254,10 @@ internal sealed class StoreOpener(
             await disk.Disk!.CallAsync(calls => found = calls.ListDirectories(PartitionsFolder));
             foreach (string folder in found.Where(f => !expected.Contains(f)))
             {
-                var marks = new ReplicaMarks(disk.Disk!, $"{PartitionsFolder}/{folder}");
-                if (marks.HasDropped)
+                var flags = new ReplicaFlags(disk.Disk!, $"{PartitionsFolder}/{folder}");
+                if (flags.HasDropped)
                 {
-                    await marks.DeleteFolderAsync(token);
+                    await flags.DeleteFolderAsync(token);
                 }
                 else
                 {

@@ -39,15 +39,17 @@ internal readonly record struct BlobState(IndexEntry Newest, IndexEntry? Put, lo
     /// <param name="records">All records of the blob, newest first.</param>
     public static long? ExpiryOf(IReadOnlyList<IndexEntry> records)
     {
-        long? said = null;
+        long? recorded = null;
         foreach (IndexEntry record in records)
         {
             if (record.Kind != StoreRecordKind.Delete)
             {
-                return said is { } late ? LifetimeRules.Later(record.ExpiresAtMillis, late) : record.ExpiresAtMillis;
+                return recorded is { } late ? LifetimeRules.Later(
+                    record.ExpiresAtMillis, late) : record.ExpiresAtMillis;
             }
 
-            said = TombstoneExpiry.SaidBy(record.ExpiresAtMillis) is { } more ? LifetimeRules.Later(said, more) : said;
+            recorded = TombstoneExpiry.Decode(
+                record.ExpiresAtMillis) is { } more ? LifetimeRules.Later(recorded, more) : recorded;
         }
 
         return null;

@@ -129,7 +129,7 @@ internal static class LifetimeRules
 
         if (there.Kind == StoreRecordKind.Delete)
         {
-            return MergeDecision.Write(StoreRecordKind.Delete, SayLater(state, there));
+            return MergeDecision.Write(StoreRecordKind.Delete, EncodeLater(state, there));
         }
 
         long expires = Later(state.ExpiresAtMillis, UnixMillis.From(there.ExpiresAt));
@@ -154,10 +154,10 @@ internal static class LifetimeRules
     /// </summary>
     private static MergeDecision MergeIntoTombstone(in BlobState state, bool hasContent, in StoreEntry there)
     {
-        long? said = ExpirySaidBy(there);
-        bool isLater = said is { } expires && Later(state.ExpiresAtMillis, expires) != state.ExpiresAtMillis;
+        long? recorded = ExpiryOf(there);
+        bool isLater = recorded is { } expires && Later(state.ExpiresAtMillis, expires) != state.ExpiresAtMillis;
         return isLater && hasContent
-            ? MergeDecision.Write(StoreRecordKind.Delete, SayLater(state, there)) with
+            ? MergeDecision.Write(StoreRecordKind.Delete, EncodeLater(state, there)) with
             {
                 DeletedAtMillis = state.Newest.TimeMillis,
             }
@@ -165,21 +165,21 @@ internal static class LifetimeRules
     }
 
     /// <summary>The expiry that a new DELETE must carry, so that the DELETE it supersedes can be dropped.</summary>
-    private static long SayLater(in BlobState state, in StoreEntry there)
+    private static long EncodeLater(in BlobState state, in StoreEntry there)
     {
-        long? said = ExpirySaidBy(there);
-        if (state.Put is null || state.ExpiresAtMillis is not { } here || (said is null && !state.IsDeleted))
+        long? recorded = ExpiryOf(there);
+        if (state.Put is null || state.ExpiresAtMillis is not { } here || (recorded is null && !state.IsDeleted))
         {
             return TombstoneExpiry.Unsaid;
         }
 
-        return TombstoneExpiry.Say(said is { } expires ? Later(here, expires) : here);
+        return TombstoneExpiry.Encode(recorded is { } expires ? Later(here, expires) : here);
     }
 
-    private static long? ExpirySaidBy(in StoreEntry there)
+    private static long? ExpiryOf(in StoreEntry there)
     {
         long expires = UnixMillis.From(there.ExpiresAt);
-        return there.Kind == StoreRecordKind.Delete ? TombstoneExpiry.SaidBy(expires) : expires;
+        return there.Kind == StoreRecordKind.Delete ? TombstoneExpiry.Decode(expires) : expires;
     }
 }
 

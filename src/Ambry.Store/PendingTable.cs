@@ -19,13 +19,13 @@ internal sealed class PendingTable
             Task other;
             lock (_gate)
             {
-                if (!_pending.TryGetValue(id, out TaskCompletionSource? holder))
+                if (!_pending.TryGetValue(id, out TaskCompletionSource? earlier))
                 {
                     _pending.Add(id, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
                     return;
                 }
 
-                other = holder.Task;
+                other = earlier.Task;
             }
 
             await other;
@@ -34,12 +34,12 @@ internal sealed class PendingTable
 
     public void Exit(BlobId id)
     {
-        TaskCompletionSource? holder;
+        TaskCompletionSource? earlier;
         lock (_gate)
         {
-            Invariant.Check(_pending.Remove(id, out holder));
+            Invariant.Check(_pending.Remove(id, out earlier));
         }
 
-        holder.SetResult();
+        earlier.SetResult();
     }
 }

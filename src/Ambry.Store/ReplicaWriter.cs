@@ -75,8 +75,8 @@ internal sealed class ReplicaWriter(
             request.Properties.ExpiresAt,
             request.Content.Length,
             ContentCrc: 0);
-        MergeDecision verdict = await MergeAsync(here, there, token);
-        if (verdict.Error == PeerError.NotFound)
+        MergeDecision result = await MergeAsync(here, there, token);
+        if (result.Error == PeerError.NotFound)
         {
             if (!seal.HasRoomForReplicated(request.Content.Length))
             {
@@ -87,9 +87,9 @@ internal sealed class ReplicaWriter(
             return await appender.AppendPutAsync(request, lifeVersion, expires);
         }
 
-        if (verdict.Error is not PeerError.None and not PeerError.AlreadyUpdated)
+        if (result.Error is not PeerError.None and not PeerError.AlreadyUpdated)
         {
-            return verdict.Error;
+            return result.Error;
         }
 
         if (here?.Put is { } put && !RecordChecks.HasSameContent(put, request))
@@ -97,14 +97,14 @@ internal sealed class ReplicaWriter(
             return PeerError.AlreadyExists;
         }
 
-        return verdict.Error == PeerError.None ? await AppendAsync(verdict, there) : PeerError.None;
+        return result.Error == PeerError.None ? await AppendAsync(result, there) : PeerError.None;
     }
 
     private async ValueTask<PeerError> ApplyLockedAsync(StoreEntry entry, CancellationToken token)
     {
-        MergeDecision verdict = await MergeAsync(await data.FindStateAsync(entry.Id, token), entry, token);
-        PeerError error = verdict.Error == PeerError.None ? await AppendAsync(verdict, entry) : verdict.Error;
-        if (error == PeerError.None && verdict.Kind == StoreRecordKind.Delete
+        MergeDecision result = await MergeAsync(await data.FindStateAsync(entry.Id, token), entry, token);
+        PeerError error = result.Error == PeerError.None ? await AppendAsync(result, entry) : result.Error;
+        if (error == PeerError.None && result.Kind == StoreRecordKind.Delete
             && services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
                 > services.Options.DeletedRetention.TotalMilliseconds)
         {
@@ -147,13 +147,13 @@ internal sealed class ReplicaWriter(
         return LifetimeRules.Merge(here, hasContent, there);
     }
 
-    private ValueTask<PeerError> AppendAsync(in MergeDecision verdict, in StoreEntry entry)
+    private ValueTask<PeerError> AppendAsync(in MergeDecision result, in StoreEntry entry)
     {
         long time = UnixMillis.From(entry.OperationTime);
-        return verdict.Kind == StoreRecordKind.Delete
+        return result.Kind == StoreRecordKind.Delete
             ? appender.AppendDeleteAsync(new DeleteHead(
-                entry.Id, entry.LifeVersion, verdict.DeletedAtMillis ?? time, verdict.ExpiresAtMillis))
+                entry.Id, entry.LifeVersion, result.DeletedAtMillis ?? time, result.ExpiresAtMillis))
             : appender.AppendUpdateAsync(
-                verdict.Kind, new UpdateHead(entry.Id, entry.LifeVersion, time, verdict.ExpiresAtMillis));
+                result.Kind, new UpdateHead(entry.Id, entry.LifeVersion, time, result.ExpiresAtMillis));
     }
 }

@@ -257,10 +257,10 @@ internal sealed class Compactor(
     private async ValueTask<CompactionDecision> DecideAsync(
         CompactionCycle cycle, IndexEntry entry, CancellationToken token)
     {
-        CompactionDecision verdict = await ApplyFilterAsync(cycle, entry, token);
-        if (verdict == CompactionDecision.Keep || entry.Kind != StoreRecordKind.Put)
+        CompactionDecision result = await ApplyFilterAsync(cycle, entry, token);
+        if (result == CompactionDecision.Keep || entry.Kind != StoreRecordKind.Put)
         {
-            return verdict;
+            return result;
         }
 
         await blobLocks.EnterAsync(entry.Id);

@@ -26,17 +26,17 @@ internal sealed partial class BlobIndex
     }
 
     /// <summary>
-    /// Verifies every byte of every file and rebuilds damaged files. Awaits <paramref name="pace"/> with the size of
-    /// each upcoming read.
+    /// Verifies every byte of every file and rebuilds damaged files. Awaits <paramref name="throttle"/> with the size
+    /// of each upcoming read.
     /// </summary>
     /// <exception cref="IOException">The disk failed, or neither a file nor the log can be read.</exception>
     public async ValueTask<IndexScrub> VerifyAsync(
-        Func<long, CancellationToken, ValueTask> pace, CancellationToken token)
+        Func<long, CancellationToken, ValueTask> throttle, CancellationToken token)
     {
         IndexScrub scrub = default;
         foreach (IndexFile file in View.Files)
         {
-            await pace(file.FileBytes, token);
+            await throttle(file.FileBytes, token);
             long rebuilt = RebuiltFiles;
             bool intact = await TryReadAsync(file, held => held.VerifyAsync(token), new RepairBudget(), token);
             bool repaired = !intact && RebuiltFiles > rebuilt;

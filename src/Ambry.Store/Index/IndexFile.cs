@@ -19,7 +19,7 @@ internal sealed partial class IndexFile : IDisposable
     // The filter's blocks, from _start on, then the fences.
     private readonly byte[] _summary;
     private readonly int _start;
-    private int _holders = 1;
+    private int _references = 1;
     private int _retired;
 
     private IndexFile(IDiskFile file, in IndexFileHeader header, byte[] summary, int start)
@@ -88,16 +88,16 @@ internal sealed partial class IndexFile : IDisposable
     /// <summary>Returns false if the file has been replaced and its last reader has ended.</summary>
     public bool TryAcquire()
     {
-        int holders = Volatile.Read(ref _holders);
-        while (holders > 0)
+        int references = Volatile.Read(ref _references);
+        while (references > 0)
         {
-            int seen = Interlocked.CompareExchange(ref _holders, holders + 1, holders);
-            if (seen == holders)
+            int seen = Interlocked.CompareExchange(ref _references, references + 1, references);
+            if (seen == references)
             {
                 return true;
             }
 
-            holders = seen;
+            references = seen;
         }
 
         return false;
@@ -105,7 +105,7 @@ internal sealed partial class IndexFile : IDisposable
 
     public void Release()
     {
-        if (Interlocked.Decrement(ref _holders) == 0)
+        if (Interlocked.Decrement(ref _references) == 0)
         {
             _file.Dispose();
         }

@@ -100,9 +100,9 @@ internal sealed class VerifyPass(IDisk disk, StorePlace place, IProgress<VerifyP
         if (log.Erasing is null)
         {
             _findings.AddDamage(
-                VerifyFault.EraseRedo, $"{log.Folder}/erase.redo", null, null, "an erasure cannot be done again");
+                VerifyFault.EraseJournal, $"{log.Folder}/erase.redo", null, null, "an erasure cannot be done again");
         }
-        else if (log.HasEraseRedo)
+        else if (log.HasEraseJournal)
         {
             _findings.AddNote(log.Folder, null, null, "an erasure was cut short; the next start does it again");
         }

@@ -14,7 +14,7 @@ public enum VerifyFault
     Manifest,
 
     /// <summary>The redo file of an unfinished erasure is unreadable.</summary>
-    EraseRedo,
+    EraseJournal,
 
     SegmentMissing,
     SegmentHeader,

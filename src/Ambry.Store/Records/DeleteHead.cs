@@ -18,24 +18,24 @@ internal readonly record struct DeleteHead(
     private const byte VersionWithExpiry = 2;
 
     /// <summary>Bytes that <see cref="Write"/> fills.</summary>
-    public int Length => SaysExpiry ? LengthWithExpiry : EncodedLength;
+    public int Length => HasExpiry ? LengthWithExpiry : EncodedLength;
 
-    private bool SaysExpiry => ExpiresAtMillis != TombstoneExpiry.Unsaid;
+    private bool HasExpiry => ExpiresAtMillis != TombstoneExpiry.Unsaid;
 
     /// <summary>False when the bytes are not exactly one valid head of a known version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out DeleteHead head)
     {
         head = default;
-        bool says = source.Length == LengthWithExpiry;
-        if ((!says && source.Length != EncodedLength) || source[0] != (says ? VersionWithExpiry : Version)
+        bool hasExpiry = source.Length == LengthWithExpiry;
+        if ((!hasExpiry && source.Length != EncodedLength) || source[0] != (hasExpiry ? VersionWithExpiry : Version)
             || source[1] != 0 || !BlobId.TryRead(source[4..], out BlobId id))
         {
             return false;
         }
 
         long deleted = BinaryPrimitives.ReadInt64LittleEndian(source[32..]);
-        long expires = says ? BinaryPrimitives.ReadInt64LittleEndian(source[40..]) : TombstoneExpiry.Unsaid;
-        if (!UnixMillis.IsTime(deleted) || (says && !UnixMillis.IsTime(expires)))
+        long expires = hasExpiry ? BinaryPrimitives.ReadInt64LittleEndian(source[40..]) : TombstoneExpiry.Unsaid;
+        if (!UnixMillis.IsTime(deleted) || (hasExpiry && !UnixMillis.IsTime(expires)))
         {
             return false;
         }
@@ -46,12 +46,12 @@ internal readonly record struct DeleteHead(
 
     public void Write(Span<byte> destination)
     {
-        destination[0] = SaysExpiry ? VersionWithExpiry : Version;
+        destination[0] = HasExpiry ? VersionWithExpiry : Version;
         destination[1] = 0;
         BinaryPrimitives.WriteUInt16LittleEndian(destination[2..], LifeVersion);
         Id.Write(destination[4..]);
         BinaryPrimitives.WriteInt64LittleEndian(destination[32..], DeletedAtMillis);
-        if (SaysExpiry)
+        if (HasExpiry)
         {
             BinaryPrimitives.WriteInt64LittleEndian(destination[40..], ExpiresAtMillis);
         }

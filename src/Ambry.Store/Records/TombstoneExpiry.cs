@@ -12,11 +12,11 @@ internal static class TombstoneExpiry
     private static readonly long Permanent = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>Encodes an expiry, which may be "never", for a DELETE.</summary>
-    public static long Say(long expiresAtMillis) =>
+    public static long Encode(long expiresAtMillis) =>
         expiresAtMillis == UnixMillis.Never ? Permanent : expiresAtMillis;
 
     /// <summary>Decodes a DELETE's expiry, which may be "never". Returns null if it carries none.</summary>
-    public static long? SaidBy(long tombstoneMillis) => tombstoneMillis == Unsaid
+    public static long? Decode(long tombstoneMillis) => tombstoneMillis == Unsaid
         ? null
         : tombstoneMillis == Permanent ? UnixMillis.Never : tombstoneMillis;
 }

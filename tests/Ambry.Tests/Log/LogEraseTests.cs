@@ -63,7 +63,7 @@ public sealed class LogEraseTests(ITestOutputHelper output)
             async () => await log.EraseAsync([good, new LogPosition(77, 64)], ErasedKind, default));
         await Should.ThrowAsync<ArgumentException>(async () => await log.EraseAsync([good], 0, default));
         await Should.ThrowAsync<ArgumentException>(
-            async () => await log.EraseAsync(new LogPosition[EraseRedo.MaxRecords + 1], ErasedKind, default));
+            async () => await log.EraseAsync(new LogPosition[EraseJournal.MaxRecords + 1], ErasedKind, default));
         await using (await log.BeginRewriteAsync(0, default))
         {
             await Should.ThrowAsync<InvalidOperationException>(
@@ -164,13 +164,13 @@ public sealed class LogEraseTests(ITestOutputHelper output)
         LogRecordHeader header = new(ErasedKind, 5, new LogPartLengths(1, 2, 3, 4), new LogPartChecksums(5, 6, 7, 8));
         ErasedRecord[] records =
             [new(new LogPosition(3, 64), header, 4), new(new LogPosition(0x80000007, 128), header with { Lsn = 9 }, 8)];
-        byte[] bytes = EraseRedo.Encode(logId, records);
-        EraseRedo.TryDecode(bytes, logId, out List<ErasedRecord> read).ShouldBeTrue();
+        byte[] bytes = EraseJournal.Encode(logId, records);
+        EraseJournal.TryDecode(bytes, logId, out List<ErasedRecord> read).ShouldBeTrue();
         read.ShouldBe(records);
-        EraseRedo.TryDecode(bytes, Guid.Empty, out _).ShouldBeFalse();
+        EraseJournal.TryDecode(bytes, Guid.Empty, out _).ShouldBeFalse();
         for (int length = 0; length < bytes.Length; length++)
         {
-            EraseRedo.TryDecode(bytes.AsSpan(0, length), logId, out _).ShouldBeFalse();
+            EraseJournal.TryDecode(bytes.AsSpan(0, length), logId, out _).ShouldBeFalse();
         }
 
         for (int at = 0; at < bytes.Length; at++)
@@ -178,7 +178,7 @@ public sealed class LogEraseTests(ITestOutputHelper output)
             for (int change = 1; change < 256; change++)
             {
                 bytes[at] ^= (byte)change;
-                EraseRedo.TryDecode(bytes, logId, out _).ShouldBeFalse();
+                EraseJournal.TryDecode(bytes, logId, out _).ShouldBeFalse();
                 bytes[at] ^= (byte)change;
             }
         }
@@ -187,7 +187,7 @@ public sealed class LogEraseTests(ITestOutputHelper output)
         disk.Open(Redo, create: true).Dispose();
         disk.Overwrite(Redo, bytes.AsSpan(1));
         await Should.ThrowAsync<CorruptRecordException>(async () => await Open(disk.Copy()));
-        disk.Overwrite(Redo, new byte[EraseRedo.MaxBytes + 1]);
+        disk.Overwrite(Redo, new byte[EraseJournal.MaxBytes + 1]);
         await Should.ThrowAsync<CorruptRecordException>(async () => await Open(disk.Copy()));
     }
 

@@ -24,7 +24,7 @@ public sealed class LogInspectorTests
         int calls = disk.MutatingCalls;
         LogInspection shown = (await LogInspector.InspectAsync(disk, Folder, default))!;
         shown.ManifestDamage.ShouldBeNull();
-        shown.HasEraseRedo.ShouldBeFalse();
+        shown.HasEraseJournal.ShouldBeFalse();
         (shown.Manifest!.Through, shown.Manifest.NextCompacted).ShouldBe((2, First + 1));
         shown.Manifest.Entries.ShouldBe(
         [

@@ -235,7 +235,7 @@ public class LayoutChangeTests
 
         // The machine stops in the middle of it.
         disk.CallBegun = call => disk.StopAtCall ??=
-            disk.FileExists($"partitions/0/{ReplicaMarks.Dropped}") ? call + 6 : null;
+            disk.FileExists($"partitions/0/{ReplicaFlags.Dropped}") ? call + 6 : null;
         await world.ApplyAsync();
         disk.StopAtCall.ShouldNotBeNull();
         world.Crash(2);

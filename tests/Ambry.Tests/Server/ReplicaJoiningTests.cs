@@ -187,14 +187,14 @@ public class ReplicaJoiningTests
         {
             var disk = new SimDisk();
             (await TryMakeAsync(disk)).ShouldBeTrue();
-            await new ReplicaMarks(disk, "partitions/7").ClearAsync(ReplicaMarks.Bootstrap, default);
+            await new ReplicaFlags(disk, "partitions/7").ClearAsync(ReplicaFlags.Bootstrap, default);
             int before = disk.MutatingCalls;
             disk.StopAtCall = before + call;
-            bool isDone = await TryAsync(() => new ReplicaMarks(disk, "partitions/7").DeleteFolderAsync(default));
+            bool isDone = await TryAsync(() => new ReplicaFlags(disk, "partitions/7").DeleteFolderAsync(default));
             for (int seed = 0; seed < 4; seed++)
             {
                 SimDisk after = disk.CrashedCopy(seed);
-                var marks = new ReplicaMarks(after, "partitions/7");
+                var marks = new ReplicaFlags(after, "partitions/7");
                 bool isWhole = !marks.HasDropped && marks.HasStore;
                 bool isBehind = await ReplicaBeginning.PrepareAsync(
                     after, "partitions/7", ReplicaPeers.Some, DurabilityMode.Group, isLeaving: false, default);
@@ -212,7 +212,7 @@ public class ReplicaJoiningTests
         }
     }
 
-    private static ReplicaMarks Marks(NodesWorld world, int node, uint partition) =>
+    private static ReplicaFlags Marks(NodesWorld world, int node, uint partition) =>
         new(world.DiskOf(node, "/d0"), StoreOpener.FolderOf(new PartitionId(partition)));
 
     private static async Task<NodesWorld> LevelAsync(DiskLogLines? logger = null, StorageNodeOptions? options = null)

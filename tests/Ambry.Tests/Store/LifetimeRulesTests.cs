@@ -194,10 +194,10 @@ public class LifetimeRulesTests
     public void A_deletion_of_a_later_life_carries_on_what_the_tombstone_below_it_said()
     {
         BlobState here = StateOf(
-            Entry(D, lsn: 3, expires: TombstoneExpiry.Say(In(50))), Entry(D, lsn: 2), Entry(P, expires: In(30)));
+            Entry(D, lsn: 3, expires: TombstoneExpiry.Encode(In(50))), Entry(D, lsn: 2), Entry(P, expires: In(30)));
         var later = new StoreEntry(9, Id(1), D, 2, UnixMillis.ToTime(Now), null, 0, 0);
         MergeDecision verdict = LifetimeRules.Merge(here, hasContent: true, later);
-        TombstoneExpiry.SaidBy(verdict.ExpiresAtMillis).ShouldBe(In(50));
+        TombstoneExpiry.Decode(verdict.ExpiresAtMillis).ShouldBe(In(50));
         verdict.DeletedAtMillis.ShouldBeNull();
     }
 

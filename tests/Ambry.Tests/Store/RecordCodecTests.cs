@@ -143,11 +143,11 @@ public class RecordCodecTests
     [InlineData(UnixMillis.Never)]
     public void Delete_head_refuses_prefixes_and_never_reads_other_bytes_as_the_same_head(long? expires)
     {
-        long said = expires is { } millis ? TombstoneExpiry.Say(millis) : TombstoneExpiry.Unsaid;
+        long said = expires is { } millis ? TombstoneExpiry.Encode(millis) : TombstoneExpiry.Unsaid;
         var written = new DeleteHead(StoreKit.Id(5), 3, 1_700_000_000_000, said);
         byte[] bytes = new byte[written.Length];
         written.Write(bytes);
-        TombstoneExpiry.SaidBy(said).ShouldBe(expires);
+        TombstoneExpiry.Decode(said).ShouldBe(expires);
         CheckCodec(bytes, (source, target) =>
         {
             bool read = DeleteHead.TryRead(source, out DeleteHead head);

@@ -68,7 +68,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
                 Segments = live,
                 log.Manifest,
                 log.ManifestDamage,
-                UnfinishedErasure = log.HasEraseRedo,
+                UnfinishedErasure = log.HasEraseJournal,
             }));
             return;
         }
@@ -78,7 +78,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
             : $"manifest of {Words.Count(log.Manifest.Entries.Count, "segment")}, ordinary ones through "
                 + $"{log.Manifest.Through}";
         await io.Output.WriteLineAsync($"log of {place.Name}: {Words.Count(live, "live segment")}, {manifest}"
-            + (log.HasEraseRedo ? ", an erasure to finish" : ""));
+            + (log.HasEraseJournal ? ", an erasure to finish" : ""));
         await io.Output.WriteLineAsync(Heading);
     }
 

@@ -8,7 +8,7 @@ namespace Ambry.Server;
 /// stopped cleanly, it must be deleted, or its placement predates any move in the current layout. Each is durable when
 /// its call returns. See docs/formats.md, "Marks of a replica". The caller holds the disk lock.
 /// </summary>
-internal sealed class ReplicaMarks(IDisk disk, string folder)
+internal sealed class ReplicaFlags(IDisk disk, string folder)
 {
     public const string Bootstrap = "bootstrap_in_progress";
     public const string CleanStop = "clean_stop";

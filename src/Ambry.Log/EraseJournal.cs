@@ -11,7 +11,7 @@ internal readonly record struct ErasedRecord(LogPosition Position, LogRecordHead
 /// before the first overwrite until all overwrites are synced. Replay is idempotent. Layout: docs/formats.md, "Erase
 /// redo".
 /// </summary>
-internal static class EraseRedo
+internal static class EraseJournal
 {
     public const string FileName = "erase.redo";
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Log;
 
 /// <summary>Deletes the files of dead segments, or returns them to the reserve pool. Thread safe.</summary>
-internal sealed class SegmentReclaimer(
+internal sealed class SegmentRecycler(
     IDisk disk, SegmentPool pool, LogSegmentSet segments, AppendQueue queue, ILogger logger)
 {
     private readonly List<Task> _discards = [];
