@@ -64,13 +64,13 @@ public sealed class ClusterSecret
     public string ToGatewayText() => GatewayMark + Base64Url.EncodeToString(ForGateways()._key);
 
     /// <summary>Writes the proof for a handshake transcript.</summary>
-    public void Prove(ReadOnlySpan<byte> said, Span<byte> proof) => HMACSHA256.HashData(_key, said, proof);
+    public void Prove(ReadOnlySpan<byte> transcript, Span<byte> proof) => HMACSHA256.HashData(_key, transcript, proof);
 
     /// <summary>Verifies a proof in constant time.</summary>
-    public bool IsProof(ReadOnlySpan<byte> said, ReadOnlySpan<byte> proof)
+    public bool IsProof(ReadOnlySpan<byte> transcript, ReadOnlySpan<byte> proof)
     {
         Span<byte> own = stackalloc byte[ProofLength];
-        Prove(said, own);
+        Prove(transcript, own);
         return CryptographicOperations.FixedTimeEquals(own, proof);
     }
 

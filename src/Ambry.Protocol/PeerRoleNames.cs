@@ -10,7 +10,7 @@ public static class PeerRoleNames
     private static readonly PeerRoles[] Single = [PeerRoles.Gateway, PeerRoles.Data, PeerRoles.Metadata];
 
     /// <summary>The role names.</summary>
-    public static IReadOnlyList<string> Words { get; } = [.. Single.Select(WordOf)];
+    public static IReadOnlyList<string> All { get; } = [.. Single.Select(WordOf)];
 
     /// <summary>Returns None for an unknown role name.</summary>
     public static PeerRoles Parse(string word) => Single.FirstOrDefault(role => WordOf(role) == word);
@@ -21,10 +21,10 @@ public static class PeerRoleNames
     /// <summary>Returns null if there is no role URI. An unknown role permits nothing.</summary>
     public static PeerRoles? FromUris(IEnumerable<string> uris)
     {
-        string[] said = [.. uris.Where(uri => uri.StartsWith(Prefix, StringComparison.Ordinal))];
-        return said.Length == 0
+        string[] claimed = [.. uris.Where(uri => uri.StartsWith(Prefix, StringComparison.Ordinal))];
+        return claimed.Length == 0
             ? null
-            : said.Aggregate(PeerRoles.None, (roles, uri) => roles | Parse(uri[Prefix.Length..]));
+            : claimed.Aggregate(PeerRoles.None, (roles, uri) => roles | Parse(uri[Prefix.Length..]));
     }
 
     private static string WordOf(PeerRoles role) => role.ToString().ToLowerInvariant();

@@ -7,7 +7,7 @@ namespace Ambry.Replication;
 /// Persists the tokens of all replicas periodically, and immediately if a replica needs only a disk sync to be in sync.
 /// One caller at a time.
 /// </summary>
-internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> ledgers)
+internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> syncStates)
 {
     private readonly Dictionary<PartitionId, TimeSpan> _nextAt = [];
 
@@ -15,13 +15,13 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int written = 0;
-        foreach (ReplicaSyncState ledger in ledgers())
+        foreach (ReplicaSyncState sync in syncStates())
         {
-            if (ledger.Bound is { } binding && IsDue(ledger.Partition, binding))
+            if (sync.Bound is { } binding && IsDue(sync.Partition, binding))
             {
-                bool isDone = await TryCheckpointAsync(ledger.Partition, binding, token);
+                bool isDone = await TryCheckpointAsync(sync.Partition, binding, token);
                 TimeSpan pause = isDone ? services.Options.CheckpointInterval : services.Backoff.After(1);
-                _nextAt[ledger.Partition] = services.Now + pause;
+                _nextAt[sync.Partition] = services.Now + pause;
                 written += isDone ? 1 : 0;
             }
         }
@@ -32,11 +32,11 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
     /// <summary>Checkpoints all replicas, due or not.</summary>
     public async ValueTask RunAllAsync(CancellationToken token)
     {
-        foreach (ReplicaSyncState ledger in ledgers())
+        foreach (ReplicaSyncState sync in syncStates())
         {
-            if (ledger.Bound is { } binding)
+            if (sync.Bound is { } binding)
             {
-                await TryCheckpointAsync(ledger.Partition, binding, token);
+                await TryCheckpointAsync(sync.Partition, binding, token);
             }
         }
     }

@@ -19,12 +19,12 @@ internal sealed class FetchAnswers(
             return new FetchBlobsResponse(PeerError.BadRequest, [], null);
         }
 
-        if (find(request.Partition) is not { } ledger)
+        if (find(request.Partition) is not { } sync)
         {
             return new FetchBlobsResponse(PeerError.PartitionUnknown, [], null);
         }
 
-        if (ledger.Local.Store is not { } store)
+        if (sync.Local.Store is not { } store)
         {
             return new FetchBlobsResponse(PeerError.ReplicaUnavailable, [], null);
         }

@@ -8,7 +8,7 @@ namespace Ambry.Replication;
 /// Requests missing blobs from all replicas in all data centres, with back-off, until one has an intact copy. One
 /// caller at a time.
 /// </summary>
-internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> ledgers)
+internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> syncStates)
 {
     /// <summary>Short, because a source that restarts or repairs its copy is soon ready.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(5);
@@ -22,16 +22,16 @@ internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<R
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int filled = 0;
-        foreach (ReplicaSyncState ledger in ledgers())
+        foreach (ReplicaSyncState sync in syncStates())
         {
             // Binds even if nothing is being pulled, because the gaps are unknown until they are loaded.
-            if (await ledger.BindAsync(token) is { } binding && binding.Gaps.Next(services.Now) is { } gap)
+            if (await sync.BindAsync(token) is { } binding && binding.Gaps.Next(services.Now) is { } gap)
             {
-                bool isFilled = IsExpired(gap) || await TryFillAsync(ledger, binding, gap, token);
+                bool isFilled = IsExpired(gap) || await TryFillAsync(sync, binding, gap, token);
                 if (isFilled)
                 {
                     binding.Gaps.OnHere(gap.Id);
-                    Log.GapFilled(services.Logger, gap.Id.ToString(), ledger.Partition);
+                    Log.GapFilled(services.Logger, gap.Id.ToString(), sync.Partition);
                     filled++;
                 }
                 else
@@ -47,10 +47,10 @@ internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<R
     private bool IsExpired(ReplicaGap gap) => gap.ExpiresAt <= services.WallClock;
 
     private async ValueTask<bool> TryFillAsync(
-        ReplicaSyncState ledger, ReplicaBinding binding, ReplicaGap gap, CancellationToken token)
+        ReplicaSyncState sync, ReplicaBinding binding, ReplicaGap gap, CancellationToken token)
     {
-        DataCenterId here = ledger.Local.Place.DataCenter;
-        foreach (Replica peer in ledger.Peers.OrderBy(peer => peer.DataCenter != here))
+        DataCenterId here = sync.Local.Place.DataCenter;
+        foreach (Replica peer in sync.Peers.OrderBy(peer => peer.DataCenter != here))
         {
             if (await TryFillAsync(binding.Store, peer.Node, gap, token))
             {

@@ -15,7 +15,7 @@ internal sealed class GapTable
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(BlobId Id, DataNodeId Source), ReplicaGap> _gaps = [];
-    private readonly Dictionary<BlobId, (TimeSpan DueAt, int Attempts)> _turns = [];
+    private readonly Dictionary<BlobId, (TimeSpan DueAt, int Attempts)> _timings = [];
     private volatile bool _isEmpty = true;
     private long _changes;
 
@@ -25,7 +25,7 @@ internal sealed class GapTable
         foreach (ReplicaGap gap in known)
         {
             _gaps[(gap.Id, gap.Source)] = gap;
-            _turns[gap.Id] = default;
+            _timings[gap.Id] = default;
             _isEmpty = false;
         }
     }
@@ -61,7 +61,7 @@ internal sealed class GapTable
 
         lock (_gate)
         {
-            return _turns.ContainsKey(id) && _gaps.Values.Any(gap => gap.Id == id && gap.IsMissing);
+            return _timings.ContainsKey(id) && _gaps.Values.Any(gap => gap.Id == id && gap.IsMissing);
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class GapTable
             }
 
             _gaps[key] = gap;
-            _turns.TryAdd(gap.Id, (dueAt, 0));
+            _timings.TryAdd(gap.Id, (dueAt, 0));
             _isEmpty = false;
             _changes++;
             return true;
@@ -137,7 +137,7 @@ internal sealed class GapTable
 
         lock (_gate)
         {
-            foreach ((BlobId id, (TimeSpan dueAt, int _)) in _turns)
+            foreach ((BlobId id, (TimeSpan dueAt, int _)) in _timings)
             {
                 if (dueAt <= now && _gaps.Values.Where(gap => gap.Id == id && gap.IsMissing)
                         .MaxBy(gap => gap.LifeVersion) is { } gap)
@@ -155,9 +155,9 @@ internal sealed class GapTable
     {
         lock (_gate)
         {
-            if (_turns.TryGetValue(id, out (TimeSpan DueAt, int Attempts) turn))
+            if (_timings.TryGetValue(id, out (TimeSpan DueAt, int Attempts) timing))
             {
-                _turns[id] = (now + backoff.After(turn.Attempts + 1), turn.Attempts + 1);
+                _timings[id] = (now + backoff.After(timing.Attempts + 1), timing.Attempts + 1);
             }
         }
     }
@@ -204,7 +204,7 @@ internal sealed class GapTable
                 _changes++;
                 if (!_gaps.Keys.Any(key => key.Id == id))
                 {
-                    _turns.Remove(id);
+                    _timings.Remove(id);
                 }
             }
 

@@ -9,7 +9,7 @@ namespace Ambry.Replication;
 /// across maps.
 /// </summary>
 internal sealed record Links(
-    FrozenDictionary<PartitionId, ReplicaSyncState> Ledgers, FrozenDictionary<DataNodeId, PeerLink> Peers)
+    FrozenDictionary<PartitionId, ReplicaSyncState> SyncStates, FrozenDictionary<DataNodeId, PeerLink> Peers)
 {
     public static readonly Links None = new(
         FrozenDictionary<PartitionId, ReplicaSyncState>.Empty, FrozenDictionary<DataNodeId, PeerLink>.Empty);
@@ -22,31 +22,31 @@ internal sealed record Links(
         TimeSpan now)
     {
         DataNodeId self = services.Setup.Self;
-        var ledgers = new Dictionary<PartitionId, ReplicaSyncState>();
-        var shared = new Dictionary<DataNodeId, (DataCenterId DataCenter, List<ReplicaSyncState> Ledgers)>();
+        var syncStates = new Dictionary<PartitionId, ReplicaSyncState>();
+        var shared = new Dictionary<DataNodeId, (DataCenterId DataCenter, List<ReplicaSyncState> SyncStates)>();
         foreach (ILocalReplica local in replicas)
         {
             PartitionId partition = local.Place.Partition;
-            ReplicaSyncState ledger = before.Ledgers.GetValueOrDefault(partition)
+            ReplicaSyncState sync = before.SyncStates.GetValueOrDefault(partition)
                 ?? new ReplicaSyncState(partition, services);
             Replica[] peers = [.. (view.FindPartition(partition)?.Replicas ?? []).Where(peer => peer.Node != self)];
-            ledger.Set(local, peers, now);
-            ledgers.Add(partition, ledger);
+            sync.Set(local, peers, now);
+            syncStates.Add(partition, sync);
             foreach (Replica peer in peers)
             {
                 shared.TryAdd(peer.Node, (peer.DataCenter, []));
-                shared[peer.Node].Ledgers.Add(ledger);
+                shared[peer.Node].SyncStates.Add(sync);
             }
         }
 
         return new Links(
-            ledgers.ToFrozenDictionary(),
+            syncStates.ToFrozenDictionary(),
             shared.ToFrozenDictionary(
                 pair => pair.Key,
                 pair => new PeerLink(
                     pair.Key,
                     pair.Value.DataCenter,
                     pair.Value.DataCenter == view.LocalDataCenter,
-                    pair.Value.Ledgers)));
+                    pair.Value.SyncStates)));
     }
 }

@@ -11,21 +11,21 @@ namespace Ambry.Replication;
 internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff backoff)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<DataNodeId, PeerTurn> _turns = [];
+    private readonly Dictionary<DataNodeId, PeerTiming> _timings = [];
 
     /// <summary>Updates the peers. Existing ones keep their schedule; new ones are due at once.</summary>
     public void SetPeers(IReadOnlyCollection<DataNodeId> peers, TimeSpan now)
     {
         lock (_gate)
         {
-            foreach (DataNodeId gone in _turns.Keys.Except(peers).ToList())
+            foreach (DataNodeId gone in _timings.Keys.Except(peers).ToList())
             {
-                _turns.Remove(gone);
+                _timings.Remove(gone);
             }
 
             foreach (DataNodeId peer in peers)
             {
-                _turns.TryAdd(peer, new PeerTurn { DueAt = now });
+                _timings.TryAdd(peer, new PeerTiming { DueAt = now });
             }
         }
     }
@@ -36,17 +36,17 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
         lock (_gate)
         {
             DataNodeId? best = null;
-            PeerTurn? bestTurn = null;
-            foreach ((DataNodeId peer, PeerTurn turn) in _turns)
+            PeerTiming? bestTiming = null;
+            foreach ((DataNodeId peer, PeerTiming timing) in _timings)
             {
-                if (!turn.IsBusy && turn.DueAt <= now && isAllowed(peer)
-                    && (bestTurn is null || IsMoreUrgent(turn, bestTurn, now)))
+                if (!timing.IsBusy && timing.DueAt <= now && isAllowed(peer)
+                    && (bestTiming is null || IsMoreUrgent(timing, bestTiming, now)))
                 {
-                    (best, bestTurn) = (peer, turn);
+                    (best, bestTiming) = (peer, timing);
                 }
             }
 
-            bestTurn?.IsBusy = true;
+            bestTiming?.IsBusy = true;
             return best;
         }
     }
@@ -56,22 +56,22 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
     {
         lock (_gate)
         {
-            if (!_turns.TryGetValue(peer, out PeerTurn? turn))
+            if (!_timings.TryGetValue(peer, out PeerTiming? timing))
             {
                 return;
             }
 
-            turn.IsBusy = false;
+            timing.IsBusy = false;
             if (outcome.Error != PeerError.None)
             {
-                turn.Failures++;
-                turn.DueAt = now + backoff.After(turn.Failures);
+                timing.Failures++;
+                timing.DueAt = now + backoff.After(timing.Failures);
                 return;
             }
 
-            turn.Failures = 0;
-            turn.LagBytes = outcome.LagBytes;
-            turn.DueAt = outcome.NotBefore ?? (outcome.HasMore ? now : now + backoff.Spread(poll));
+            timing.Failures = 0;
+            timing.LagBytes = outcome.LagBytes;
+            timing.DueAt = outcome.NotBefore ?? (outcome.HasMore ? now : now + backoff.Spread(poll));
         }
     }
 
@@ -80,10 +80,10 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
     {
         lock (_gate)
         {
-            if (_turns.TryGetValue(peer, out PeerTurn? turn) && turn.Failures > 0)
+            if (_timings.TryGetValue(peer, out PeerTiming? timing) && timing.Failures > 0)
             {
-                turn.Failures = 0;
-                turn.DueAt = now < turn.DueAt ? now : turn.DueAt;
+                timing.Failures = 0;
+                timing.DueAt = now < timing.DueAt ? now : timing.DueAt;
             }
         }
     }
@@ -93,11 +93,11 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
     {
         lock (_gate)
         {
-            return !_turns.TryGetValue(peer, out PeerTurn? turn) || turn.Failures == 0;
+            return !_timings.TryGetValue(peer, out PeerTiming? timing) || timing.Failures == 0;
         }
     }
 
-    private bool IsMoreUrgent(PeerTurn one, PeerTurn other, TimeSpan now)
+    private bool IsMoreUrgent(PeerTiming one, PeerTiming other, TimeSpan now)
     {
         bool oneWaits = now - one.DueAt > maxWait;
         bool otherWaits = now - other.DueAt > maxWait;
@@ -106,7 +106,7 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
             : one.LagBytes > other.LagBytes;
     }
 
-    private sealed class PeerTurn
+    private sealed class PeerTiming
     {
         public TimeSpan DueAt { get; set; }
 

@@ -44,10 +44,10 @@ internal sealed class PullRound(
     private async ValueTask ChooseAsync(CancellationToken token)
     {
         TimeSpan now = services.Now;
-        foreach (ReplicaSyncState ledger in link.InTurn())
+        foreach (ReplicaSyncState sync in link.RoundRobin())
         {
-            if (!ReplicaSyncState.IsPulledFrom(ledger.Local.State)
-                || await ledger.BindAsync(token) is not { } binding
+            if (!ReplicaSyncState.IsPulledFrom(sync.Local.State)
+                || await sync.BindAsync(token) is not { } binding
                 || binding.PullFrom(link.Node) is not { } pull
                 || !ReplicaSyncState.IsPulledFrom(pull.Peer.State) || !pull.IsDue(now))
             {
@@ -63,8 +63,8 @@ internal sealed class PullRound(
             // Reads the durable token first. It may advance between the two reads, but never past the current one.
             pull.Progress.OnDurable(binding.Store.SyncedLsn);
             FindToken durable = binding.Gaps.HoldBack(link.Node, pull.Progress.Durable);
-            var position = new ReplicaPosition(ledger.Partition, pull.Progress.Current, durable);
-            _asked.Add(new AskedPartition(ledger, binding, pull, position));
+            var position = new ReplicaPosition(sync.Partition, pull.Progress.Current, durable);
+            _asked.Add(new AskedPartition(sync, binding, pull, position));
         }
     }
 
@@ -103,29 +103,29 @@ internal sealed class PullRound(
 
     private PullSession? Begin(in AskedPartition asked, ReplicaChanges answer)
     {
-        PullDecision verdict = PullDecision.Of(asked.Position, answer);
-        if (verdict.Error != PeerError.None)
+        PullDecision result = PullDecision.Of(asked.Position, answer);
+        if (result.Error != PeerError.None)
         {
-            if (verdict.Error == PeerError.BadRequest)
+            if (result.Error == PeerError.BadRequest)
             {
-                Log.AnswerUnsound(services.Logger, link.Node, asked.Ledger.Partition);
+                Log.AnswerUnsound(services.Logger, link.Node, asked.Sync.Partition);
             }
 
-            services.Metrics.Failed(link.Scope, verdict.Error);
-            asked.Pull.OnFailed(verdict.Error, services.Now, services.Backoff);
+            services.Metrics.Failed(link.Scope, result.Error);
+            asked.Pull.OnFailed(result.Error, services.Now, services.Backoff);
             return null;
         }
 
-        if (verdict.IsRestart)
+        if (result.IsRestart)
         {
-            Restart(asked, verdict.From);
+            Restart(asked, result.From);
         }
 
         asked.Pull.OnAnswer(answer, services.Now, services.WallClock);
         return new PullSession(services, link, asked.Binding, asked.Pull, answer)
         {
             LeavesToLeader = !link.IsLocal && services.Options.InterMode == InterMode.LeaderBased
-                && !isLeader(asked.Ledger),
+                && !isLeader(asked.Sync),
         };
     }
 
@@ -136,7 +136,7 @@ internal sealed class PullRound(
         {
             Log.Restarted(
                 services.Logger,
-                asked.Ledger.Partition,
+                asked.Sync.Partition,
                 link.Node,
                 from.Lsn,
                 from.Incarnation,
@@ -191,5 +191,5 @@ internal sealed class PullRound(
     }
 
     private readonly record struct AskedPartition(
-        ReplicaSyncState Ledger, ReplicaBinding Binding, PeerPull Pull, ReplicaPosition Position);
+        ReplicaSyncState Sync, ReplicaBinding Binding, PeerPull Pull, ReplicaPosition Position);
 }

@@ -38,18 +38,18 @@ internal sealed class Repairer(
 
     private async ValueTask<RepairOutcome> TryRepairAsync(BlobId id, CancellationToken token)
     {
-        if (find(id.Partition) is not { } ledger)
+        if (find(id.Partition) is not { } sync)
         {
             return RepairOutcome.Needless;
         }
 
-        if (ledger.Local.Store is not { Status.State: StoreState.Running } store)
+        if (sync.Local.Store is not { Status.State: StoreState.Running } store)
         {
             return RepairOutcome.Retry;
         }
 
-        DataCenterId here = ledger.Local.Place.DataCenter;
-        foreach (Replica peer in ledger.Peers.OrderBy(peer => peer.DataCenter != here))
+        DataCenterId here = sync.Local.Place.DataCenter;
+        foreach (Replica peer in sync.Peers.OrderBy(peer => peer.DataCenter != here))
         {
             if (ReplicaSyncState.IsPulledFrom(peer.State)
                 && await TryRepairAsync(id, store, peer.Node, token) is var outcome and not RepairOutcome.Retry)

@@ -65,19 +65,19 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
     private async ValueTask<Place> PlaceAsync(
         DataNodeId requester, ReplicaPosition position, CancellationToken token)
     {
-        if (find(position.Partition) is not { } ledger)
+        if (find(position.Partition) is not { } sync)
         {
             return new Place(position.Partition, PeerError.PartitionUnknown, null, default);
         }
 
-        if (await ledger.BindAsync(token) is not { } binding)
+        if (await sync.BindAsync(token) is not { } binding)
         {
             return new Place(position.Partition, PeerError.ReplicaUnavailable, null, default);
         }
 
         if (binding.OnAsked(requester, position.Durable))
         {
-            ledger.Local.OnOutrun(binding.Store);
+            sync.Local.OnOutrun(binding.Store);
             return new Place(position.Partition, PeerError.ReplicaUnavailable, null, default);
         }
 
@@ -86,7 +86,7 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
         await binding.SyncForPeersAsync(services.Now, services.Options.SyncForPeers, token);
         FindToken from = position.Next.ResumeAt(binding.Store.IncarnationId, binding.Store.SyncedLsn);
         // A requester that is not a peer only reads the records; no replica's state depends on them.
-        bool isCatchingUp = ledger.Local.IsBehind && ledger.Peers.Any(peer => peer.Node == requester);
+        bool isCatchingUp = sync.Local.IsBehind && sync.Peers.Any(peer => peer.Node == requester);
         return new Place(position.Partition, PeerError.None, binding.Store, from, isCatchingUp);
     }
 

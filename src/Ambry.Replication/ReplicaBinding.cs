@@ -17,7 +17,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     private static readonly TimeSpan ConfirmedWithin = TimeSpan.FromSeconds(30);
 
     /// <summary>More than a partition has replicas. It bounds memory regardless of the requesters.</summary>
-    private const int HeardMax = ReplicaTokens.MaxPeers;
+    private const int PollWaitMax = ReplicaTokens.MaxPeers;
 
     private static readonly Dictionary<DataNodeId, FindToken> EmptyTokens = [];
 
@@ -25,7 +25,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     private readonly SemaphoreSlim _checkpoint = new(1);
     private readonly Dictionary<DataNodeId, PeerPull> _pulls = [];
     private readonly long _openedLsn = store.SyncedLsn;
-    private readonly HashSet<DataNodeId> _heard = [];
+    private readonly HashSet<DataNodeId> _polledBy = [];
     private bool _isOutrun;
     private volatile bool _isConfirmed;
     private PeerProgress? _progress;
@@ -71,7 +71,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
         lock (_gate)
         {
             // Includes nodes that the local map does not list as peers yet: their later tokens come from this store.
-            bool isFirst = _heard.Count < HeardMax && _heard.Add(peer);
+            bool isFirst = _polledBy.Count < PollWaitMax && _polledBy.Add(peer);
             _isOutrun |= isFirst && _pulls.ContainsKey(peer)
                 && durable.Incarnation == store.IncarnationId && durable.Lsn > _openedLsn;
             return _isOutrun;
@@ -91,7 +91,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
 
         lock (_gate)
         {
-            _isConfirmed = !_isOutrun && (now - openedAt >= ConfirmedWithin || peers.All(_heard.Contains));
+            _isConfirmed = !_isOutrun && (now - openedAt >= ConfirmedWithin || peers.All(_polledBy.Contains));
             return _isConfirmed;
         }
     }

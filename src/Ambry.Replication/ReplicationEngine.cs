@@ -29,7 +29,7 @@ public sealed class ReplicationEngine
         _answers = new ReplicaAnswers(_services, Find);
         _repairs = new RepairQueue(_services.Backoff);
         _fetches = new FetchAnswers(Find, id => RequestRepair(id), id => RequestRepairOfUnread(id));
-        _checkpointer = new Checkpointer(_services, () => _links.Ledgers.Values);
+        _checkpointer = new Checkpointer(_services, () => _links.SyncStates.Values);
         _within = new PullScope(
             new PeerSchedule(options.PollWithin, options.MaxWait, _services.Backoff),
             new ByteThrottle(options.BytesPerSecondWithin));
@@ -42,7 +42,7 @@ public sealed class ReplicationEngine
             .. Enumerable.Range(0, options.WorkersBetween).Select(i => Puller($"{PeerLink.Between} {i}", _between)),
             new ReplicationWorker("checkpoint", _checkpointer.RunOnceAsync),
             new ReplicationWorker("repair", new Repairer(_services, _repairs, Find).RunOnceAsync),
-            new ReplicationWorker("gaps", new GapFiller(_services, () => _links.Ledgers.Values).RunOnceAsync),
+            new ReplicationWorker("gaps", new GapFiller(_services, () => _links.SyncStates.Values).RunOnceAsync),
         ];
         setup.Metrics.Register(this);
     }
@@ -58,8 +58,8 @@ public sealed class ReplicationEngine
             TimeSpan now = _services.Now;
             return
             [
-                .. _links.Ledgers.Values
-                    .Select(ledger => ledger.Bound)
+                .. _links.SyncStates.Values
+                    .Select(sync => sync.Bound)
                     .OfType<ReplicaBinding>()
                     .SelectMany(bound => bound.Pulls.Select(pull => pull.ToLag(
                         bound.Gaps.CountOf(pull.Peer.Node), now, _paused.IsPaused(pull.Peer.DataCenter)))),
@@ -68,7 +68,7 @@ public sealed class ReplicationEngine
     }
 
     /// <summary>Peers' blobs that could not be replicated so far.</summary>
-    public IReadOnlyList<ReplicaGap> Gaps => [.. _links.Ledgers.Values.SelectMany(GapsOf)];
+    public IReadOnlyList<ReplicaGap> Gaps => [.. _links.SyncStates.Values.SelectMany(GapsOf)];
 
     /// <summary>Applies a changed map or replica set. Remaining replicas and peers keep their state.</summary>
     public void SetReplicas(ClusterView view, IReadOnlyList<ILocalReplica> replicas)
@@ -88,7 +88,7 @@ public sealed class ReplicationEngine
     /// retried later.
     /// </summary>
     public Task RememberAsync(CancellationToken token) =>
-        Task.WhenAll(_links.Ledgers.Values.Select(ledger => ledger.BindAsync(token).AsTask()));
+        Task.WhenAll(_links.SyncStates.Values.Select(sync => sync.BindAsync(token).AsTask()));
 
     /// <summary>Returns the local replicas' records after a peer's tokens.</summary>
     public ValueTask<ReplicaMetadataResponse> AnswerAsync(ReplicaMetadataRequest request, CancellationToken token)
@@ -106,7 +106,7 @@ public sealed class ReplicationEngine
     /// <summary>
     /// Whether a new replica durably has all records that each peer in this data centre had at its first response.
     /// </summary>
-    public bool IsInSync(PartitionId partition) => Find(partition) is { } ledger && ledger.Awaited().Count == 0;
+    public bool IsInSync(PartitionId partition) => Find(partition) is { } sync && sync.Awaited().Count == 0;
 
     /// <summary>The peers that a replica must still catch up with.</summary>
     public IReadOnlyList<DataNodeId> AwaitedBy(PartitionId partition) => Find(partition)?.Awaited() ?? [];
@@ -118,7 +118,7 @@ public sealed class ReplicationEngine
 
     /// <summary>The blobs that one replica lacks. While there are any it is not in sync with its peers.</summary>
     public IReadOnlyList<ReplicaGap> GapsOf(PartitionId partition) =>
-        Find(partition) is { } ledger ? GapsOf(ledger) : [];
+        Find(partition) is { } sync ? GapsOf(sync) : [];
 
     /// <summary>Whether a blob that the replica lacks may still exist.</summary>
     public bool MayLack(BlobId id) => Find(id.Partition)?.MayLack(id) == true;
@@ -169,9 +169,9 @@ public sealed class ReplicationEngine
     private static string NameOf(DataCenterId? from) =>
         from is { } one ? $"data centre {one.Value}" : "all data centres";
 
-    private static IReadOnlyList<ReplicaGap> GapsOf(ReplicaSyncState ledger) => ledger.Bound?.Gaps.Items ?? [];
+    private static IReadOnlyList<ReplicaGap> GapsOf(ReplicaSyncState sync) => sync.Bound?.Gaps.Items ?? [];
 
-    private ReplicaSyncState? Find(PartitionId partition) => _links.Ledgers.GetValueOrDefault(partition);
+    private ReplicaSyncState? Find(PartitionId partition) => _links.SyncStates.GetValueOrDefault(partition);
 
     private ReplicationWorker Puller(string name, PullScope scope) =>
         new(name, token => PullAsync(scope, token));
@@ -227,11 +227,11 @@ public sealed class ReplicationEngine
         }
     }
 
-    private bool IsLeader(ReplicaSyncState ledger)
+    private bool IsLeader(ReplicaSyncState sync)
     {
-        Replica place = ledger.Local.Place;
+        Replica place = sync.Local.Place;
         return LeaderRule.LeaderOf(
-            ledger.Peers.Append(place),
+            sync.Peers.Append(place),
             place.DataCenter,
             replica => replica.Node == place.Node || _within.Schedule.IsUp(replica.Node))?.Node == place.Node;
     }

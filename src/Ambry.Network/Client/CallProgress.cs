@@ -8,8 +8,8 @@ namespace Ambry.Network;
 /// <param name="now">When the connection accepted the call.</param>
 /// <param name="receivedBytes">The bytes that the connection had received by then.</param>
 /// <param name="answers">The responses received by then.</param>
-/// <param name="answersInFront">How many responses may precede the call's own, however slow the link is.</param>
-internal sealed class CallProgress(long now, long receivedBytes, long answers, int answersInFront)
+/// <param name="answersAhead">How many responses may precede the call's own, however slow the link is.</param>
+internal sealed class CallProgress(long now, long receivedBytes, long answers, int answersAhead)
 {
     /// <summary>An upper bound on the unacknowledged bytes in the kernel's send buffer.</summary>
     private const long SocketBufferBytes = 8 * 1024 * 1024;
@@ -34,7 +34,7 @@ internal sealed class CallProgress(long now, long receivedBytes, long answers, i
         }
 
         bool isUnderWay = writtenAt == 0 || link.DeliveredBytes - _deliveredWhenWritten <= SocketBufferBytes;
-        if ((link.HasSent && isUnderWay) || (link.HasReceived && link.Answers - answers <= answersInFront))
+        if ((link.HasSent && isUnderWay) || (link.HasReceived && link.Answers - answers <= answersAhead))
         {
             Volatile.Write(ref _movedAt, link.At);
         }

@@ -94,10 +94,10 @@ internal sealed class ClientConnection : IDisposable
             while (!_pending.TryAdd(_lastCorrelationId, call));
 
             // Each call ahead may itself be overtaken.
-            int inFront = 2 * Math.Max(_pending.Count - 1, call.Overtakers);
+            int ahead = 2 * Math.Max(_pending.Count - 1, call.Overtakers);
             call.Register(
                 _lastCorrelationId,
-                new CallProgress(_services.Time.GetTimestamp(), _input.ReceivedBytes, _answerCount, inFront));
+                new CallProgress(_services.Time.GetTimestamp(), _input.ReceivedBytes, _answerCount, ahead));
         }
 
         _output.Send(call);

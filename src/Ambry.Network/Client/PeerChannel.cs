@@ -114,7 +114,7 @@ internal sealed class PeerChannel
         PeerError error = PeerError.Unreachable;
         try
         {
-            error = await StreamHandshake.SayAsync(stream, channel, either.Token).ConfigureAwait(false);
+            error = await StreamHandshake.SendAsync(stream, channel, either.Token).ConfigureAwait(false);
         }
         catch (IOException exception)
         {

@@ -27,7 +27,7 @@ internal sealed class PeerDialer
         _services = services;
         _connectTimeout = options.ConnectTimeout;
         _routes = options.Routes.ToFrozenDictionary(route => route.To, route => route.Via);
-        _tls = options.Tls is null ? null : TlsCredentials.Load(options.Tls, services, tells: true);
+        _tls = options.Tls is null ? null : TlsCredentials.Load(options.Tls, services, reports: true);
         _secrets = options.Secrets;
     }
 
@@ -105,11 +105,11 @@ internal sealed class PeerDialer
             throw;
         }
 
-        Tell(node, outcome, secrets.IsRequired);
+        Report(node, outcome, secrets.IsRequired);
         return outcome == ProofOutcome.Proven;
     }
 
-    private void Tell(DataNodeId node, ProofOutcome outcome, bool isRequired)
+    private void Report(DataNodeId node, ProofOutcome outcome, bool isRequired)
     {
         ProofOutcome before = _outcomes.GetValueOrDefault(node, ProofOutcome.Proven);
         _outcomes[node] = outcome;

@@ -9,7 +9,7 @@ internal static class StreamHandshake
 
     /// <summary>Asks the peer to upgrade a fresh connection to a stream. Never reads past the response.</summary>
     /// <exception cref="IOException">The connection broke, or the peer does not speak the protocol.</exception>
-    public static async ValueTask<PeerError> SayAsync(Stream stream, int channel, CancellationToken token)
+    public static async ValueTask<PeerError> SendAsync(Stream stream, int channel, CancellationToken token)
     {
         EncodedFrame hello = MetadataCodec.EncodeOpenStream(channel);
         await FrameExchange.WriteAsync(stream, hello, CorrelationId, token).ConfigureAwait(false);

@@ -44,7 +44,7 @@ internal static class ProofCodec
     /// The message that a proof covers: the prover's side, against reflection; both nonces, against replay; and the
     /// dialler's target, against relaying to another node.
     /// </summary>
-    public static byte[] Said(bool isDialler, Hello hello, ReadOnlySpan<byte> listenerNonce) =>
+    public static byte[] Transcript(bool isDialler, Hello hello, ReadOnlySpan<byte> listenerNonce) =>
     [
         .. isDialler ? "ambry dialler  "u8 : "ambry listener "u8,
         .. hello.Nonce,

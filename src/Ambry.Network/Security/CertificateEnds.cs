@@ -10,16 +10,16 @@ internal sealed class CertificateEnds(string path, NetworkServices services)
 
     private static readonly TimeSpan Period = TimeSpan.FromDays(1);
 
-    private DateTimeOffset _toldAt = DateTimeOffset.MinValue;
+    private DateTimeOffset _loggedAt = DateTimeOffset.MinValue;
 
     public void Look(X509Certificate2 certificate)
     {
         DateTimeOffset now = services.Time.GetUtcNow();
         DateTimeOffset end = certificate.NotAfter;
         services.Metrics?.CertificateEnds(end);
-        if (end - now < Near && now - _toldAt >= Period)
+        if (end - now < Near && now - _loggedAt >= Period)
         {
-            _toldAt = now;
+            _loggedAt = now;
             Log.CertificateEndsSoon(services.Logger, path, end.UtcDateTime);
         }
     }

@@ -21,13 +21,13 @@ public sealed class PeerSecrets(IReadOnlyList<ClusterSecret> secrets, bool isReq
     public void Replace(IReadOnlyList<ClusterSecret> secrets) => _known = new Known(secrets);
 
     /// <summary>Returns the secret that matches a proof, or null.</summary>
-    internal ClusterSecret? Find(ReadOnlySpan<byte> said, ReadOnlySpan<byte> proof)
+    internal ClusterSecret? Find(ReadOnlySpan<byte> transcript, ReadOnlySpan<byte> proof)
     {
         ClusterSecret? found = null;
         foreach (ClusterSecret secret in _known.Taken)
         {
             // Tries all secrets, so that timing does not reveal which one matched.
-            found = secret.IsProof(said, proof) ? secret : found;
+            found = secret.IsProof(transcript, proof) ? secret : found;
         }
 
         return found;

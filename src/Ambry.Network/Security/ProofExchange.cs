@@ -24,8 +24,8 @@ internal static class ProofExchange
         }
 
         byte[] proof = new byte[ClusterSecret.ProofLength];
-        secret.Prove(ProofCodec.Said(isDialler: true, hello, answer.Body), proof);
-        byte[] expected = ProofCodec.Said(isDialler: false, hello, answer.Body);
+        secret.Prove(ProofCodec.Transcript(isDialler: true, hello, answer.Body), proof);
+        byte[] expected = ProofCodec.Transcript(isDialler: false, hello, answer.Body);
         answer = await AskAsync(stream, ProofCodec.Encode(MessageType.Proof, proof), token).ConfigureAwait(false);
         return answer.Type != MessageType.ProofAnswer ? ProofOutcome.Refused
             : secret.IsProof(expected, answer.Body) ? ProofOutcome.Proven
@@ -56,14 +56,14 @@ internal static class ProofExchange
             .ConfigureAwait(false);
         ReceivedFrame given = await FrameExchange.ReadAsync(stream, ProofCodec.MaxBody, token).ConfigureAwait(false);
         if (given.Type != MessageType.Proof
-            || secrets.Find(ProofCodec.Said(isDialler: true, hello, nonce), given.Body) is not { } secret)
+            || secrets.Find(ProofCodec.Transcript(isDialler: true, hello, nonce), given.Body) is not { } secret)
         {
             return await RefuseAsync(stream, given, "it does not have the cluster's secret", token)
                 .ConfigureAwait(false);
         }
 
         byte[] proof = new byte[ClusterSecret.ProofLength];
-        secret.Prove(ProofCodec.Said(isDialler: false, hello, nonce), proof);
+        secret.Prove(ProofCodec.Transcript(isDialler: false, hello, nonce), proof);
         await FrameExchange.WriteAsync(
             stream, ProofCodec.Encode(MessageType.ProofAnswer, proof), given.CorrelationId, token)
             .ConfigureAwait(false);

@@ -23,21 +23,21 @@ internal sealed class TlsCredentials
     private long _nextLook;
     private string _fault = "";
 
-    private TlsCredentials(PeerTls options, NetworkServices services, Loaded current, bool tells)
+    private TlsCredentials(PeerTls options, NetworkServices services, Loaded current, bool reports)
     {
         _options = options;
         _services = services;
         _current = current;
-        _ends = tells ? new CertificateEnds(options.CertificatePath, services) : null;
+        _ends = reports ? new CertificateEnds(options.CertificatePath, services) : null;
         _nextLook = Later();
-        Tell();
+        Report();
     }
 
-    /// <param name="tells">Whether this instance logs certificate events. Only one per process does for the same
+    /// <param name="reports">Whether this instance logs certificate events. Only one per process does for the same
     /// files.</param>
     /// <exception cref="CryptographicException">A file is invalid.</exception>
-    public static TlsCredentials Load(PeerTls options, NetworkServices services, bool tells) =>
-        new(options, services, Loaded.Read(options), tells);
+    public static TlsCredentials Load(PeerTls options, NetworkServices services, bool reports) =>
+        new(options, services, Loaded.Read(options), reports);
 
     public SslServerAuthenticationOptions ForListener()
     {
@@ -95,7 +95,7 @@ internal sealed class TlsCredentials
             {
                 // The old certificate is left to the GC, because handshakes may still use it.
                 _current = read;
-                Tell();
+                Report();
             }
 
             _fault = "";
@@ -114,7 +114,7 @@ internal sealed class TlsCredentials
         return _current;
     }
 
-    private void Tell()
+    private void Report()
     {
         if (_ends is null)
         {

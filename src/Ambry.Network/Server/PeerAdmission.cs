@@ -22,7 +22,7 @@ internal sealed class PeerAdmission
     {
         _options = options;
         _services = services;
-        _tls = options.Tls is null ? null : TlsCredentials.Load(options.Tls, services, tells: false);
+        _tls = options.Tls is null ? null : TlsCredentials.Load(options.Tls, services, reports: false);
         _places = new UnprovenPlaces(options.MaxUnproven, options.MaxUnprovenOfAddress);
         Refusals = new RefusalLog(services.Logger, services.Time);
     }

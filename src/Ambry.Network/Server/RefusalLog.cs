@@ -42,7 +42,7 @@ internal sealed class RefusalLog(ILogger logger, TimeProvider time)
     /// <summary>Logs the counts whose minute has ended.</summary>
     public void Sweep(long now)
     {
-        List<(IPAddress Address, int More, string Reason)>? told = null;
+        List<(IPAddress Address, int More, string Reason)>? due = null;
         lock (_gate)
         {
             foreach ((IPAddress address, Refused refused) in _refused)
@@ -58,13 +58,13 @@ internal sealed class RefusalLog(ILogger logger, TimeProvider time)
                     continue;
                 }
 
-                (told ??= []).Add((address, refused.More, refused.Reason));
+                (due ??= []).Add((address, refused.More, refused.Reason));
                 refused.More = 0;
                 refused.Since = now;
             }
         }
 
-        foreach ((IPAddress address, int more, string reason) in told ?? [])
+        foreach ((IPAddress address, int more, string reason) in due ?? [])
         {
             Log.PeersRefused(logger, address, more, reason);
         }

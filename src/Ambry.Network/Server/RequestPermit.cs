@@ -42,7 +42,7 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
     /// <summary>Refuses a request that the peer's roles do not permit.</summary>
     public void Refuse()
     {
-        connection.TellRole(type);
+        connection.LogWrongRole(type);
         Answer(PeerError.BadRequest);
     }
 

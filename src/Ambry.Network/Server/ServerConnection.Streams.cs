@@ -58,8 +58,8 @@ internal sealed partial class ServerConnection
     {
         using (var limit = new CancellationTokenSource(_options.WriteTimeout, _services.Time))
         {
-            EncodedFrame welcome = BlobCodec.EncodeOutcome(PeerError.None);
-            await FrameExchange.WriteAsync(_stream, welcome, correlationId, limit.Token).ConfigureAwait(false);
+            EncodedFrame accepted = BlobCodec.EncodeOutcome(PeerError.None);
+            await FrameExchange.WriteAsync(_stream, accepted, correlationId, limit.Token).ConfigureAwait(false);
         }
 
         Finished(MessageType.OpenStream, PeerError.None, Volatile.Read(ref _usedAt));

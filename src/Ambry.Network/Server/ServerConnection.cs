@@ -147,7 +147,7 @@ internal sealed partial class ServerConnection : IDisposable
         NetworkMetrics.Server, type.NameOf(), outcome, _services.Time.GetElapsedTime(started));
 
     /// <summary>Logs a request that the peer's roles do not permit.</summary>
-    public void TellRole(MessageType type) => _listener.Refusals.Note(
+    public void LogWrongRole(MessageType type) => _listener.Refusals.Note(
         Address, $"it asked for {type.NameOf()} as {(Roles == PeerRoles.None ? "nothing that is known" : Roles)}");
 
     public void ReturnRoom(long heldBytes)
@@ -278,7 +278,7 @@ internal sealed partial class ServerConnection : IDisposable
         {
             if (!isAllowed && MessageRights.Rows.ContainsKey(type))
             {
-                TellRole(type);
+                LogWrongRole(type);
             }
 
             permit.Answer(PeerError.BadRequest);

@@ -131,7 +131,7 @@ public sealed class ProofTests
         using RawPeer first = await kit.ConnectAsync();
         await first.SendAsync(helloFrame);
         byte[] proof = new byte[ClusterSecret.ProofLength];
-        Ours.Prove(ProofCodec.Said(true, hello, (await first.ReceiveAsync())!.Value.Body), proof);
+        Ours.Prove(ProofCodec.Transcript(true, hello, (await first.ReceiveAsync())!.Value.Body), proof);
         byte[] proofFrame = RawPeer.Sealed(ProofCodec.Encode(MessageType.Proof, proof), 2);
         await first.SendAsync(proofFrame);
         (await first.ReceiveAsync())!.Value.Header.Type.ShouldBe((byte)MessageType.ProofAnswer);
@@ -152,11 +152,12 @@ public sealed class ProofTests
         var hello = new Hello(ProofCodec.NewNonce(), new DataNodeId("a", 1));
         byte[] nonce = ProofCodec.NewNonce();
         byte[] proof = new byte[ClusterSecret.ProofLength];
-        Ours.Prove(ProofCodec.Said(isDialler: true, hello, nonce), proof);
+        Ours.Prove(ProofCodec.Transcript(isDialler: true, hello, nonce), proof);
 
-        Ours.IsProof(ProofCodec.Said(isDialler: true, hello, nonce), proof).ShouldBeTrue();
-        Ours.IsProof(ProofCodec.Said(isDialler: false, hello, nonce), proof).ShouldBeFalse();
-        Ours.IsProof(ProofCodec.Said(isDialler: true, hello with { Target = new DataNodeId("b", 1) }, nonce), proof)
+        Ours.IsProof(ProofCodec.Transcript(isDialler: true, hello, nonce), proof).ShouldBeTrue();
+        Ours.IsProof(ProofCodec.Transcript(isDialler: false, hello, nonce), proof).ShouldBeFalse();
+        Ours.IsProof(
+            ProofCodec.Transcript(isDialler: true, hello with { Target = new DataNodeId("b", 1) }, nonce), proof)
             .ShouldBeFalse();
     }
 

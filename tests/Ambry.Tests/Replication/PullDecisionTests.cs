@@ -15,22 +15,22 @@ public class PullDecisionTests
     [Fact]
     public void Records_behind_the_position_are_taken()
     {
-        PullDecision verdict = PullDecision.Of(Asked, Answer(new FindToken(Old, 60), 70, 51, 55, 60));
-        verdict.ShouldBe(new PullDecision(PeerError.None, Asked.Next, IsRestart: false));
+        PullDecision result = PullDecision.Of(Asked, Answer(new FindToken(Old, 60), 70, 51, 55, 60));
+        result.ShouldBe(new PullDecision(PeerError.None, Asked.Next, IsRestart: false));
     }
 
     [Fact]
     public void A_replaced_store_is_read_from_its_start()
     {
-        PullDecision verdict = PullDecision.Of(Asked, Answer(new FindToken(New, 3), 3, 1, 2, 3));
-        verdict.ShouldBe(new PullDecision(PeerError.None, new FindToken(New, 0), IsRestart: true));
+        PullDecision result = PullDecision.Of(Asked, Answer(new FindToken(New, 3), 3, 1, 2, 3));
+        result.ShouldBe(new PullDecision(PeerError.None, new FindToken(New, 0), IsRestart: true));
     }
 
     [Fact]
     public void A_store_that_lost_its_end_is_read_from_the_end_it_has()
     {
-        PullDecision verdict = PullDecision.Of(Asked, Answer(new FindToken(Old, 45), 45));
-        verdict.ShouldBe(new PullDecision(PeerError.None, new FindToken(Old, 45), IsRestart: true));
+        PullDecision result = PullDecision.Of(Asked, Answer(new FindToken(Old, 45), 45));
+        result.ShouldBe(new PullDecision(PeerError.None, new FindToken(Old, 45), IsRestart: true));
     }
 
     [Fact]

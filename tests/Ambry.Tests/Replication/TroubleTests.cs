@@ -174,7 +174,7 @@ public class TroubleTests
         ReplicationEngine engine = world[1].Engine;
         List<Task<int>> rounds = [];
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
-        for (int turn = 0; turn < TurnsLeast || (turn < TurnsMax && !await IsInSyncAsync()); turn++)
+        for (int timing = 0; timing < TurnsLeast || (timing < TurnsMax && !await IsInSyncAsync()); timing++)
         {
             // Each worker runs on its own, as in a real node: one of them hangs. The stores answer in real time.
             rounds.AddRange(engine.Workers.Select(worker => worker.RunOnceAsync(NoToken).AsTask()));

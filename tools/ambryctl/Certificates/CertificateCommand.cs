@@ -43,7 +43,7 @@ internal static class CertificateCommand
 
     private static readonly Option<string[]> Roles = new("--role")
     {
-        Description = $"What the node is: {string.Join(", ", PeerRoleNames.Words)}; may be given more than once. "
+        Description = $"What the node is: {string.Join(", ", PeerRoleNames.All)}; may be given more than once. "
             + "Anybody who has the certificate may ask for what its roles need; without any, for everything.",
         HelpName = "ROLE",
         AllowMultipleArgumentsPerToken = true,
@@ -103,7 +103,7 @@ internal static class CertificateCommand
         (roles, word) => roles | (PeerRoleNames.Parse(word) is not PeerRoles.None and var role
             ? role
             : throw new UsageException(
-                $"--role is one of {string.Join(", ", PeerRoleNames.Words)}, not '{word}'.")));
+                $"--role is one of {string.Join(", ", PeerRoleNames.All)}, not '{word}'.")));
 
     private static int Init(DirectoryInfo folder, string name, TimeSpan lifetime, ControlStreams io)
     {
