@@ -15,7 +15,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
     /// <summary>The run fails when no client gets a response for this long.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 
     private readonly WaitMeter _waits = new(time);
     private readonly Dictionary<string, int> _counts = [];
@@ -34,7 +34,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
             throw new FaultException($"The bucket {bucket} cannot be made: {made.Describe()}");
         }
 
-        await SayAsync($"seed {options.Seed}, bucket {bucket}, {target.Nodes.Count} nodes, {options.Length}");
+        await ReportAsync($"seed {options.Seed}, bucket {bucket}, {target.Nodes.Count} nodes, {options.Length}");
         var objects = new ObjectLoad(s3, bucket, options.Seed, options.LiveBytesMax, _waits, time);
         var names = new NameLoad(s3, bucket, options.Seed, _waits, time);
         string? failure = null;
@@ -86,7 +86,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
             string name = FaultKinds.NameOf(step.Kind) + (step.Nodes.Count > 1 ? " several" : "");
             _counts[name] = _counts.GetValueOrDefault(name) + 1;
             _waits.Begin(name);
-            await SayAsync(step.ToString());
+            await ReportAsync(step.ToString());
             foreach (string node in step.Nodes)
             {
                 await target.BeginAsync(step.Kind, node, token);
@@ -110,7 +110,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
 
             if (countFaults() is int now && now > faults)
             {
-                await SayAsync($"      {now - faults} answers that no promise allows");
+                await ReportAsync($"      {now - faults} answers that no promise allows");
                 faults = now;
             }
         }
@@ -121,7 +121,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
     {
         try
         {
-            await SayAsync("no more faults; all copies have to become equal");
+            await ReportAsync("no more faults; all copies have to become equal");
             await health.WaitAsync(isIdle: true, RecoveryLimit, token);
         }
         catch (FaultException fault)
@@ -129,11 +129,11 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
             return (await objects.VerifyAsync(new Meter(this), token), fault.Message);
         }
 
-        await SayAsync("reading every object");
+        await ReportAsync("reading every object");
         return (await objects.VerifyAsync(new Meter(this), token), null);
     }
 
-    private Task SayAsync(string line) => output.WriteLineAsync(Stamp(line));
+    private Task ReportAsync(string line) => output.WriteLineAsync(Stamp(line));
 
     private string Stamp(string line) => $"{time.GetElapsedTime(_start):hh\\:mm\\:ss}  {line}";
 
@@ -141,22 +141,22 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
     private sealed class Meter(FaultRun run) : IProgress<int>
     {
         private readonly Lock _gate = new();
-        private long _told = TimeProvider.System.GetTimestamp();
+        private long _reported = TimeProvider.System.GetTimestamp();
 
         public void Report(int value)
         {
             lock (_gate)
             {
-                if (TimeProvider.System.GetElapsedTime(_told) < TellEvery)
+                if (TimeProvider.System.GetElapsedTime(_reported) < ReportInterval)
                 {
                     return;
                 }
 
-                _told = TimeProvider.System.GetTimestamp();
-                run.SayLine($"{value} read");
+                _reported = TimeProvider.System.GetTimestamp();
+                run.ReportLine($"{value} read");
             }
         }
     }
 
-    private void SayLine(string line) => output.WriteLine(Stamp(line));
+    private void ReportLine(string line) => output.WriteLine(Stamp(line));
 }

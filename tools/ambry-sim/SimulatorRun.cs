@@ -7,11 +7,11 @@ namespace Ambry.Simulator;
 internal sealed class SimulatorRun(
     Scenario scenario, SeedRange range, int jobs, TextWriter output, TimeProvider time)
 {
-    private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly long _began = time.GetTimestamp();
-    private long _told = time.GetTimestamp();
+    private long _reported = time.GetTimestamp();
     private int _ended;
 
     /// <summary>Returns 0 when every seed passed, else 1.</summary>
@@ -40,9 +40,9 @@ internal sealed class SimulatorRun(
         lock (_gate)
         {
             _ended++;
-            if (time.GetElapsedTime(_told) >= TellEvery)
+            if (time.GetElapsedTime(_reported) >= ReportInterval)
             {
-                _told = time.GetTimestamp();
+                _reported = time.GetTimestamp();
                 output.WriteLine(Line($"{_ended} of {range.Count} seeds in {Elapsed():F0} s, the last is {seed}"));
             }
         }

@@ -168,7 +168,7 @@ internal static class DumpCommand
         }
 
         await io.Error.WriteLineAsync(
-            $"ambryctl: {Words.Count(damaged, "place is", "places are")} damaged; 'ambryctl verify' says what that "
+            $"ambryctl: {Formats.Count(damaged, "place is", "places are")} damaged; 'ambryctl verify' says what that "
             + "means.");
         return ControlLine.Failed;
     }

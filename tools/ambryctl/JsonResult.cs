@@ -46,6 +46,6 @@ internal sealed class JsonResult
     public string ToJson(int exitCode)
     {
         Set("ok", exitCode == 0);
-        return Words.ToJson(_fields);
+        return Formats.ToJson(_fields);
     }
 }

@@ -58,7 +58,7 @@ internal static class VerifyCommand
         bool isRight = reports.TrueForAll(report => report.IsRight);
         if (json)
         {
-            await io.Output.WriteLineAsync(Words.ToJson(new
+            await io.Output.WriteLineAsync(Formats.ToJson(new
             {
                 Right = isRight,
                 Places = reports.Select(VerifyText.ToModel),

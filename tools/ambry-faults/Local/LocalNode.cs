@@ -68,7 +68,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         _process.ErrorDataReceived += (_, line) => log.WriteLine(line.Data);
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        TellDisks();
+        WriteDiskFaults();
     }
 
     /// <summary>Restarts the process after it exited with an error, as a service manager does.</summary>
@@ -131,7 +131,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     public void SetDisks(string state)
     {
         _disks = state;
-        TellDisks();
+        WriteDiskFaults();
     }
 
     public async ValueTask DisposeAsync()
@@ -145,7 +145,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         await CloseAsync();
     }
 
-    private void TellDisks()
+    private void WriteDiskFaults()
     {
         try
         {

@@ -34,11 +34,11 @@ internal sealed class CommandTarget(ClusterFile file, S3Endpoint s3) : IFaultTar
         limit.CancelAfter(Limit);
         try
         {
-            string said = await shell.StandardError.ReadToEndAsync(limit.Token);
+            string reply = await shell.StandardError.ReadToEndAsync(limit.Token);
             await shell.WaitForExitAsync(limit.Token);
             if (shell.ExitCode != 0)
             {
-                throw new FaultException($"'{command}' ended with {shell.ExitCode}: {said.Trim()}");
+                throw new FaultException($"'{command}' ended with {shell.ExitCode}: {reply.Trim()}");
             }
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

@@ -46,14 +46,14 @@ internal static class CorsCommand
             byte[] body = JsonSerializer.SerializeToUtf8Bytes(new { origins = parsed.GetValue(Origin) });
             string path = $"/buckets/{Uri.EscapeDataString(parsed.GetValue(Bucket)!)}/cors/uploads";
             AdminAnswer answer = await target.Client.PostAsync(target.Address, path, body, token);
-            if (await target.TakeAsync(answer) is not { } said)
+            if (await target.TakeAsync(answer) is not { } reply)
             {
                 return ControlLine.Failed;
             }
 
             io.Result.Set("bucket", parsed.GetValue(Bucket)!);
             io.Result.Set("origins", parsed.GetValue(Origin)!);
-            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(said).Trim());
+            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(reply).Trim());
             return 0;
         });
         return command;

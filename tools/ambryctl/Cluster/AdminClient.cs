@@ -70,7 +70,7 @@ internal sealed class AdminClient : IDisposable
             {
                 request.Content = new ByteArrayContent(map);
                 request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-                request.Headers.TryAddWithoutValidation("If-Match", Words.Number(baseVersion));
+                request.Headers.TryAddWithoutValidation("If-Match", Formats.Number(baseVersion));
             },
             token);
 

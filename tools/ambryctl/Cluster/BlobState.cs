@@ -42,5 +42,5 @@ internal readonly record struct BlobState(
             $"{Size} bytes, crc {Crc:x8}, life {LifeVersion}, expires {ExpiryText()}{(IsDamaged ? ", DAMAGED" : "")}");
 
     private string ExpiryText() =>
-        ExpiresMs == Never ? "never" : Words.Time(DateTimeOffset.FromUnixTimeMilliseconds(ExpiresMs));
+        ExpiresMs == Never ? "never" : Formats.Time(DateTimeOffset.FromUnixTimeMilliseconds(ExpiresMs));
 }

@@ -191,8 +191,8 @@ internal static class DecommissionCommand
             }
             else
             {
-                await run.SayAsync(answer.Status is { } status
-                    ? $"{node} is still dropping {Words.Count(status.Replicas.Count, "replica")}"
+                await run.ReportAsync(answer.Status is { } status
+                    ? $"{node} is still dropping {Formats.Count(status.Replicas.Count, "replica")}"
                     : $"{node} does not say whether it has dropped its replicas ({answer.Fault}); --gone does not ask");
                 await run.PauseAsync(token);
             }

@@ -13,11 +13,11 @@ internal static class EditText
     {
         IReadOnlyList<DatacenterLayout> datacenters = layout.HardwareLayout.Datacenters;
         IReadOnlyList<PartitionEntry> partitions = layout.PartitionLayout.Partitions;
-        return $"version {layout.Version}, {Words.Count(datacenters.Count, "data centre")}, "
-            + $"{Words.Count(datacenters.Sum(d => d.DataNodes.Count), "node")}, "
-            + $"{Words.Count(datacenters.Sum(d => d.DataNodes.Sum(n => n.Disks.Count)), "disk")}, "
-            + $"{Words.Count(partitions.Count, "partition")}, "
-            + Words.Count(partitions.Sum(p => p.Replicas.Count), "replica");
+        return $"version {layout.Version}, {Formats.Count(datacenters.Count, "data centre")}, "
+            + $"{Formats.Count(datacenters.Sum(d => d.DataNodes.Count), "node")}, "
+            + $"{Formats.Count(datacenters.Sum(d => d.DataNodes.Sum(n => n.Disks.Count)), "disk")}, "
+            + $"{Formats.Count(partitions.Count, "partition")}, "
+            + Formats.Count(partitions.Sum(p => p.Replicas.Count), "replica");
     }
 
     public static async Task PrintWarningsAsync(ClusterLayout layout, TextWriter error)
@@ -76,12 +76,12 @@ internal static class EditText
         .SelectMany(d => d.DataNodes).SelectMany(n => n.Disks.Select(disk => (Node: n, Disk: disk)))
         .ToDictionary(
             x => $"{x.Node.Hostname}:{x.Node.Port} {x.Disk.MountPath}",
-            x => $"{Words.Bytes(x.Disk.CapacityInBytes)} {ShowText.Word(x.Disk.HardwareState)}");
+            x => $"{Formats.Bytes(x.Disk.CapacityInBytes)} {ShowText.Word(x.Disk.HardwareState)}");
 
     private static Dictionary<string, string> Partitions(ClusterLayout layout) => layout.PartitionLayout.Partitions
         .ToDictionary(
             p => $"{new PartitionId(p.Id)}",
-            p => $"{p.PartitionClass} {ShowText.Word(p.PartitionState)} {Words.Bytes(p.ReplicaCapacityInBytes)}");
+            p => $"{p.PartitionClass} {ShowText.Word(p.PartitionState)} {Formats.Bytes(p.ReplicaCapacityInBytes)}");
 
     private static Dictionary<string, string> Replicas(ClusterLayout layout) => layout.PartitionLayout.Partitions
         .SelectMany(p => p.Replicas.Select(r => (Partition: p, Replica: r)))

@@ -17,7 +17,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
 
     private static readonly TimeSpan PollPause = TimeSpan.FromSeconds(2);
 
-    private string _said = string.Empty;
+    private string _reported = string.Empty;
     private int _failures;
 
     /// <summary>A permanently lost node, whose data is not waited for.</summary>
@@ -36,7 +36,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
             }
 
             (ClusterLayoutResult? step, string state) = await NextAsync(layout, moves, token);
-            await SayAsync(state);
+            await ReportAsync(state);
             if (step is not null && !await ApplyAsync(layout, step, token))
             {
                 return false;
@@ -65,11 +65,11 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
     }
 
     /// <summary>Prints the state only when it has changed.</summary>
-    public async Task SayAsync(string state)
+    public async Task ReportAsync(string state)
     {
-        if (state != _said)
+        if (state != _reported)
         {
-            _said = state;
+            _reported = state;
             await io.Output.WriteLineAsync(state);
         }
     }
@@ -85,7 +85,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
             .ToHashSet();
         ILookup<Stage, ReplicaMove> byStage = moves.ToLookup(move =>
             StageOf(move, answers, leaving.Contains((move.Partition, move.From))));
-        string state = $"{Words.Count(moves.Count, "move")}: {byStage[Stage.CatchingUp].Count()} catching up, "
+        string state = $"{Formats.Count(moves.Count, "move")}: {byStage[Stage.CatchingUp].Count()} catching up, "
             + $"{byStage[Stage.Level].Count()} level, {byStage[Stage.Draining].Count()} draining, "
             + $"{byStage[Stage.Drained].Count()} drained" + Silent(answers)
             + MoveText.Waits(byStage[Stage.CatchingUp].Select(move => (move, Find(answers, move.To, move.Partition))));

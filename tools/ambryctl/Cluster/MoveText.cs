@@ -37,7 +37,7 @@ internal static class MoveText
         long total = plan.Moves.Sum(move => bytes[move.Partition.Value]);
         await io.Output.WriteLineAsync(plan.Moves.Count == 0
             ? "no replica needs to move"
-            : $"{Words.Count(plan.Moves.Count, "move")}, at most {Words.Bytes(total)} to copy");
+            : $"{Formats.Count(plan.Moves.Count, "move")}, at most {Formats.Bytes(total)} to copy");
         return true;
     }
 

@@ -125,7 +125,7 @@ internal static class RemovePartitionsCommand
                     withContent: false,
                     PartitionComparison.MaxIds);
                 await comparison.CompareAsync(io.Time.GetUtcNow(), token);
-                return comparison.LiveBlobs > 0 ? $"holds {Words.Count(comparison.LiveBlobs, "blob")}" : null;
+                return comparison.LiveBlobs > 0 ? $"holds {Formats.Count(comparison.LiveBlobs, "blob")}" : null;
             }
             catch (IOException fault)
             {

@@ -70,7 +70,7 @@ internal static class ShowCommand
             {
                 await io.Output.WriteLineAsync(answers[node].Status is { } status
                     ? Encoding.UTF8.GetString(status.ToJsonLine())
-                    : Words.ToJson(new { Node = node.ToString(), answers[node].Fault }));
+                    : Formats.ToJson(new { Node = node.ToString(), answers[node].Fault }));
             }
         }
         else

@@ -42,7 +42,7 @@ internal static class ShowText
                 ? [
                     $"{id}",
                     $"{status.MapVersion}{(status.MapVersion == layout.Version ? "" : $" (not {layout.Version})")}",
-                    Words.Number(status.Replicas.Count),
+                    Formats.Number(status.Replicas.Count),
                     string.Join(
                         ", ", status.Disks.Select(Describe)),
                     status.Fault ?? "answers",
@@ -76,9 +76,9 @@ internal static class ShowText
                     $"{datacenter.Name} ({datacenter.Id})",
                     node.RackId.Length > 0 ? node.RackId : "-",
                     $"{ClusterNodes.IdOf(node)}",
-                    node.AdminPort > 0 ? Words.Number(node.AdminPort) : "-",
+                    node.AdminPort > 0 ? Formats.Number(node.AdminPort) : "-",
                     Word(node.HardwareState),
-                    Words.Number(replicas.GetValueOrDefault(ClusterNodes.IdOf(node))));
+                    Formats.Number(replicas.GetValueOrDefault(ClusterNodes.IdOf(node))));
             }
         }
 
@@ -101,10 +101,10 @@ internal static class ShowText
                     $"{ClusterNodes.IdOf(node)}",
                     disk.MountPath,
                     Word(disk.HardwareState),
-                    Words.Bytes(disk.CapacityInBytes),
-                    Words.Number(sizes.Count),
-                    $"{Words.Bytes(used)} ({Percent(used, disk.CapacityInBytes)})",
-                    Words.Bytes(disk.CapacityInBytes - used));
+                    Formats.Bytes(disk.CapacityInBytes),
+                    Formats.Number(sizes.Count),
+                    $"{Formats.Bytes(used)} ({Percent(used, disk.CapacityInBytes)})",
+                    Formats.Bytes(disk.CapacityInBytes - used));
             }
         }
 
@@ -120,7 +120,7 @@ internal static class ShowText
                 $"{new PartitionId(partition.Id)}",
                 partition.PartitionClass,
                 Word(partition.PartitionState),
-                Words.Bytes(partition.ReplicaCapacityInBytes),
+                Formats.Bytes(partition.ReplicaCapacityInBytes),
                 string.Join(", ", partition.Replicas.Select(Describe)));
         }
 
@@ -130,7 +130,7 @@ internal static class ShowText
     /// <summary>Free space is unknown for a disk that did not open.</summary>
     private static string Describe(DiskStatus disk) => disk.FreeBytes == long.MaxValue
         ? $"{disk.MountPath} {disk.State}"
-        : $"{disk.MountPath} {disk.State} {Words.Bytes(disk.FreeBytes)} free";
+        : $"{disk.MountPath} {disk.State} {Formats.Bytes(disk.FreeBytes)} free";
 
     /// <summary>Shows the state only when it is not the usual one.</summary>
     private static string Describe(ReplicaEntry replica) =>
@@ -155,7 +155,7 @@ internal static class ShowText
                         id,
                         $"{node}",
                         Word(live.State),
-                        $"{Words.Bytes(live.UsedBytes)} ({Percent(live.UsedBytes, live.CapacityBytes)})",
+                        $"{Formats.Bytes(live.UsedBytes)} ({Percent(live.UsedBytes, live.CapacityBytes)})",
                         Lag(live),
                         Notes(live),
                     ]);
@@ -171,7 +171,7 @@ internal static class ShowText
         PeerLagStatus? worst = replica.Peers.MaxBy(peer => peer.LagBytes);
         return worst is null || (worst.LagBytes == 0 && worst.LagSeconds == 0)
             ? "0"
-            : $"{Words.Bytes(worst.LagBytes)}, {worst.LagSeconds.ToString("0.#", CultureInfo.InvariantCulture)} s "
+            : $"{Formats.Bytes(worst.LagBytes)}, {worst.LagSeconds.ToString("0.#", CultureInfo.InvariantCulture)} s "
                 + $"({worst.Peer})";
     }
 
@@ -190,7 +190,7 @@ internal static class ShowText
     private static string Missing(IReadOnlyList<GapStatus> gaps)
     {
         string[] blobs = [.. gaps.Select(gap => gap.Blob).Distinct()];
-        return $"missing {Words.Count(blobs.Length, "blob")}: {string.Join(' ', blobs.Take(MaxNamed))}"
+        return $"missing {Formats.Count(blobs.Length, "blob")}: {string.Join(' ', blobs.Take(MaxNamed))}"
             + (blobs.Length > MaxNamed ? " ..." : "");
     }
 

@@ -120,15 +120,15 @@ internal static class VerifyClusterCommand
             io.Result.Set("liveBlobs", _liveBlobs);
             io.Result.Set("different", _different);
             io.Result.Set("notCompared", _notAsked);
-            string verdict = (_different, _notAsked) switch
+            string outcome = (_different, _notAsked) switch
             {
                 (0, 0) => "equal",
-                (0, _) => $"NOT COMPARED in {Words.Count(_notAsked, "partition")}, equal elsewhere",
-                (_, 0) => $"DIFFERENT in {Words.Count(_different, "partition")}",
-                _ => $"DIFFERENT in {Words.Count(_different, "partition")}, NOT COMPARED in {_notAsked}",
+                (0, _) => $"NOT COMPARED in {Formats.Count(_notAsked, "partition")}, equal elsewhere",
+                (_, 0) => $"DIFFERENT in {Formats.Count(_different, "partition")}",
+                _ => $"DIFFERENT in {Formats.Count(_different, "partition")}, NOT COMPARED in {_notAsked}",
             };
             await io.Output.WriteLineAsync(
-                $"cluster: {verdict}; {Words.Count(count, "partition")}, {Words.Count(_liveBlobs, "live blob")}");
+                $"cluster: {outcome}; {Formats.Count(count, "partition")}, {Formats.Count(_liveBlobs, "live blob")}");
             return _different > 0 ? ControlLine.Failed : _notAsked > 0 ? ControlLine.UsageError : 0;
         }
 
@@ -177,12 +177,12 @@ internal static class VerifyClusterCommand
                 Examples = comparison.Different.Take(MaxShown).Select(pair => pair.Key.ToString()).ToList(),
                 Skipped = skipped.Select(node => node.ToString()),
             });
-            string verdict = comparison.DifferentCount == 0
+            string outcome = comparison.DifferentCount == 0
                 ? "equal,"
                 : $"DIFFERENT, {comparison.DifferentCount} of";
             await io.Output.WriteLineAsync(
-                $"partition {id}: {verdict} {Words.Count(comparison.LiveBlobs, "live blob")} on "
-                + $"{Words.Count(places.Length, "replica")}"
+                $"partition {id}: {outcome} {Formats.Count(comparison.LiveBlobs, "live blob")} on "
+                + $"{Formats.Count(places.Length, "replica")}"
                 + (skipped.Length > 0 ? $", without {string.Join(", ", skipped)}" : ""));
             for (int i = 0; i < places.Length; i++)
             {
@@ -213,7 +213,7 @@ internal static class VerifyClusterCommand
             string lag = worst is { LagBytes: > 0 }
                 ? string.Create(
                     CultureInfo.InvariantCulture,
-                    $", behind {worst.Peer} by {Words.Bytes(worst.LagBytes)}, {worst.LagSeconds:0.#} s")
+                    $", behind {worst.Peer} by {Formats.Bytes(worst.LagBytes)}, {worst.LagSeconds:0.#} s")
                 : "";
             return replica is { State: ReplicaState.Bootstrap } ? $"{lag}, still catching up" : lag;
         }

@@ -67,7 +67,7 @@ internal static class CredentialCommand
             io.Result.Set("keyId", done.KeyId);
             io.Result.Set("sealed", done.Sealed);
             io.Result.Set("unreadable", done.Unreadable);
-            await io.Output.WriteLineAsync($"{Words.Count(done.Sealed, "secret")} sealed with key {done.KeyId}");
+            await io.Output.WriteLineAsync($"{Formats.Count(done.Sealed, "secret")} sealed with key {done.KeyId}");
             foreach (PlainText accessKey in done.Unreadable)
             {
                 await target.FailAsync($"access key {accessKey} is sealed with a key that is not in the ring");
@@ -147,7 +147,7 @@ internal static class CredentialCommand
             foreach (KnownKey key in list.Credentials)
             {
                 string state = key.IsEnabled ? "enabled" : "disabled";
-                table.Add(key.AccessKey, key.User ?? "root", state, Words.Time(key.CreatedAt), key.Note);
+                table.Add(key.AccessKey, key.User ?? "root", state, Formats.Time(key.CreatedAt), key.Note);
             }
 
             await table.PrintAsync(io.Output);

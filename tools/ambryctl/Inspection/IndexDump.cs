@@ -55,7 +55,7 @@ internal sealed class IndexDump(ControlStreams io, bool json, RecordFilter filte
     {
         if (json)
         {
-            await io.Output.WriteLineAsync(Words.ToJson(new
+            await io.Output.WriteLineAsync(Formats.ToJson(new
             {
                 Type = "indexFile",
                 Place = place,
@@ -69,7 +69,7 @@ internal sealed class IndexDump(ControlStreams io, bool json, RecordFilter filte
 
         string what = file.Header is { } header
             ? $"version {header.Version}, records {header.FirstLsn} to {header.LastLsn} of segment "
-                + $"{header.Newest.Segment}, {Words.Count(header.Entries, "entry", "entries")}"
+                + $"{header.Newest.Segment}, {Formats.Count(header.Entries, "entry", "entries")}"
             : "";
         string prefix = place == "." ? "" : place + "/";
         await io.Output.WriteLineAsync($"index file {prefix}{file.Name}: {what}");
@@ -82,10 +82,10 @@ internal sealed class IndexDump(ControlStreams io, bool json, RecordFilter filte
     }
 
     private static string ToText(InspectedEntry entry) =>
-        $"{entry.Lsn,12}  {Words.Position(entry.Position),18}  {Words.Kind(entry.Kind),-10}  {entry.SizeBytes,8}  "
-        + $"{entry.LifeVersion,4}  {Words.Time(entry.Time),-24}  {Words.Time(entry.ExpiresAt),-24}  {entry.Id}";
+        $"{entry.Lsn,12}  {Formats.Position(entry.Position),18}  {Formats.Kind(entry.Kind),-10}  {entry.SizeBytes,8}  "
+        + $"{entry.LifeVersion,4}  {Formats.Time(entry.Time),-24}  {Formats.Time(entry.ExpiresAt),-24}  {entry.Id}";
 
-    private static string ToJson(InspectedEntry entry, InspectedIndexFile file, string place) => Words.ToJson(new
+    private static string ToJson(InspectedEntry entry, InspectedIndexFile file, string place) => Formats.ToJson(new
     {
         Type = "entry",
         Place = place,
@@ -93,11 +93,11 @@ internal sealed class IndexDump(ControlStreams io, bool json, RecordFilter filte
         entry.Lsn,
         entry.Position.Segment,
         entry.Position.Offset,
-        Kind = Words.Kind(entry.Kind),
+        Kind = Formats.Kind(entry.Kind),
         Size = entry.SizeBytes,
         entry.LifeVersion,
-        Time = Words.JsonTime(entry.Time),
-        ExpiresAt = Words.JsonTime(entry.ExpiresAt),
+        Time = Formats.JsonTime(entry.Time),
+        ExpiresAt = Formats.JsonTime(entry.ExpiresAt),
         ContentCrc32C = entry.ContentCrc.ToString("x8"),
         Blob = entry.Id.ToString(),
     });

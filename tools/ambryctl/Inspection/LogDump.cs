@@ -61,7 +61,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
         int live = log.Segments.Count(segment => segment.Role == InspectedSegmentRole.Live);
         if (json)
         {
-            await io.Output.WriteLineAsync(Words.ToJson(new
+            await io.Output.WriteLineAsync(Formats.ToJson(new
             {
                 Type = "log",
                 Place = place.Name,
@@ -75,9 +75,9 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
 
         string manifest = log.ManifestDamage is { } damage ? $"manifest DAMAGED ({damage})"
             : log.Manifest is null ? "no manifest"
-            : $"manifest of {Words.Count(log.Manifest.Entries.Count, "segment")}, ordinary ones through "
+            : $"manifest of {Formats.Count(log.Manifest.Entries.Count, "segment")}, ordinary ones through "
                 + $"{log.Manifest.Through}";
-        await io.Output.WriteLineAsync($"log of {place.Name}: {Words.Count(live, "live segment")}, {manifest}"
+        await io.Output.WriteLineAsync($"log of {place.Name}: {Formats.Count(live, "live segment")}, {manifest}"
             + (log.HasEraseJournal ? ", an erasure to finish" : ""));
         await io.Output.WriteLineAsync(Heading);
     }
@@ -87,7 +87,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
         string name = segment.Path[(segment.Path.LastIndexOf('/') + 1)..];
         if (json)
         {
-            return io.Output.WriteLineAsync(Words.ToJson(new
+            return io.Output.WriteLineAsync(Formats.ToJson(new
             {
                 Type = "segment",
                 Place = place.Name,
@@ -137,10 +137,10 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
     private static string ToText(InspectedStoreRecord record)
     {
         InspectedRecord log = record.Log;
-        string at = Words.Position(log.Position);
+        string at = Formats.Position(log.Position);
         if (log.State == InspectedRecordState.DamagedHeader)
         {
-            return $"{"-",12}  {at,18}  DAMAGED: no record can be read in these {Words.Count(log.SizeBytes, "byte")}";
+            return $"{"-",12}  {at,18}  DAMAGED: no record can be read in these {Formats.Count(log.SizeBytes, "byte")}";
         }
 
         if (log.State == InspectedRecordState.ClosingMark)
@@ -152,7 +152,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
             + (log.IsLive ? "" : "  not live") + (record.IsErased ? "  erased" : "");
         string head = $"{log.Header.Lsn,12}  {at,18}  {KindOf(record),-10}  {SizeOf(record),8}";
         return record.Entry is { } entry
-            ? $"{head}  {entry.LifeVersion,4}  {Words.Time(entry.Time),-24}  {Words.Time(entry.ExpiresAt),-24}  "
+            ? $"{head}  {entry.LifeVersion,4}  {Formats.Time(entry.Time),-24}  {Formats.Time(entry.ExpiresAt),-24}  "
                 + $"{entry.Id}{flags}"
             : $"{head}{(record.Shard is { } shard ? $"        shard {shard}" : "")}{flags}";
     }
@@ -161,7 +161,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
     {
         InspectedRecord log = record.Log;
         bool isHole = log.State == InspectedRecordState.DamagedHeader;
-        return Words.ToJson(new
+        return Formats.ToJson(new
         {
             Type = "record",
             Place = place.Name,
@@ -176,8 +176,8 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
             Size = isHole ? (long?)null : SizeOf(record),
             Erased = record.IsErased ? true : (bool?)null,
             LifeVersion = record.Entry?.LifeVersion,
-            Time = Words.JsonTime(record.Entry?.Time),
-            ExpiresAt = Words.JsonTime(record.Entry?.ExpiresAt),
+            Time = Formats.JsonTime(record.Entry?.Time),
+            ExpiresAt = Formats.JsonTime(record.Entry?.ExpiresAt),
             Blob = record.Entry?.Id.ToString(),
             record.Shard,
         });
@@ -185,7 +185,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
 
     private static string KindOf(InspectedStoreRecord record) =>
         record.Log.State == InspectedRecordState.ClosingMark ? "mark"
-        : record.Entry is { } entry ? Words.Kind(entry.Kind)
+        : record.Entry is { } entry ? Formats.Kind(entry.Kind)
         : record.Shard is not null ? "batch"
         : $"kind {record.Log.Header.Kind}";
 

@@ -25,7 +25,7 @@ internal sealed class TokensDump(ControlStreams io, bool json)
         if (bytes.Length == FindToken.EncodedLength && FindToken.TryRead(bytes, out FindToken single))
         {
             await io.Output.WriteLineAsync(json
-                ? Words.ToJson(new { Type = "token", single.Incarnation, single.Lsn })
+                ? Formats.ToJson(new { Type = "token", single.Incarnation, single.Lsn })
                 : $"token: {Describe(single)}");
             return 0;
         }
@@ -47,13 +47,13 @@ internal sealed class TokensDump(ControlStreams io, bool json)
         if (!json)
         {
             await io.Output.WriteLineAsync(
-                $"tokens of store {tokens.Incarnation}: {Words.Count(tokens.Peers.Count, "peer")}");
+                $"tokens of store {tokens.Incarnation}: {Formats.Count(tokens.Peers.Count, "peer")}");
         }
 
         foreach (PeerTokens peer in tokens.Peers)
         {
             await io.Output.WriteLineAsync(json
-                ? Words.ToJson(new
+                ? Formats.ToJson(new
                 {
                     Type = "peer",
                     Store = tokens.Incarnation,
@@ -69,7 +69,7 @@ internal sealed class TokensDump(ControlStreams io, bool json)
         foreach (ReplicaGap gap in tokens.Gaps)
         {
             await io.Output.WriteLineAsync(json
-                ? Words.ToJson(new
+                ? Formats.ToJson(new
                 {
                     Type = "gap",
                     Store = tokens.Incarnation,

@@ -21,7 +21,8 @@ internal sealed class VerifyMeter(ControlStreams io, string name) : IProgress<Ve
 
         _shownAt = now;
         long percent = value.BytesTotal == 0 ? 0 : Math.Min(100, value.BytesRead * 100 / value.BytesTotal);
-        io.Show($"verifying {name}: {percent} %, {Words.Bytes(value.BytesRead)} of {Words.Bytes(value.BytesTotal)}");
+        io.Show(
+            $"verifying {name}: {percent} %, {Formats.Bytes(value.BytesRead)} of {Formats.Bytes(value.BytesTotal)}");
         _isShown = true;
     }
 

@@ -15,25 +15,25 @@ internal static class VerifyText
     public static async Task PrintAsync(TextWriter output, VerifyReport report)
     {
         VerifyCounts counts = report.Counts;
-        string verdict = report.IsRight
+        string outcome = report.IsRight
             ? "right"
-            : $"DAMAGED, {Words.Count(report.Damage.Count + report.MoreDamage, "finding")}";
-        await output.WriteLineAsync($"{report.Place.Name}: {verdict}");
+            : $"DAMAGED, {Formats.Count(report.Damage.Count + report.MoreDamage, "finding")}";
+        await output.WriteLineAsync($"{report.Place.Name}: {outcome}");
         if (report.Descriptor is { } descriptor)
         {
             await output.WriteLineAsync(
                 $"  store: partition {descriptor.Partition}, incarnation {descriptor.Incarnation}, created "
-                + Words.Time(descriptor.CreatedAt));
+                + Formats.Time(descriptor.CreatedAt));
         }
 
-        await output.WriteLineAsync($"  log: {Words.Count(counts.Segments, "segment")}, {RecordsOf(report)}"
-            + $"{Words.Count(counts.LogBytes, "byte")} read, "
+        await output.WriteLineAsync($"  log: {Formats.Count(counts.Segments, "segment")}, {RecordsOf(report)}"
+            + $"{Formats.Count(counts.LogBytes, "byte")} read, "
             + (counts.IsClosed ? "closed" : "not closed: in use or killed, so the newest records may be missing"));
         if (report.Place.Kind == StorePlaceKind.Store)
         {
-            await output.WriteLineAsync($"  index: {Words.Count(counts.IndexFiles, "file")}, "
-                + $"{Words.Count(counts.IndexEntries, "entry", "entries")}, "
-                + $"{Words.Count(counts.NotIndexed, "newest record")} not in it yet");
+            await output.WriteLineAsync($"  index: {Formats.Count(counts.IndexFiles, "file")}, "
+                + $"{Formats.Count(counts.IndexEntries, "entry", "entries")}, "
+                + $"{Formats.Count(counts.NotIndexed, "newest record")} not in it yet");
         }
 
         await PrintAsync(output, "damage", report.Damage);
@@ -52,7 +52,7 @@ internal static class VerifyText
         Right = report.IsRight,
         Partition = report.Descriptor?.Partition.Value,
         report.Descriptor?.Incarnation,
-        CreatedAt = Words.JsonTime(report.Descriptor?.CreatedAt),
+        CreatedAt = Formats.JsonTime(report.Descriptor?.CreatedAt),
         report.Counts,
         Damage = report.Damage.Select(ToModel),
         report.MoreDamage,
@@ -65,7 +65,7 @@ internal static class VerifyText
         VerifyReport[] damaged = [.. reports.Where(report => !report.IsRight)];
         bool isRebuilt = damaged.All(report =>
             report.MoreDamage == 0 && report.Damage.All(finding => Rebuilt.Contains(finding.Fault)));
-        string where = $"damage in {damaged.Length} of {Words.Count(reports.Count, "place")}";
+        string where = $"damage in {damaged.Length} of {Formats.Count(reports.Count, "place")}";
         return isRebuilt
             ? $"{where}, but not of the log: the next start makes index files anew, and does without tokens."
             : $"{where}: keep the folder as it is, and replace the replica from a peer or restore a copy.";
@@ -91,7 +91,7 @@ internal static class VerifyText
             (counts.Undeletes, "undelete"),
         ];
         string each = string.Join(
-            ", ", kinds.Where(kind => kind.Count > 0).Select(kind => Words.Count(kind.Count, kind.One)));
+            ", ", kinds.Where(kind => kind.Count > 0).Select(kind => Formats.Count(kind.Count, kind.One)));
         return $"{range} ({each}{(counts.Erased > 0 ? $", {counts.Erased} erased" : "")}), ";
     }
 

@@ -42,7 +42,7 @@ internal static class BackupCommand
             await using (FileStream file = Create(part))
             {
                 answer = await target.Client.DownloadAsync(
-                    target.Address, "/mapping/backup", file, total => io.Show(Words.Bytes(bytes = total)), token);
+                    target.Address, "/mapping/backup", file, total => io.Show(Formats.Bytes(bytes = total)), token);
                 file.Flush(flushToDisk: true);
             }
 
@@ -61,7 +61,7 @@ internal static class BackupCommand
 
         io.Result.Set("file", path);
         io.Result.Set("bytes", bytes);
-        await io.Output.WriteLineAsync($"{path}: {Words.Bytes(bytes)}");
+        await io.Output.WriteLineAsync($"{path}: {Formats.Bytes(bytes)}");
         await io.Error.WriteLineAsync(
             "ambryctl: a restore elsewhere needs the key ring too, which opens the access keys in it: the file 'keys' "
             + "of the data folder, or what 'keyRing' names. Keep a copy apart from the backup.");

@@ -52,7 +52,7 @@ internal static class JobCommand
             }
 
             await io.Output.WriteLineAsync(
-                parsed.GetValue(Json) ? Words.ToJson(new { Ok = true, job.Id, job.Kind }) : $"{job.Kind} stops");
+                parsed.GetValue(Json) ? Formats.ToJson(new { Ok = true, job.Id, job.Kind }) : $"{job.Kind} stops");
             return 0;
         }
 

@@ -61,7 +61,7 @@ internal static class StatusCommand
     {
         if (report.Members.Count == 0)
         {
-            await output.WriteLineAsync($"one process, {Words.Count(report.Shards.Count, "shard")}, not replicated");
+            await output.WriteLineAsync($"one process, {Formats.Count(report.Shards.Count, "shard")}, not replicated");
         }
         else
         {
@@ -71,7 +71,7 @@ internal static class StatusCommand
                 int leads = report.Shards.Count(shard => shard.Leader == member.Node);
                 int lags = report.Shards.Count(shard => LagOf(shard, member.Node) is > UsualLag);
                 members.Add(
-                    member.Node, Words.Number(leads), Words.Number(lags), member.Fault ?? "well");
+                    member.Node, Formats.Number(leads), Formats.Number(lags), member.Fault ?? "well");
             }
 
             await members.PrintAsync(output);
@@ -82,10 +82,10 @@ internal static class StatusCommand
         foreach (ShardReport shard in report.Shards)
         {
             shards.Add(
-                Words.Number(shard.Shard),
+                Formats.Number(shard.Shard),
                 shard.Leader ?? "none",
-                Words.Number(shard.Term),
-                Words.Number(shard.Committed),
+                Formats.Number(shard.Term),
+                Formats.Number(shard.Committed),
                 Behind(shard));
         }
 

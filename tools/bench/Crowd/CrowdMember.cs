@@ -62,9 +62,9 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
         await SendHeadAsync(socket, "GET", length: null, token);
         await CheckAnswerAsync(socket, token);
         HasBegun = true;
-        using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / StepsPerSecond));
+        using var interval = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / StepsPerSecond));
         long rest = shape.ObjectBytes;
-        while (rest > 0 && await pace.WaitForNextTickAsync(token))
+        while (rest > 0 && await interval.WaitForNextTickAsync(token))
         {
             int step = 0;
             while (step < _buffer.Length && rest > 0)
@@ -85,9 +85,9 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
     private async Task WriteAsync(Socket socket, CancellationToken token)
     {
         await SendHeadAsync(socket, "PUT", shape.ObjectBytes, token);
-        using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / StepsPerSecond));
+        using var interval = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / StepsPerSecond));
         long rest = shape.ObjectBytes;
-        while (rest > 0 && await pace.WaitForNextTickAsync(token))
+        while (rest > 0 && await interval.WaitForNextTickAsync(token))
         {
             if (socket.Available > 0)
             {

@@ -42,7 +42,7 @@ internal sealed class AppendCase : IEngineCase
         async Task<double> OursAsync(int by) =>
             await load.WriteAsync(DurabilityMode.Interval, block, by, bytes, syncAtEnd, token) / Megabyte;
         await OursAsync(writers);
-        await InTurnsAsync(
+        await AlternateAsync(
             context.Rounds,
             [
                 async () => await AddAsync(
@@ -69,7 +69,7 @@ internal sealed class AppendCase : IEngineCase
         async Task<double> OursAsync(DurabilityMode mode, int by) =>
             await load.CountAsync(mode, block, by, length, token);
         await OursAsync(DurabilityMode.Group, ManyWriters);
-        await InTurnsAsync(
+        await AlternateAsync(
             context.Rounds,
             [
                 async () => await AddAsync(context.Fio, fio, f => f.WriteAndSyncEachAsync(block, length, token), 1),
@@ -106,7 +106,7 @@ internal sealed class AppendCase : IEngineCase
     /// <summary>
     /// Runs all measurements in every round, each round beginning with another one, so that none is always first.
     /// </summary>
-    private static async Task InTurnsAsync(int rounds, Func<Task>[] measurements, CancellationToken token)
+    private static async Task AlternateAsync(int rounds, Func<Task>[] measurements, CancellationToken token)
     {
         for (int turn = 0; turn < rounds * measurements.Length; turn++)
         {

@@ -27,22 +27,22 @@ internal sealed class Child : IDisposable
         return new Child(Process.Start(start) ?? throw new InvalidOperationException("The child does not start."));
     }
 
-    /// <summary>Waits for the line that begins with a word; returns the words after it.</summary>
-    public async Task<string[]> HearAsync(string word, CancellationToken token)
+    /// <summary>Waits for the line that begins with a name; returns the fields after it.</summary>
+    public async Task<string[]> ReceiveAsync(string name, CancellationToken token)
     {
         while (await _process.StandardOutput.ReadLineAsync(token) is { } line)
         {
-            string[] words = line.Split(' ');
-            if (words[0] == word)
+            string[] fields = line.Split(' ');
+            if (fields[0] == name)
             {
-                return words[1..];
+                return fields[1..];
             }
         }
 
-        throw new InvalidOperationException($"The child ended before it said '{word}'.");
+        throw new InvalidOperationException($"The child ended before it said '{name}'.");
     }
 
-    public static double Number(string word) => double.Parse(word, CultureInfo.InvariantCulture);
+    public static double Number(string name) => double.Parse(name, CultureInfo.InvariantCulture);
 
     /// <summary>SIGKILL: nothing is written, flushed or closed.</summary>
     public async Task KillAsync(CancellationToken token)

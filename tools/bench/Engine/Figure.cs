@@ -31,7 +31,7 @@ internal sealed record Figure(string Case, string Name, string Unit, double[] Sa
 
     public double Max => Samples.Max();
 
-    public string Verdict => Target is not { } target ? "" : target.IsMetBy(Median) ? "met" : "NOT met";
+    public string Outcome => Target is not { } target ? "" : target.IsMetBy(Median) ? "met" : "NOT met";
 
     /// <summary>Formats with three significant digits and thousands separators.</summary>
     public static string Show(double value) => Math.Abs(value) switch

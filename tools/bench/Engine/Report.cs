@@ -20,7 +20,7 @@ internal sealed class Report
         }
 
         _figures.Add(figure);
-        Console.Error.WriteLine($"  {name}: {Figure.Show(figure.Median)} {unit} {figure.Verdict}");
+        Console.Error.WriteLine($"  {name}: {Figure.Show(figure.Median)} {unit} {figure.Outcome}");
     }
 
     public void Note(string text)
@@ -38,7 +38,7 @@ internal sealed class Report
         {
             to.WriteLine(
                 $"| {figure.Case} | {figure.Name} | {Figure.Show(figure.Median)} | {figure.Unit} "
-                + $"| {Figure.Show(figure.Min)} … {Figure.Show(figure.Max)} | {figure.Target} | {figure.Verdict} |");
+                + $"| {Figure.Show(figure.Min)} … {Figure.Show(figure.Max)} | {figure.Target} | {figure.Outcome} |");
         }
 
         foreach (string note in _notes)

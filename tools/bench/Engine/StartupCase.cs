@@ -20,10 +20,10 @@ internal sealed class StartupCase : IEngineCase
         string made = Path.Combine(context.Folder, "made");
         using (var child = Child.Start("fill", "--dir", made, "--blobs", $"{blobs}", "--close"))
         {
-            string[] said = await child.HearAsync(ChildCommand.Filled, token);
+            string[] reply = await child.ReceiveAsync(ChildCommand.Filled, token);
             context.Report.Add(
                 Name, "memory of a store that took all puts, per million blobs", "MB",
-                [Child.Number(said[1]) / blobs], Target.Below(64));
+                [Child.Number(reply[1]) / blobs], Target.Below(64));
             await child.EndAsync(token);
         }
 
@@ -46,7 +46,7 @@ internal sealed class StartupCase : IEngineCase
     private static async Task FillAndKillAsync(string folder, int blobs, int bytes, CancellationToken token)
     {
         using var child = Child.Start("fill", "--dir", folder, "--blobs", $"{blobs}", "--bytes", $"{bytes}");
-        await child.HearAsync(ChildCommand.Filled, token);
+        await child.ReceiveAsync(ChildCommand.Filled, token);
         await child.KillAsync(token);
     }
 
@@ -96,11 +96,11 @@ internal sealed class StartupCase : IEngineCase
         }
 
         using var child = Child.Start("open", "--dir", copy);
-        string[] said = await child.HearAsync(ChildCommand.Opened, token);
+        string[] reply = await child.ReceiveAsync(ChildCommand.Opened, token);
         await child.EndAsync(token);
         Directory.Delete(copy, recursive: true);
-        return said[3] == "Running" && Child.Number(said[2]) >= blobs
-            ? (Child.Number(said[0]) / Million, Child.Number(said[1]))
-            : throw new InvalidOperationException($"The store opened {said[3]} with {said[2]} of {blobs} blobs.");
+        return reply[3] == "Running" && Child.Number(reply[2]) >= blobs
+            ? (Child.Number(reply[0]) / Million, Child.Number(reply[1]))
+            : throw new InvalidOperationException($"The store opened {reply[3]} with {reply[2]} of {blobs} blobs.");
     }
 }

@@ -21,19 +21,19 @@ internal sealed class StartupCase : IMetadataCase
         string keys = $"{context.Keys:N0} names";
         using (var child = Fill(context, made))
         {
-            string[] said = await child.HearAsync(MetadataChildCommand.Filled, token);
-            context.Report.Add(Name, $"{keys} committed by 64 writers", "/s", [Child.Number(said[0])]);
-            double peak = Child.Number(said[1]) / Mebi;
+            string[] reply = await child.ReceiveAsync(MetadataChildCommand.Filled, token);
+            context.Report.Add(Name, $"{keys} committed by 64 writers", "/s", [Child.Number(reply[0])]);
+            double peak = Child.Number(reply[1]) / Mebi;
             context.Report.Add(Name, $"{keys}, resident while loading, peak", "MiB", [peak], Target.Below(400));
             context.Report.Add(
-                Name, $"{keys}, managed memory after a full collection", "MiB", [Child.Number(said[2]) / Mebi]);
+                Name, $"{keys}, managed memory after a full collection", "MiB", [Child.Number(reply[2]) / Mebi]);
             await child.KillAsync(token);
         }
 
         await MeasureAsync(context, made, $"{keys}, kill -9 under load", Target.Below(5), token);
         using (var child = MetadataChildCommand.Start("open", made, context.Shards, 0))
         {
-            await child.HearAsync(MetadataChildCommand.Opened, token);
+            await child.ReceiveAsync(MetadataChildCommand.Opened, token);
             await child.EndAsync(token);
         }
 
@@ -61,13 +61,13 @@ internal sealed class StartupCase : IMetadataCase
 
             await Tools.SyncAsync(token);
             using var child = MetadataChildCommand.Start("open", copy, context.Shards, 0);
-            string[] said = await child.HearAsync(MetadataChildCommand.Opened, token);
+            string[] reply = await child.ReceiveAsync(MetadataChildCommand.Opened, token);
             await child.EndAsync(token);
             Directory.Delete(copy, recursive: true);
-            seconds.Add(Child.Number(said[0]) / Million);
-            entries.Add(Child.Number(said[1]));
-            heap.Add(Child.Number(said[2]) / Mebi);
-            processor.Add(Child.Number(said[3]) / Million);
+            seconds.Add(Child.Number(reply[0]) / Million);
+            entries.Add(Child.Number(reply[1]));
+            heap.Add(Child.Number(reply[2]) / Mebi);
+            processor.Add(Child.Number(reply[3]) / Million);
         }
 
         context.Report.Add(Name, $"{what}: opening", "s", seconds, target);

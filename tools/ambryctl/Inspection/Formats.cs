@@ -7,7 +7,7 @@ using Ambry.Protocol;
 namespace Ambry.Control;
 
 /// <summary>Formats values for text and JSON output.</summary>
-internal static class Words
+internal static class Formats
 {
     private static readonly JsonSerializerOptions Json = new()
     {
