@@ -7,9 +7,9 @@ namespace Ambry.Log;
 internal readonly record struct ErasedRecord(LogPosition Position, LogRecordHeader Header, long DurableLsn);
 
 /// <summary>
-/// The redo file that guarantees a started erasure finishes, at the latest at the next opening. It is durable from
+/// The erase journal that guarantees a started erasure finishes, at the latest at the next opening. It is durable from
 /// before the first overwrite until all overwrites are synced. Replay is idempotent. Layout: docs/formats.md, "Erase
-/// redo".
+/// journal".
 /// </summary>
 internal static class EraseJournal
 {
@@ -48,7 +48,7 @@ internal static class EraseJournal
         return bytes;
     }
 
-    /// <summary>Returns false unless the bytes are a redo file of this version and this log.</summary>
+    /// <summary>Returns false unless the bytes are an erase journal of this version and this log.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, Guid logId, out List<ErasedRecord> records)
     {
         records = [];

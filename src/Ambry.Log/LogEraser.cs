@@ -3,8 +3,8 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// Erases the content of records in the sealed segments of an open log. Durability order: the redo file, the
-/// overwritten records, the removal of the redo file.
+/// Erases the content of records in the sealed segments of an open log. Durability order: the erase journal, the
+/// overwritten records, the removal of the erase journal.
 /// </summary>
 internal sealed class LogEraser(
     IDisk disk, string folder, LogSegmentSet segments, AppendQueue queue, SegmentEditor editor)
@@ -83,7 +83,9 @@ internal sealed class LogEraser(
         return erased;
     }
 
-    /// <summary>Once the redo file may exist, a fault fails the log. The next opening finishes the erasure.</summary>
+    /// <summary>
+    /// Once the erase journal may exist, a fault fails the log. The next opening finishes the erasure.
+    /// </summary>
     private async ValueTask CarryOutAsync(List<ErasedRecord> erased, Dictionary<uint, LogSegment> held)
     {
         var eraser = new RecordEraser(disk, folder);

@@ -13,7 +13,7 @@ public sealed record LogInspection(
     IReadOnlyList<InspectedSegment> Segments)
 {
     /// <summary>
-    /// The records of the unfinished erasure, which may be partly overwritten. Null if the redo file is damaged.
+    /// The records of the unfinished erasure, which may be partly overwritten. Null if the erase journal is damaged.
     /// </summary>
     public IReadOnlyList<LogPosition>? Erasing { get; init; } = [];
 }

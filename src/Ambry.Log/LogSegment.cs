@@ -5,7 +5,7 @@ namespace Ambry.Log;
 
 /// <summary>
 /// One segment and its open file. Reference counted: a segment removed from the log stays readable until its last
-/// reader releases it. Marks are guarded by <c>_gate</c>; everything else is immutable.
+/// reader releases it. Seek points are guarded by <c>_gate</c>; everything else is immutable.
 /// </summary>
 internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile file)
 {
@@ -84,7 +84,7 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
         }
     }
 
-    /// <summary>Removes the marks from an LSN on, because those records were not written.</summary>
+    /// <summary>Removes the seek points from an LSN on, because those records were not written.</summary>
     public void UnmarkFrom(long lsn)
     {
         lock (_gate)

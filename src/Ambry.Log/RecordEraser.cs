@@ -4,8 +4,8 @@ using Ambry.Protocol;
 namespace Ambry.Log;
 
 /// <summary>
-/// Overwrites records in place, protected by a redo file, and replays an interrupted erasure at opening. Order: stage,
-/// publish, erase, remove. Not thread safe.
+/// Overwrites records in place, protected by an erase journal, and replays an interrupted erasure at opening. Order:
+/// stage, publish, erase, remove. Not thread safe.
 /// </summary>
 internal sealed class RecordEraser(IDisk disk, string folder)
 {
@@ -69,7 +69,7 @@ internal sealed class RecordEraser(IDisk disk, string folder)
     /// Finishes an interrupted erasure before any read or write. A segment that is no longer live has been rewritten
     /// since; its number is never reused.
     /// </summary>
-    /// <exception cref="CorruptRecordException">The redo file is damaged, so the partly erased records are
+    /// <exception cref="CorruptRecordException">The erase journal is damaged, so the partly erased records are
     /// unknown.</exception>
     public async ValueTask<int> ReplayAsync(IReadOnlyList<LiveSegment> live, CancellationToken token)
     {
@@ -90,10 +90,10 @@ internal sealed class RecordEraser(IDisk disk, string folder)
 
         if (!EraseJournal.TryDecode(bytes, live[^1].Segment.LogId, out List<ErasedRecord> records))
         {
-            throw new CorruptRecordException($"{_path} is not the redo file of this log, or damaged.");
+            throw new CorruptRecordException($"{_path} is not the erase journal of this log, or damaged.");
         }
 
-        // A killed process may have left the redo file's directory entry unsynced, and overwriting starts next.
+        // A killed process may have left the erase journal's directory entry unsynced, and overwriting starts next.
         await disk.SyncDirectoryAsync(folder, CancellationToken.None);
         await EraseAsync(records, live.ToDictionary(one => one.Number, one => one.Segment));
         await RemoveJournalAsync();

@@ -10,7 +10,7 @@ internal static partial class Log
     [LoggerMessage(4700, LogLevel.Information, "Peers are answered at {Address}")]
     public static partial void Listening(ILogger logger, IPEndPoint address);
 
-    [LoggerMessage(4701, LogLevel.Information, "Draining: {Connections} connections are told to go")]
+    [LoggerMessage(4701, LogLevel.Information, "Draining: {Connections} connections are asked to close")]
     public static partial void Draining(ILogger logger, int connections);
 
     [LoggerMessage(4702, LogLevel.Warning, "{Connections} connections did not drain in time and are cut off")]

@@ -17,7 +17,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     private static readonly TimeSpan ConfirmedWithin = TimeSpan.FromSeconds(30);
 
     /// <summary>More than a partition has replicas. It bounds memory regardless of the requesters.</summary>
-    private const int PollWaitMax = ReplicaTokens.MaxPeers;
+    private const int PollersMax = ReplicaTokens.MaxPeers;
 
     private static readonly Dictionary<DataNodeId, FindToken> EmptyTokens = [];
 
@@ -71,7 +71,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
         lock (_gate)
         {
             // Includes nodes that the local map does not list as peers yet: their later tokens come from this store.
-            bool isFirst = _polledBy.Count < PollWaitMax && _polledBy.Add(peer);
+            bool isFirst = _polledBy.Count < PollersMax && _polledBy.Add(peer);
             _isOutrun |= isFirst && _pulls.ContainsKey(peer)
                 && durable.Incarnation == store.IncarnationId && durable.Lsn > _openedLsn;
             return _isOutrun;

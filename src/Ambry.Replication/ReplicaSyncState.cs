@@ -34,7 +34,7 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
         {
             lock (_gate)
             {
-                return _local ?? throw new InvariantViolationException("a ledger has a replica");
+                return _local ?? throw new InvariantViolationException("a sync state has a replica");
             }
         }
     }

@@ -11,7 +11,7 @@ namespace Ambry.Server;
 /// </summary>
 public sealed class HardDeleteWorker
 {
-    // The most bytes that one redo file covers, plus one record.
+    // The most bytes that one erase journal covers, plus one record.
     private const long StepBytes = 1 << 20;
 
     private readonly StoreRotation _stores;

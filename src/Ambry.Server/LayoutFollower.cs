@@ -132,7 +132,7 @@ internal sealed class LayoutFollower(
     }
 
     // Waits without a token: a cancelled wait would complete off the simulator's thread.
-    private static Task EnterAsync(SemaphoreSlim turn) => turn.WaitAsync();
+    private static Task EnterAsync(SemaphoreSlim gate) => gate.WaitAsync();
 
     private async ValueTask CloseAsync(HostedChange change)
     {

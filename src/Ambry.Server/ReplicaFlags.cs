@@ -6,7 +6,7 @@ namespace Ambry.Server;
 /// <summary>
 /// Empty marker files in a replica's folder. They persist flags that the store does not track: it must catch up, it
 /// stopped cleanly, it must be deleted, or its placement predates any move in the current layout. Each is durable when
-/// its call returns. See docs/formats.md, "Marks of a replica". The caller holds the disk lock.
+/// its call returns. See docs/formats.md, "Flags of a replica". The caller holds the disk lock.
 /// </summary>
 internal sealed class ReplicaFlags(IDisk disk, string folder)
 {

@@ -118,7 +118,7 @@ public sealed class BlobStore : IAsyncDisposable
     public long OverdueDeletes => _replicaWriter.OverdueDeletes;
 
     /// <summary>The results of compaction and scrubbing since the store was opened.</summary>
-    public MaintenanceStatus Maintenance => _maintenance.Ledger.Status;
+    public MaintenanceStatus Maintenance => _maintenance.State.Status;
 
     /// <summary>The clock for expiry and retention. Compaction raises its floor.</summary>
     internal StoreClock Clock => _services.Clock;

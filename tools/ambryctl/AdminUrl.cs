@@ -52,9 +52,9 @@ internal static class AdminUrl
             : new UriBuilder(admin) { Scheme = Uri.UriSchemeHttps }.Uri;
     }
 
-    private static Uri? Parse(ArgumentResult words)
+    private static Uri? Parse(ArgumentResult argument)
     {
-        string text = words.Tokens[0].Value;
+        string text = argument.Tokens[0].Value;
         bool isUrl = text.Contains("://", StringComparison.Ordinal);
         if (Uri.TryCreate(isUrl ? text : $"http://{text}", UriKind.Absolute, out Uri? url)
             && url.Scheme is "http" or "https"
@@ -63,7 +63,7 @@ internal static class AdminUrl
             return url;
         }
 
-        words.AddError($"'{text}' is not HOST:PORT, nor a URL that begins with http:// or https://.");
+        argument.AddError($"'{text}' is not HOST:PORT, nor a URL that begins with http:// or https://.");
         return null;
     }
 }

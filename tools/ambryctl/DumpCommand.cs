@@ -168,20 +168,20 @@ internal static class DumpCommand
         }
 
         await io.Error.WriteLineAsync(
-            $"ambryctl: {Formats.Count(damaged, "place is", "places are")} damaged; 'ambryctl verify' says what that "
+            $"ambryctl: {Formats.Count(damaged, "place is", "places are")} damaged; 'ambryctl verify' shows what that "
             + "means.");
         return ControlLine.Failed;
     }
 
-    private static BlobId? ParseId(ArgumentResult words)
+    private static BlobId? ParseId(ArgumentResult argument)
     {
-        string text = words.Tokens[0].Value;
+        string text = argument.Tokens[0].Value;
         if (BlobId.TryParse(text, out BlobId id))
         {
             return id;
         }
 
-        words.AddError($"'{text}' is not a blob id.");
+        argument.AddError($"'{text}' is not a blob id.");
         return null;
     }
 }

@@ -24,7 +24,7 @@ internal static class HealthCommand
 
     public static Command Create(ControlStreams io)
     {
-        var command = new Command("health", "Say whether a node is ready; exit 0 when it is, 1 when not.")
+        var command = new Command("health", "Check whether a node is ready; exit 0 when it is, 1 when not.")
         {
             AdminUrl.Admin, ClusterOptions.Token, Wait,
         };

@@ -76,15 +76,15 @@ internal static class LoadCommand
         return command;
     }
 
-    private static Uri? ParseUrl(ArgumentResult words)
+    private static Uri? ParseUrl(ArgumentResult argument)
     {
-        string text = words.Tokens[0].Value;
+        string text = argument.Tokens[0].Value;
         if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https")
         {
             return url;
         }
 
-        words.AddError($"'{text}' is not a URL that begins with http:// or https://.");
+        argument.AddError($"'{text}' is not a URL that begins with http:// or https://.");
         return null;
     }
 }

@@ -8,7 +8,7 @@ using Ambry.Bench.MetadataStore;
 using Ambry.Bench.S3;
 
 var root = new RootCommand(
-    "Loads an S3 endpoint, a cluster, or the storage engine or the metadata store alone, and says how it bore it.")
+    "Loads an S3 endpoint, a cluster, or the storage engine or the metadata store alone, and prints the figures.")
 {
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
     CrowdCommand.Create(), ListingsCommand.Create(),

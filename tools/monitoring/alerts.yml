@@ -1,4 +1,4 @@
-# Conditions that need an operator; docs/monitoring.md says what to do about each.
+# Conditions that need an operator; docs/monitoring.md has the action for each.
 groups:
   - name: ambry
     rules:

@@ -48,7 +48,7 @@ public static class MovePlanner
     {
         var plan = new RebalancePlan(layout, maxMoves);
         plan.SplitRacks();
-        plan.Level();
+        plan.Balance();
         return new MovePlan(plan.Moves, []);
     }
 

@@ -56,7 +56,7 @@ internal sealed class RebalancePlan
     }
 
     /// <summary>Terminates because each move reduces the sum of the squared loads.</summary>
-    public void Level()
+    public void Balance()
     {
         while (Moves.Count < _maxMoves && FindBestMove() is { } best)
         {

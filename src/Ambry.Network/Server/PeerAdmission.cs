@@ -50,7 +50,7 @@ internal sealed class PeerAdmission
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            refusal = "it said too little in time";
+            refusal = "its handshake timed out";
         }
         catch (Exception) when (visitor.IsDismissed)
         {

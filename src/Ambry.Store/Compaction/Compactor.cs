@@ -96,7 +96,7 @@ internal sealed class Compactor(
         return cycle.ToResult();
     }
 
-    /// <summary>Commits the cycle. After a fault here, only the next opening can tell which state is durable.</summary>
+    /// <summary>Commits the cycle. After a fault here, only the next opening shows which state is durable.</summary>
     private async ValueTask SwitchAsync(CompactionCycle cycle)
     {
         // A full disk refuses the commit without any effect, and the caller handles that.
@@ -131,7 +131,7 @@ internal sealed class Compactor(
     /// </summary>
     private (uint First, long LastLsn)? FindSources(CompactionRange range)
     {
-        IReadOnlySet<uint> excluded = maintenance.Ledger.Excluded;
+        IReadOnlySet<uint> excluded = maintenance.State.Excluded;
         uint? first = null;
         long lastLsn = 0;
         foreach (LogSegmentState segment in data.Log.Segments)
@@ -285,7 +285,7 @@ internal sealed class Compactor(
 
     private void Exclude(in IndexEntry entry, string reason)
     {
-        if (maintenance.Ledger.Exclude(entry.Position.Segment, data.Log.Segments.Select(s => s.Number)))
+        if (maintenance.State.Exclude(entry.Position.Segment, data.Log.Segments.Select(s => s.Number)))
         {
             maintenance.ReportDamage(entry, reason);
             Log.SegmentExcluded(services.Logger, services.Name, entry.Position.Segment, entry.Lsn, reason);
@@ -299,7 +299,7 @@ internal sealed class Compactor(
     private CompactionResult OnCompacted(CompactionResult result, long freed, TimeSpan duration)
     {
         Volatile.Write(ref _noRoomToCompact, 0);
-        maintenance.Ledger.Compacted(services.Time.GetUtcNow());
+        maintenance.State.Compacted(services.Time.GetUtcNow());
         services.Metrics.Reclaimed(services.Disk, Math.Max(0, freed));
         services.Metrics.Compacted(services.Disk, duration);
         Log.Compacted(

@@ -15,7 +15,7 @@ internal sealed class HardDeleter(
     // A read that began before the delete may still be under way; the disk answers it within 30 s or not at all.
     private const long EraseGraceMillis = 60_000;
 
-    // The records of one redo file, which is synced before the first byte is overwritten.
+    // The records of one erase journal, which is synced before the first byte is overwritten.
     private const int ErasedRecordsMax = 256;
 
     public ValueTask<EraseStep> EraseDeletedAsync(long afterLsn, long maxBytes, CancellationToken token)

@@ -24,7 +24,7 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
     private readonly SemaphoreSlim _permit = new(1, 1);
     private readonly CancellationTokenSource _closing = new();
 
-    public MaintenanceState Ledger { get; } = new();
+    public MaintenanceState State { get; } = new();
 
     public CancellationToken Closing => _closing.Token;
 
@@ -78,7 +78,7 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
 
     public void ReportDamage(in IndexEntry entry, string reason)
     {
-        Ledger.Report(
+        State.Report(
             new DamagedRecord(entry.Id, entry.Kind, entry.Lsn, entry.Position, reason, services.Time.GetUtcNow()));
         services.Metrics.ScrubError(services.Disk);
         Log.DamagedRecord(services.Logger, services.Name, entry.Lsn, entry.Id.ToString(), reason);

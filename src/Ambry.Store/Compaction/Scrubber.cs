@@ -118,7 +118,7 @@ internal sealed class Scrubber(
 
     private ScrubPass BeginOrContinuePass()
     {
-        if (maintenance.Ledger.Scrub is { EndedAt: null } pass)
+        if (maintenance.State.Scrub is { EndedAt: null } pass)
         {
             return pass;
         }
@@ -136,7 +136,7 @@ internal sealed class Scrubber(
             Damaged = pass.Damaged + step.Damaged,
             EndedAt = step.IsPassDone ? services.Time.GetUtcNow() : null,
         };
-        maintenance.Ledger.Scrub = pass;
+        maintenance.State.Scrub = pass;
         services.Metrics.Scrubbed(services.Disk, step.Bytes);
         if (pass.EndedAt is { } ended)
         {
@@ -145,7 +145,7 @@ internal sealed class Scrubber(
             if (pass.Damaged == 0)
             {
                 // The errors that excluded segments from compaction were transient.
-                maintenance.Ledger.IncludeAll();
+                maintenance.State.IncludeAll();
             }
         }
 

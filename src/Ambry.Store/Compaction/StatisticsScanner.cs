@@ -30,7 +30,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
     {
         CompactionRules rules = maintenance.FreezeRules(MaintenanceRunner.NoCycle);
         IReadOnlyList<LogSegmentState> segments = data.Log.Segments;
-        var collector = new StatisticsCollector(segments, maintenance.Ledger.Excluded);
+        var collector = new StatisticsCollector(segments, maintenance.State.Excluded);
         BloomFilter updated = await FindUpdatedAsync(throttle, token);
         var records = new List<IndexEntry>();
         IndexEntry? last = null;

@@ -94,7 +94,7 @@ public static class IndexInspector
             {
                 Add(
                     Math.Min(_fileBytes, _shape.FileBytes),
-                    $"the file has {_fileBytes} bytes, its header says {_shape.FileBytes}");
+                    $"the file has {_fileBytes} bytes, its header gives {_shape.FileBytes}");
             }
         }
 

@@ -184,7 +184,7 @@ internal sealed class SegmentVerifier(
                 segment.Path,
                 offset,
                 lsn,
-                $"block {block} of record {lsn} is not what the list of its blocks says");
+                $"block {block} of record {lsn} does not match its listed checksum");
         }
     }
 
@@ -232,7 +232,7 @@ internal sealed class SegmentVerifier(
                 segment.Path,
                 null,
                 null,
-                $"the segment has {_records} records, the manifest says {records}");
+                $"the segment has {_records} records, the manifest gives {records}");
         }
 
         if (expected.EndOffset is { } end && end != _end)
@@ -242,7 +242,7 @@ internal sealed class SegmentVerifier(
                 segment.Path,
                 _end,
                 null,
-                $"the records end at {_end}, the manifest says {end}");
+                $"the records end at {_end}, the manifest gives {end}");
         }
     }
 

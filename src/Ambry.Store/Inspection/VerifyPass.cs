@@ -100,7 +100,7 @@ internal sealed class VerifyPass(IDisk disk, StorePlace place, IProgress<VerifyP
         if (log.Erasing is null)
         {
             _findings.AddDamage(
-                VerifyFault.EraseJournal, $"{log.Folder}/erase.redo", null, null, "an erasure cannot be done again");
+                VerifyFault.EraseRedo, $"{log.Folder}/erase.redo", null, null, "an erasure cannot be done again");
         }
         else if (log.HasEraseJournal)
         {

@@ -13,8 +13,8 @@ public enum VerifyFault
 
     Manifest,
 
-    /// <summary>The redo file of an unfinished erasure is unreadable.</summary>
-    EraseJournal,
+    /// <summary>The erase journal of an unfinished erasure is unreadable.</summary>
+    EraseRedo,
 
     SegmentMissing,
     SegmentHeader,

@@ -58,7 +58,7 @@ internal static class RecordChecks
                 bytes += length;
                 if (part == 0 && !IsHeadOf(entry, buffer.AsSpan(0, length)))
                 {
-                    throw new CorruptRecordException("The record is of another blob than the index says.");
+                    throw new CorruptRecordException("The record belongs to another blob than its index entry.");
                 }
             }
         }

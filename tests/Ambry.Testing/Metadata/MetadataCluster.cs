@@ -147,7 +147,7 @@ internal sealed class MetadataCluster(int shards = 1) : IAsyncDisposable
         return disk;
     }
 
-    /// <summary>The member that leads a shard and says so itself, the given ones excepted.</summary>
+    /// <summary>The member that leads a shard and reports it itself, the given ones excepted.</summary>
     public async ValueTask<MetadataNode> LeaderAsync(int shard, params DataNodeId[] except)
     {
         MetadataNode? found = null;

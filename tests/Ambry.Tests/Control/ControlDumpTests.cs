@@ -61,7 +61,7 @@ public sealed class ControlDumpTests
         ControlRun run = await ControlRun.OfAsync("dump", "log", sample.Store);
 
         run.ExitCode.ShouldBe(1);
-        run.Error.ShouldBe("ambryctl: 1 place is damaged; 'ambryctl verify' says what that means.\n");
+        run.Error.ShouldBe("ambryctl: 1 place is damaged; 'ambryctl verify' shows what that means.\n");
         run.ShouldBeGolden("dump-log-killed.txt");
     }
 

@@ -295,7 +295,7 @@ public sealed class InspectionVerifyTests
             {
                 disk.FlipBit(redo, 20, 1);
                 (await InspectionKit.VerifyAsync(disk, Folder)).Damage
-                    .ShouldContain(finding => finding.Fault == VerifyFault.EraseJournal);
+                    .ShouldContain(finding => finding.Fault == VerifyFault.EraseRedo);
             }
         }
 

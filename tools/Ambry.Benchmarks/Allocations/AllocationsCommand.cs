@@ -11,7 +11,7 @@ internal static class AllocationsCommand
     {
         if (arguments is not ["check" or "write", string path])
         {
-            await Console.Error.WriteLineAsync($"Say: {Verb} check FILE, or: {Verb} write FILE.");
+            await Console.Error.WriteLineAsync($"Usage: {Verb} check FILE, or: {Verb} write FILE.");
             return 2;
         }
 

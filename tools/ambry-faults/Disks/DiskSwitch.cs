@@ -34,8 +34,8 @@ internal sealed class DiskSwitch
     /// <exception cref="ArgumentException">The line is not a valid disk state.</exception>
     public void Set(string line)
     {
-        string[] words = line.Split(' ');
-        _state = words switch
+        string[] fields = line.Split(' ');
+        _state = fields switch
         {
             [Well] => new State(TimeSpan.Zero, IsFull: false, IsUnreadable: false),
             [Full] => new State(TimeSpan.Zero, IsFull: true, IsUnreadable: false),

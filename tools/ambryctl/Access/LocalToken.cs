@@ -44,9 +44,9 @@ internal static class LocalToken
         string suffix = ":" + port.ToString("X4", CultureInfo.InvariantCulture);
         string[] owners = [.. sockets
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Where(words => words.Length > 7 && words[3] == listens
-                && words[1].EndsWith(suffix, StringComparison.Ordinal))
-            .Select(words => words[7])];
+            .Where(fields => fields.Length > 7 && fields[3] == listens
+                && fields[1].EndsWith(suffix, StringComparison.Ordinal))
+            .Select(fields => fields[7])];
         return owners.Length > 0 && Array.TrueForAll(owners, owner => owner == user);
     }
 

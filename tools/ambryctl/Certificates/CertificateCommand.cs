@@ -98,7 +98,7 @@ internal static class CertificateCommand
             : throw new UsageException($"--days is 1 to 36500, not {given}.");
     }
 
-    private static PeerRoles ToRoles(string[] words) => words.Aggregate(
+    private static PeerRoles ToRoles(string[] arguments) => arguments.Aggregate(
         PeerRoles.None,
         (roles, word) => roles | (PeerRoleNames.Parse(word) is not PeerRoles.None and var role
             ? role

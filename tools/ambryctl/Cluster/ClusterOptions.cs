@@ -29,7 +29,7 @@ internal static class ClusterOptions
 
     public static readonly Option<bool> DryRun = new("--dry-run")
     {
-        Description = "Say what would be changed, and change nothing.",
+        Description = "Show the changes, and change nothing.",
     };
 
     /// <summary>The argument of verbs that act on one node.</summary>

@@ -13,7 +13,7 @@ internal static class DecommissionCommand
 {
     private static readonly Option<bool> Plan = new("--plan")
     {
-        Description = "Only say which replica would go where.",
+        Description = "Only show which replica would go where.",
     };
 
     private static readonly Option<bool> Gone = new("--gone")
@@ -31,7 +31,7 @@ internal static class DecommissionCommand
         var command = new Command(
             "decommission",
             "Move every replica of a node to others and take it out of the map. In stages: new replicas are added and "
-            + "catch up, the old ones stop taking writes, are drained, and go. It waits for each, says how far it is, "
+            + "catch up, the old ones stop taking writes, are drained, and go. It waits for each, shows the progress, "
             + "and may be interrupted and run again. A node that is a member of the metadata store is refused until "
             + "another has taken its place there.")
         {
@@ -82,8 +82,8 @@ internal static class DecommissionCommand
     private static async Task<bool> MayGoAsync(
         ControlStreams io, ClusterNodes nodes, ClusterLayout layout, DataNodeId node, CancellationToken token)
     {
-        MetadataHold hold = await MetadataHolds.FindAsync(nodes, layout, node, token);
-        if (hold is MetadataHold.None or MetadataHold.Unknown)
+        MetadataMembership hold = await MetadataHolds.FindAsync(nodes, layout, node, token);
+        if (hold is MetadataMembership.None or MetadataMembership.Unknown)
         {
             return true;
         }
@@ -172,7 +172,7 @@ internal static class DecommissionCommand
             ClusterLayout layout = await nodes.ReadAsync(token);
             if (layout.HardwareLayout.Datacenters.All(d => d.DataNodes.All(n => ClusterNodes.IdOf(n) != node)))
             {
-                MetadataHold hold = await MetadataHolds.FindAsync(nodes, layout, node, token);
+                MetadataMembership hold = await MetadataHolds.FindAsync(nodes, layout, node, token);
                 string? next = MetadataHolds.NextStep(node, hold);
                 io.Result.Set("mayBeStopped", next is null);
                 await io.Output.WriteLineAsync(next is not null
@@ -193,7 +193,7 @@ internal static class DecommissionCommand
             {
                 await run.ReportAsync(answer.Status is { } status
                     ? $"{node} is still dropping {Formats.Count(status.Replicas.Count, "replica")}"
-                    : $"{node} does not say whether it has dropped its replicas ({answer.Fault}); --gone does not ask");
+                    : $"{node} does not report that it has dropped its replicas ({answer.Fault}); --gone does not ask");
                 await run.PauseAsync(token);
             }
         }

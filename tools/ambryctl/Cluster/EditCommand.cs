@@ -16,8 +16,8 @@ internal static class EditCommand
         ParseResult parsed, ClusterNodes nodes, ClusterLayout from, CancellationToken token);
 
     public static Command Create(
-        ControlStreams io, string name, string description, Reader read, params ReadOnlySpan<Symbol> words) =>
-        Create(io, name, description, read, check: null, words);
+        ControlStreams io, string name, string description, Reader read, params ReadOnlySpan<Symbol> symbols) =>
+        Create(io, name, description, read, check: null, symbols);
 
     public static Command Create(
         ControlStreams io,
@@ -25,21 +25,21 @@ internal static class EditCommand
         string description,
         Reader read,
         Check? check,
-        params ReadOnlySpan<Symbol> words)
+        params ReadOnlySpan<Symbol> symbols)
     {
         var command = new Command(name, description)
         {
             ClusterOptions.Map, ClusterOptions.Admin, ClusterOptions.Token, ClusterOptions.DryRun,
         };
-        foreach (Symbol word in words)
+        foreach (Symbol symbol in symbols)
         {
-            if (word is Argument argument)
+            if (symbol is Argument argument)
             {
                 command.Arguments.Add(argument);
             }
             else
             {
-                command.Options.Add((Option)word);
+                command.Options.Add((Option)symbol);
             }
         }
 

@@ -121,7 +121,7 @@ internal static class EditVerbs
         EditCommand.Create(
             io,
             "maintenance",
-            "Say that a node or disk is out of use for a while (on) or back (off). Nobody asks its replicas meanwhile.",
+            "Declare a node or disk out of use for a while (on) or back (off). Its replicas get no requests meanwhile.",
             ReadMaintenance,
             OnOff,
             ClusterOptions.Node,

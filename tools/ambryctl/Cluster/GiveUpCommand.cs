@@ -28,7 +28,7 @@ internal static class GiveUpCommand
     {
         var command = new Command(
             "give-up",
-            "Say that blobs which replicas are missing are lost for good, so that moves no longer wait for them. "
+            "Declare blobs that replicas are missing lost for good, so that moves no longer wait for them. "
             + "A copy that turns up later is taken over all the same. Exit 1 when a node does not answer or no replica "
             + "misses the blob.")
         {
@@ -56,7 +56,7 @@ internal static class GiveUpCommand
         foreach ((DataNodeId node, NodeAnswer answer) in answers.Where(pair => pair.Value.Status is null))
         {
             isDone = false;
-            await io.Error.WriteLineAsync($"ambryctl: {node} does not say what it is missing: {answer.Fault}");
+            await io.Error.WriteLineAsync($"ambryctl: {node} does not report what it is missing: {answer.Fault}");
         }
 
         foreach (string blob in blobs)

@@ -86,7 +86,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
         ILookup<Stage, ReplicaMove> byStage = moves.ToLookup(move =>
             StageOf(move, answers, leaving.Contains((move.Partition, move.From))));
         string state = $"{Formats.Count(moves.Count, "move")}: {byStage[Stage.CatchingUp].Count()} catching up, "
-            + $"{byStage[Stage.Level].Count()} level, {byStage[Stage.Draining].Count()} draining, "
+            + $"{byStage[Stage.InSync].Count()} in sync, {byStage[Stage.Draining].Count()} draining, "
             + $"{byStage[Stage.Drained].Count()} drained" + Silent(answers)
             + MoveText.Waits(byStage[Stage.CatchingUp].Select(move => (move, Find(answers, move.To, move.Partition))));
         ClusterLayoutResult? step = null;
@@ -94,9 +94,9 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
         {
             step = ReplicaMoves.Finish(layout, [.. byStage[Stage.Drained]]);
         }
-        else if (byStage.Contains(Stage.Level))
+        else if (byStage.Contains(Stage.InSync))
         {
-            step = ReplicaMoves.MarkLeaving(layout, [.. byStage[Stage.Level]]);
+            step = ReplicaMoves.MarkLeaving(layout, [.. byStage[Stage.InSync]]);
         }
 
         return (step, state);
@@ -117,7 +117,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
 
         if (!isLeaving)
         {
-            return Stage.Level;
+            return Stage.InSync;
         }
 
         // Use the node's own report: until it learns that the replica is leaving, it still accepts writes.
@@ -144,7 +144,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
     private enum Stage
     {
         CatchingUp,
-        Level,
+        InSync,
         Draining,
         Drained,
     }

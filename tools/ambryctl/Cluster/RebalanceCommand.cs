@@ -9,7 +9,7 @@ internal static class RebalanceCommand
 {
     private static readonly Option<bool> Plan = new("--plan")
     {
-        Description = "Only say which replica would go where, and why. This is the default.",
+        Description = "Only show which replica would go where, and why. This is the default.",
     };
 
     private static readonly Option<bool> Apply = new("--apply")

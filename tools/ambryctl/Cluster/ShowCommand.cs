@@ -15,7 +15,7 @@ internal static class ShowCommand
 
     private static readonly Option<bool> Status = new("--status")
     {
-        Description = "Of a running cluster, only what the nodes say: one JSON object a node and line.",
+        Description = "Of a running cluster, only the nodes' status: one JSON object a node and line.",
     };
 
     public static Command Create(ControlStreams io)

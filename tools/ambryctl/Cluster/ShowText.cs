@@ -179,7 +179,7 @@ internal static class ShowText
     {
         var notes = new List<string>();
         notes.AddRange(replica.Sealed ? ["sealed"] : []);
-        notes.AddRange(replica.State == ReplicaState.Bootstrap && !replica.Level ? ["not level"] : []);
+        notes.AddRange(replica.State == ReplicaState.Bootstrap && !replica.Level ? ["not in sync"] : []);
         notes.AddRange(replica.Drained ? ["drained"] : []);
         notes.AddRange(replica.Gaps.Count > 0 ? [Missing(replica.Gaps)] : []);
         notes.AddRange(replica.Fault is { } fault ? [fault] : []);

@@ -30,7 +30,7 @@ internal static class VerifyClusterCommand
     private static readonly Option<int> Settle = new("--settle")
     {
         Description = "Look again at blobs that differ for so long: what was written between two readings is soon "
-            + "level.",
+            + "in sync.",
         HelpName = "SECONDS",
         DefaultValueFactory = _ => 10,
     };

@@ -84,7 +84,7 @@ internal static class JobVerbs
         yield return Verb(
             io,
             "rebuild",
-            "Make names anew from what the blobs say of themselves, into a metadata store that begins empty; "
+            "Rebuild the keys from the blobs' metadata, into a metadata store that begins empty; "
             + "one that has buckets is left alone.",
             RebuildPath,
             Yes);
@@ -94,7 +94,7 @@ internal static class JobVerbs
     {
         if (!parsed.GetValue(Yes))
         {
-            faults.Add("rebuild writes names into the metadata store; say --yes if that is meant.");
+            faults.Add("rebuild writes keys into the metadata store; confirm with --yes.");
         }
 
         return "/mapping/rebuild";
@@ -118,21 +118,21 @@ internal static class JobVerbs
         string name,
         string description,
         Func<ParseResult, Faults, string> path,
-        params ReadOnlySpan<Symbol> words)
+        params ReadOnlySpan<Symbol> symbols)
     {
         var command = new Command(name, description)
         {
             AdminTarget.Admin, ClusterOptions.Token, Json, Detach,
         };
-        foreach (Symbol word in words)
+        foreach (Symbol symbol in symbols)
         {
-            if (word is Argument argument)
+            if (symbol is Argument argument)
             {
                 command.Arguments.Add(argument);
             }
             else
             {
-                command.Options.Add((Option)word);
+                command.Options.Add((Option)symbol);
             }
         }
 

@@ -68,15 +68,15 @@ internal sealed class LocalCluster : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static async Task RunAsync(string script, string[] words, CancellationToken token)
+    private static async Task RunAsync(string script, string[] arguments, CancellationToken token)
     {
-        using var process = Process.Start(new ProcessStartInfo(script, words) { RedirectStandardOutput = true })
+        using var process = Process.Start(new ProcessStartInfo(script, arguments) { RedirectStandardOutput = true })
             ?? throw new InvalidOperationException($"{script} does not start.");
         await process.StandardOutput.ReadToEndAsync(token);
         await process.WaitForExitAsync(token);
         if (process.ExitCode != 0)
         {
-            throw new InvalidOperationException($"{script} {words[0]} ended with {process.ExitCode}.");
+            throw new InvalidOperationException($"{script} {arguments[0]} ended with {process.ExitCode}.");
         }
     }
 }

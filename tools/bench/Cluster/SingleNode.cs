@@ -45,8 +45,8 @@ internal sealed class SingleNode : IAsyncDisposable
     {
         string listen = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{LocalCluster.FreePort()}");
         string admin = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{LocalCluster.FreePort()}");
-        string[] words = ["dev", "--data", folder, "--listen", listen, "--admin", admin, .. options];
-        var start = new ProcessStartInfo(binary, words)
+        string[] arguments = ["dev", "--data", folder, "--listen", listen, "--admin", admin, .. options];
+        var start = new ProcessStartInfo(binary, arguments)
         {
             RedirectStandardOutput = true,
         };

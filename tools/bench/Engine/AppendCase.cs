@@ -108,12 +108,12 @@ internal sealed class AppendCase : IEngineCase
     /// </summary>
     private static async Task AlternateAsync(int rounds, Func<Task>[] measurements, CancellationToken token)
     {
-        for (int turn = 0; turn < rounds * measurements.Length; turn++)
+        for (int step = 0; step < rounds * measurements.Length; step++)
         {
-            int round = turn / measurements.Length;
+            int round = step / measurements.Length;
             // Dirty pages from an earlier measurement must not be written back during this one.
             await Tools.SyncAsync(token);
-            await measurements[(turn + round) % measurements.Length]();
+            await measurements[(step + round) % measurements.Length]();
         }
     }
 

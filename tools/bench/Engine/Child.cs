@@ -39,7 +39,7 @@ internal sealed class Child : IDisposable
             }
         }
 
-        throw new InvalidOperationException($"The child ended before it said '{name}'.");
+        throw new InvalidOperationException($"The child ended before it printed '{name}'.");
     }
 
     public static double Number(string name) => double.Parse(name, CultureInfo.InvariantCulture);

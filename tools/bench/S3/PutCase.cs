@@ -92,12 +92,12 @@ internal sealed class PutCase : IS3Case
     private static async Task<double> CountCopiesAsync(
         S3Context context, Func<int, string> nameOf, CancellationToken token)
     {
-        string[] words = ["if=/dev/zero", "bs=1M", "count=64", "conv=fdatasync", "status=none"];
+        string[] arguments = ["if=/dev/zero", "bs=1M", "count=64", "conv=fdatasync", "status=none"];
         long start = TimeProvider.System.GetTimestamp();
         int count = 0;
         for (; count == 0 || TimeProvider.System.GetElapsedTime(start) < context.Length; count++)
         {
-            using var copy = Process.Start("dd", [$"of={nameOf(count)}", .. words]);
+            using var copy = Process.Start("dd", [$"of={nameOf(count)}", .. arguments]);
             await copy.WaitForExitAsync(token);
         }
 

@@ -9,7 +9,7 @@ internal static class Wrk
     // A single request is built once. With many, each is built when it is sent, because keeping a body for each would
     // exhaust memory.
     private const string Script = """
-        local heads, turn = {}, 0
+        local heads, index = {}, 0
 
         local function read(path)
           local file = assert(io.open(path, "rb"))
@@ -31,8 +31,8 @@ internal static class Wrk
 
           if #heads > 1 then
             request = function()
-              turn = turn % #heads + 1
-              local one = heads[turn]
+              index = index % #heads + 1
+              local one = heads[index]
               return one[2] and one[1] .. body or one[1]
             end
           end
@@ -59,8 +59,8 @@ internal static class Wrk
         await File.WriteAllTextAsync(script, $"local TARGETS, BODY = \"{targets}\", \"{body}\"\n{Script}", token);
         string seconds = ((int)Math.Ceiling(length.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
         string count = connections.ToString(CultureInfo.InvariantCulture);
-        string[] words = ["-t1", "-c", count, "-d", seconds, "--timeout", "60", "-s", script, endpoint.ToString()];
-        using var process = Process.Start(new ProcessStartInfo("wrk", words) { RedirectStandardOutput = true })
+        string[] arguments = ["-t1", "-c", count, "-d", seconds, "--timeout", "60", "-s", script, endpoint.ToString()];
+        using var process = Process.Start(new ProcessStartInfo("wrk", arguments) { RedirectStandardOutput = true })
             ?? throw new InvalidOperationException("wrk does not start.");
         string output = await process.StandardOutput.ReadToEndAsync(token);
         await process.WaitForExitAsync(token);

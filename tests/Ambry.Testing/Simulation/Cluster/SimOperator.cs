@@ -24,7 +24,7 @@ internal sealed class SimOperator(ClusterWorld world)
     private enum Stage
     {
         CatchingUp,
-        Level,
+        InSync,
         Draining,
         Drained,
     }
@@ -112,9 +112,9 @@ internal sealed class SimOperator(ClusterWorld world)
         {
             Take(ReplicaMoves.Finish(world.Layout, [.. stages[Stage.Drained]]), "finish moves");
         }
-        else if (stages.Contains(Stage.Level))
+        else if (stages.Contains(Stage.InSync))
         {
-            Take(ReplicaMoves.MarkLeaving(world.Layout, [.. stages[Stage.Level]]), "let replicas leave");
+            Take(ReplicaMoves.MarkLeaving(world.Layout, [.. stages[Stage.InSync]]), "let replicas leave");
         }
         else if (stages.Count == 0 && _leaving is { } node)
         {
@@ -133,7 +133,7 @@ internal sealed class SimOperator(ClusterWorld world)
 
         bool isLeaving = world.Layout.PartitionLayout.Partitions.First(p => p.Id == move.Partition.Value).Replicas
             .Any(r => r.Hostname == move.From.Host && r.ReplicaState == ReplicaState.Inactive);
-        return !isLeaving ? Stage.Level
+        return !isLeaving ? Stage.InSync
             : Find(move.From, move.Partition) is { State: ReplicaState.Inactive, IsDrained: true } ? Stage.Drained
             : Stage.Draining;
     }

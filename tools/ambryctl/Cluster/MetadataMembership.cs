@@ -6,7 +6,7 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>The copy of the metadata store that a data node holds, if any.</summary>
-internal enum MetadataHold
+internal enum MetadataMembership
 {
     None,
 
@@ -26,7 +26,7 @@ internal static class MetadataHolds
     /// <summary>
     /// Queries the node itself, else the first process in the map that has access to the metadata store.
     /// </summary>
-    public static async Task<MetadataHold> FindAsync(
+    public static async Task<MetadataMembership> FindAsync(
         ClusterNodes nodes, ClusterLayout layout, DataNodeId node, CancellationToken token)
     {
         bool isNowhere = false;
@@ -39,30 +39,31 @@ internal static class MetadataHolds
             if (answer.IsSuccess && MetadataReport.TryParse(answer.Body) is { } report)
             {
                 string name = node.ToString();
-                return report.Place == "local" ? (asked == node ? MetadataHold.Alone : MetadataHold.None)
-                    : report.Shards.Any(shard => shard.Members.Any(member => member.Node == name)) ? MetadataHold.Member
-                    : MetadataHold.None;
+                return report.Place == "local" ? (asked == node ? MetadataMembership.Alone : MetadataMembership.None)
+                    : report.Shards.Any(
+                        shard => shard.Members.Any(member => member.Node == name)) ? MetadataMembership.Member
+                    : MetadataMembership.None;
             }
 
             isNowhere |= answer.Status == HttpStatusCode.NotFound;
         }
 
-        return isNowhere ? MetadataHold.None : MetadataHold.Unknown;
+        return isNowhere ? MetadataMembership.None : MetadataMembership.Unknown;
     }
 
     /// <summary>The step to take before stopping the node; null for none.</summary>
-    public static string? NextStep(DataNodeId node, MetadataHold hold) => hold switch
+    public static string? NextStep(DataNodeId node, MetadataMembership hold) => hold switch
     {
-        MetadataHold.Member =>
+        MetadataMembership.Member =>
             $"{node} is also a member of the metadata store, and must not be stopped as one: add another member first "
             + "('ambryctl mapping add-member'), so that there are as many as before, then run "
             + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
-        MetadataHold.Alone =>
+        MetadataMembership.Alone =>
             $"{node} also holds the metadata store, and nobody else does: give it more members first "
             + "(docs/operations/metadata.md), then run "
             + $"'ambryctl mapping remove-member {(ShellArgument)node.ToString()}'",
-        MetadataHold.Unknown =>
-            $"no node says whether {node} is also a member of the metadata store: before it is stopped, look with "
+        MetadataMembership.Unknown =>
+            $"no node reports whether {node} is also a member of the metadata store: before it is stopped, look with "
             + "'ambryctl mapping status', through a gateway",
         _ => null,
     };
