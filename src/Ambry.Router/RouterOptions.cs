@@ -18,6 +18,7 @@ public sealed class RouterOptions
 
     /// <summary>
     /// The memory for all operations' content; at least two chunks. Operations beyond it wait, then are refused.
+    /// Small reads have a reserve of another sixteenth.
     /// </summary>
     public long MemoryBudgetBytes { get; set; } = 256L * 1024 * 1024;
 

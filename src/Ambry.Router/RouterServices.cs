@@ -20,9 +20,17 @@ internal sealed record RouterServices(
     MemoryPool<byte> Pool,
     RouterMetrics Metrics)
 {
+    private const int ShortFromEighths = 7;
+
     public FailureDetector FailureDetector { get; } = new(Options.FailureDetector, Time);
 
     public ByteBudget Budget { get; } = Options.CreateBudget(Options.MemoryBudgetBytes, Time);
+
+    /// <summary>
+    /// Memory beside <see cref="Budget"/> for small reads. Beside a crowd they would wait for it and then fetch their
+    /// content in sixteen requests. Callers never queue here.
+    /// </summary>
+    public ByteBudget SmallReadReserve { get; } = Options.CreateBudget(Options.MemoryBudgetBytes / 16, Time);
 
     public UploadShares UploadShares { get; } = new(Options, Time);
 
@@ -35,13 +43,21 @@ internal sealed record RouterServices(
     public NotFoundCache NotFounds { get; } = new(Options, Time);
 
     /// <summary>
+    /// Takes memory from <see cref="SmallReadReserve"/> if the read is small and the budget is short.
+    /// </summary>
+    public bool TryReserveSmallRead(long length) =>
+        length <= Options.ReadBlockBytesMin
+        && Budget.EighthsInUse >= ShortFromEighths
+        && SmallReadReserve.TryReserve((int)length);
+
+    /// <summary>
     /// Reads whole chunks while memory is plentiful, which needs the fewest requests. Blocks shrink as usage grows, so
     /// that hundreds of concurrent clients fit without reclaiming each other's memory.
     /// </summary>
     public int GetReadStepMax() => Budget.EighthsInUse switch
     {
         < 2 => BlobLimits.MaxContentBytes,
-        < 7 => Options.ReadBlockBytesMin,
+        < ShortFromEighths => Options.ReadBlockBytesMin,
         _ => Math.Max(1, Options.ReadBlockBytesMin / 16),
     };
 }

@@ -79,8 +79,10 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
     private async ValueTask<OpenBlobResult> OpenSimpleAsync(
         BlobId id, long offset, long length, bool includeDeleted, CancellationToken token)
     {
-        int wanted = (int)Math.Min(length, services.GetReadStepMax());
-        if (!await services.Budget.ReserveAsync(wanted, token))
+        bool isSmall = services.TryReserveSmallRead(length);
+        ByteBudget budget = isSmall ? services.SmallReadReserve : services.Budget;
+        int wanted = (int)(isSmall ? length : Math.Min(length, services.GetReadStepMax()));
+        if (!isSmall && !await budget.ReserveAsync(wanted, token))
         {
             return new OpenBlobResult(RouterError.Busy, null);
         }
@@ -100,14 +102,14 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
             int fetchedBytes = result.Response.Content.Length;
             reservedBytes = wanted - fetchedBytes;
             long left = Math.Max(0, result.Response.Properties!.SizeBytes - offset);
-            var block = new FetchedBlock(services.Budget, fetchedBytes, result);
+            var block = new FetchedBlock(budget, fetchedBytes, result);
             return new OpenBlobResult(
                 RouterError.None,
                 new SimpleBlobReader(services, fetcher, id, block, offset, offset + Math.Min(length, left)));
         }
         finally
         {
-            services.Budget.Release(reservedBytes);
+            budget.Release(reservedBytes);
         }
     }
 

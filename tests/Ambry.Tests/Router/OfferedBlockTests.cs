@@ -72,6 +72,33 @@ public sealed class OfferedBlockTests
     [Fact]
     public async Task The_rest_of_a_simple_blob_comes_in_small_blocks_while_memory_is_short()
     {
+        (RouterWorld world, BlobId id) = await CreateShortOfMemoryAsync();
+
+        await using var reader = (await world.Router.OpenReadAsync(id, 0, 4 * Mebi, ReadScope.Live, default)).Reader!;
+
+        (await reader.ReadAsync(default)).Length.ShouldBe(64 * Kibi);
+        (await reader.ReadAsync(default)).Length.ShouldBe(64 * Kibi);
+    }
+
+    [Fact]
+    public async Task Small_reads_come_whole_while_memory_is_short_until_their_reserve_is_used_up()
+    {
+        (RouterWorld world, BlobId id) = await CreateShortOfMemoryAsync();
+        long before = world.Router.BytesInUse;
+
+        var readers = new List<IBlobReader>();
+        foreach (int expectedBytes in (int[])[Mebi, Mebi, 64 * Kibi])
+        {
+            readers.Add((await world.Router.OpenReadAsync(id, 0, Mebi, ReadScope.Live, default)).Reader!);
+            (await readers[^1].ReadAsync(default)).Length.ShouldBe(expectedBytes);
+        }
+
+        await Task.WhenAll(readers.Select(reader => reader.DisposeAsync().AsTask()));
+        world.Router.BytesInUse.ShouldBe(before);
+    }
+
+    private static async Task<(RouterWorld World, BlobId Id)> CreateShortOfMemoryAsync()
+    {
         var world = new RouterWorld(configure: UseRealChunks);
         BlobId id = await world.PutAsync(RouterWorld.Bytes(4 * Mebi));
         await world.ShouldSoonHoldNothingAsync();
@@ -80,10 +107,7 @@ public sealed class OfferedBlockTests
             (await world.Router.OpenReadAsync(id, 0, Mebi, ReadScope.Live, default)).Error.ShouldBe(RouterError.None);
         }
 
-        await using var reader = (await world.Router.OpenReadAsync(id, 0, 4 * Mebi, ReadScope.Live, default)).Reader!;
-
-        (await reader.ReadAsync(default)).Length.ShouldBe(64 * Kibi);
-        (await reader.ReadAsync(default)).Length.ShouldBe(64 * Kibi);
+        return (world, id);
     }
 
     /// <summary>Eight whole chunks.</summary>
