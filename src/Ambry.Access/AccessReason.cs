@@ -28,4 +28,13 @@ public enum AccessReason
 
     /// <summary>A service signed a URL for it.</summary>
     SignedUrl,
+
+    /// <summary>A policy of the user, its groups or its role allows it.</summary>
+    IdentityPolicy,
+
+    /// <summary>The bucket policy or the trust policy allows it.</summary>
+    ResourcePolicy,
+
+    /// <summary>The ACL of the bucket or the object allows it.</summary>
+    Acl,
 }

@@ -1,25 +1,38 @@
+using Ambry.Access.Policies;
+
 namespace Ambry.Access;
 
 /// <summary>
-/// Makes every authorization decision. An account has full access to its own buckets and none to others; it may also
-/// create buckets and list its own. The root account has full access to all buckets. Operators get the actions of their
-/// right and no access to stored data. Services have full access to the blobs of the handle API. Anonymous callers may
-/// only check health. Pure and stateless.
+/// Makes every authorization decision. Accounts, their identities and anonymous callers follow AWS's rules for policies
+/// and ACLs. The root account also has full access to the resources of all other accounts. Operators get the actions of
+/// their right and no access to stored data. Services have full access to the blobs of the handle API. Pure and
+/// stateless.
 /// </summary>
 public static class AccessRules
 {
-    public static Decision Decide(Principal who, in Ask ask, in Facts facts, AccessState state)
+    /// <param name="trace">Receives the result of every statement that was evaluated.</param>
+    public static Decision Decide(
+        Principal who, in Ask ask, in Facts facts, AccessState state, List<StatementResult>? trace = null)
     {
         ArgumentNullException.ThrowIfNull(who);
         ArgumentNullException.ThrowIfNull(state);
-        var reason = Find(who, ask, facts, state);
-        return new Decision(reason == AccessReason.None ? null : new Grant(ask), reason);
+        return Find(who, ask, facts, state) is { } reason
+            ? new Decision(reason == AccessReason.None ? null : new Grant(ask), reason)
+            : PolicyRules.Decide(who, ask, IsRoot(who, state) ? facts with { ObjectAcl = null } : facts, trace);
     }
 
-    private static AccessReason Find(Principal who, in Ask ask, in Facts facts, AccessState state) =>
+    /// <summary>Whether the principal is the store's root, which no ACL keeps from an object.</summary>
+    public static bool IsRoot(Principal who, AccessState state) =>
+        who.IsUnlimitedAccount && who.Account == state.RootAccount;
+
+    /// <summary>Returns null if policies and ACLs must be evaluated.</summary>
+    private static AccessReason? Find(Principal who, in Ask ask, in Facts facts, AccessState state) =>
         ask.Action.StartsWith(OperatorActions.Prefix, StringComparison.Ordinal) ? FindForOperator(who, ask.Action)
         : ask.Action.StartsWith(HandleActions.Prefix, StringComparison.Ordinal) ? FindForHandle(who.Kind, ask.Action)
-        : who.Kind == PrincipalKind.User ? FindForUser(who.Account, facts, state)
+        : PolicyRules.NeedsTrust(ask.Action, facts)
+            ? (who.IsOfAccount || who.Kind == PrincipalKind.WebIdentity ? null : AccessReason.None)
+        : who.IsUnlimitedAccount ? FindForAccount(who.Account, facts, state)
+        : who.IsOfAccount || who.Kind == PrincipalKind.Anonymous ? null
         : AccessReason.None;
 
     private static AccessReason FindForOperator(Principal who, string action)
@@ -36,9 +49,11 @@ public static class AccessRules
         : kind == PrincipalKind.SignedUrl && HandleActions.IsSignable(action) ? AccessReason.SignedUrl
         : AccessReason.None;
 
-    private static AccessReason FindForUser(string account, in Facts facts, AccessState state) =>
-        account == state.RootAccount ? AccessReason.Root
-        : facts.BucketOwner is null ? AccessReason.Unowned
-        : facts.BucketOwner == account ? AccessReason.Owner
-        : AccessReason.None;
+    /// <summary>The root account is bound by the policies of its own buckets, and by no other account's.</summary>
+    private static AccessReason? FindForAccount(string account, in Facts facts, AccessState state) =>
+        account == state.RootAccount && (facts.Policy is null || facts.Owner != account) ? AccessReason.Root
+        : facts.Policy is not null || facts.ObjectAcl is not null ? null
+        : facts.Owner is null ? AccessReason.Unowned
+        : facts.Owner == account ? AccessReason.Owner
+        : null;
 }

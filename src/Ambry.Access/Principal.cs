@@ -1,15 +1,70 @@
+using System.Collections.ObjectModel;
+using Ambry.Access.Acls;
+using Ambry.Access.Policies;
+
 namespace Ambry.Access;
 
 /// <summary>An authenticated caller. Immutable: created once per credential, not per request.</summary>
 /// <param name="Account">The id that its buckets record as their owner; empty if it cannot own buckets.</param>
-/// <param name="Name">For logs and audits.</param>
+/// <param name="Name">For logs and audits; a user's aws:username.</param>
 public sealed record Principal(PrincipalKind Kind, string Account, string Name)
 {
-    public static readonly Principal Anonymous = new(PrincipalKind.Anonymous, "", "anonymous");
+    public static readonly Principal Anonymous =
+        new(PrincipalKind.Anonymous, "", "anonymous") { UniqueId = "anonymous" };
 
     /// <summary>The permission level. Only operators have one.</summary>
     public OperatorRight Right { get; init; }
 
     /// <summary>The expiry time; null for never. The authenticating code checks it.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The start of a session; null for a long-lived key.</summary>
+    public DateTimeOffset? IssuedAt { get; init; }
+
+    /// <summary>The 12 digits by which policies name the account.</summary>
+    public string? AccountNumber { get; init; }
+
+    /// <summary>The ARN of the account root, the user, the session or the identity provider.</summary>
+    public string? Arn
+    {
+        get => field ?? (Kind == PrincipalKind.Account && AccountNumber is { } number ? Arns.RootOf(number) : null);
+        init;
+    }
+
+    /// <summary>The value of aws:userid.</summary>
+    public string? UniqueId
+    {
+        get => field ?? (Kind == PrincipalKind.Account ? AccountNumber : null);
+        init;
+    }
+
+    /// <summary>The ARN of a session's role, or of the caller of GetFederationToken.</summary>
+    public string? IssuerArn { get; init; }
+
+    /// <summary>The unique id of the issuer, unless <see cref="UniqueId"/> begins with it.</summary>
+    public string? IssuerId { get; init; }
+
+    /// <summary>The identity policies, including those of groups.</summary>
+    public IReadOnlyList<NamedPolicy> Policies { get; init; } = [];
+
+    public NamedPolicy? Boundary { get; init; }
+
+    /// <summary>Null leaves a role session its role's rights, and a federated user none.</summary>
+    public IReadOnlyList<NamedPolicy>? SessionPolicies { get; init; }
+
+    public IReadOnlyDictionary<string, string> Tags { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Further condition keys, such as the claims of an identity provider.</summary>
+    public ConditionValues Keys { get; init; } = ConditionValues.Empty;
+
+    /// <summary>Whether the principal is an account or an identity in one.</summary>
+    public bool IsOfAccount =>
+        Kind is PrincipalKind.Account or PrincipalKind.User or PrincipalKind.RoleSession or PrincipalKind.FederatedUser;
+
+    /// <summary>The id under which ACLs name the caller.</summary>
+    public string CanonicalId => IsOfAccount ? Account : Acl.AnonymousOwner;
+
+    /// <summary>Whether the principal is an account that no policy of its own limits.</summary>
+    public bool IsUnlimitedAccount =>
+        Kind == PrincipalKind.Account && SessionPolicies is null && Boundary is null && Policies.Count == 0;
 }

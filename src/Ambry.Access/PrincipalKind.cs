@@ -6,8 +6,8 @@ public enum PrincipalKind
     /// <summary>The request carried no credentials.</summary>
     Anonymous,
 
-    /// <summary>Authenticated by an access key.</summary>
-    User,
+    /// <summary>Authenticated by an access key of an account itself: AWS's account root.</summary>
+    Account,
 
     /// <summary>Authenticated as an operator, which gives no access to stored data.</summary>
     Operator,
@@ -17,4 +17,16 @@ public enum PrincipalKind
 
     /// <summary>The bearer of a URL that a service signed.</summary>
     SignedUrl,
+
+    /// <summary>An IAM user of an account.</summary>
+    User,
+
+    /// <summary>A session of an assumed role.</summary>
+    RoleSession,
+
+    /// <summary>A session from GetFederationToken.</summary>
+    FederatedUser,
+
+    /// <summary>The bearer of an identity provider's token. Only trust policies apply to it.</summary>
+    WebIdentity,
 }

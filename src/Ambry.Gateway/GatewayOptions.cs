@@ -1,3 +1,4 @@
+using System.Net;
 using Ambry.S3.Auth;
 
 namespace Ambry.Gateway;
@@ -27,6 +28,9 @@ public sealed record GatewayOptions
 
     /// <summary>Shown in Owner elements.</summary>
     public string OwnerDisplayName { get; init; } = "root";
+
+    /// <summary>The peers whose X-Forwarded-For and X-Forwarded-Proto headers describe the client.</summary>
+    public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
     public CorsOptions Cors { get; init; } = new();
 

@@ -1,10 +1,12 @@
+using Ambry.Access;
+
 namespace Ambry.S3.Auth;
 
 /// <summary>
 /// Looks up access keys and their owners. Called for every request, from any thread, so implementations serve from
 /// memory whenever possible.
 /// </summary>
-public interface ICredentialStore
+public interface ICredentialStore : IPrincipalDirectory
 {
     /// <summary>Null when there is no such key, or it is disabled.</summary>
     /// <param name="sessionToken">As sent, not yet verified; a session's secret may be derived from it. Null when

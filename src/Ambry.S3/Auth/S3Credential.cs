@@ -10,11 +10,16 @@ public sealed class S3Credential
     /// <param name="secret">The secret access key in UTF-8; copied.</param>
     /// <param name="ownerId">The canonical user id.</param>
     public S3Credential(string accessKey, ReadOnlySpan<byte> secret, string ownerId, string displayName)
+        : this(accessKey, secret, new Principal(PrincipalKind.Account, ownerId, displayName))
+    {
+    }
+
+    public S3Credential(string accessKey, ReadOnlySpan<byte> secret, Principal principal)
     {
         ArgumentException.ThrowIfNullOrEmpty(accessKey);
         AccessKey = accessKey;
         _secret = secret.ToArray();
-        Principal = new Principal(PrincipalKind.User, ownerId, displayName);
+        Principal = principal;
     }
 
     public string AccessKey { get; }

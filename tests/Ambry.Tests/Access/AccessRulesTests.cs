@@ -19,7 +19,7 @@ public sealed class AccessRulesTests
     [InlineData("ann", "", AccessReason.None)]
     public void An_account_reaches_its_own_and_root_reaches_all(string account, string? owner, AccessReason reason)
     {
-        var who = new Principal(PrincipalKind.User, account, account);
+        var who = new Principal(PrincipalKind.Account, account, account);
         var decision = Decide(who, "s3:GetObject", owner);
         decision.Reason.ShouldBe(reason);
         (decision.Grant is null).ShouldBe(reason == AccessReason.None);
@@ -62,17 +62,17 @@ public sealed class AccessRulesTests
     [InlineData(PrincipalKind.Anonymous, "blob:HealthCheck", AccessReason.Public)]
     [InlineData(PrincipalKind.Anonymous, "ambry:GetHealth", AccessReason.Public)]
     [InlineData(PrincipalKind.Anonymous, "ambry:GetHealthReason", AccessReason.None)]
-    [InlineData(PrincipalKind.User, "blob:GetBlob", AccessReason.None)]
-    [InlineData(PrincipalKind.User, "ambry:GetMetrics", AccessReason.None)]
+    [InlineData(PrincipalKind.Account, "blob:GetBlob", AccessReason.None)]
+    [InlineData(PrincipalKind.Account, "ambry:GetMetrics", AccessReason.None)]
     public void Each_kind_of_proof_opens_what_it_is_for(PrincipalKind kind, string action, AccessReason reason) =>
-        Decide(new Principal(kind, kind == PrincipalKind.User ? "root" : "", "x"), action, null).Reason
+        Decide(new Principal(kind, kind == PrincipalKind.Account ? "root" : "", "x"), action, null).Reason
             .ShouldBe(reason);
 
     [Fact]
     public void A_grant_says_what_was_asked()
     {
         var ask = new Ask("s3:PutObject", new Resource("bucket", "key"u8.ToArray()));
-        var who = new Principal(PrincipalKind.User, "ann", "ann");
+        var who = new Principal(PrincipalKind.Account, "ann", "ann");
         AccessRules.Decide(who, ask, new Facts("ann"), State).Grant!.Ask.ShouldBe(ask);
     }
 

@@ -1,0 +1,46 @@
+using System.Collections;
+
+namespace Ambry.Access.Policies;
+
+/// <summary>The value of Action or NotAction. The result for each S3 action is computed once. Immutable.</summary>
+internal sealed class ActionSet
+{
+    private readonly Wildcard[] _patterns;
+    private readonly bool _isNegated;
+    private readonly BitArray _s3;
+
+    public ActionSet(string[] names, bool isNegated)
+    {
+        if (Array.Find(names, name => !IsWellFormed(name)) is { } invalid)
+        {
+            throw new MalformedPolicyException("Policy has invalid action", invalid);
+        }
+
+        _isNegated = isNegated;
+        _patterns = Array.ConvertAll(names, name => new Wildcard(name.ToLowerInvariant()));
+        _s3 = new BitArray(S3Actions.All.Select(action => Matches(action.Name)).ToArray());
+    }
+
+    public bool Contains(S3Action action) => _s3[action.Index];
+
+    public bool Matches(in Evaluation evaluation) =>
+        evaluation.S3Action is { } known ? Contains(known) : Matches(evaluation.Action);
+
+    private static bool IsWellFormed(string name) =>
+        name == "*"
+        || (name.Split(':') is [not "", not ""]
+            && name.All(character => char.IsAsciiLetterOrDigit(character) || character is ':' or '-' or '*' or '?'));
+
+    private bool Matches(string action)
+    {
+        foreach (var pattern in _patterns)
+        {
+            if (pattern.Matches(action))
+            {
+                return !_isNegated;
+            }
+        }
+
+        return _isNegated;
+    }
+}

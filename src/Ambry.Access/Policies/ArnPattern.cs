@@ -1,0 +1,58 @@
+namespace Ambry.Access.Policies;
+
+/// <summary>
+/// Matches an ARN field by field, so that a star in the region or account cannot reach into a key that contains
+/// colons. The last field of the pattern matches the rest of the ARN. Immutable.
+/// </summary>
+internal sealed class ArnPattern : IValuePattern
+{
+    public const int FieldCount = 6;
+
+    private readonly TextPattern[] _fields;
+
+    public ArnPattern(string text, PolicySyntax syntax)
+    {
+        var fields = Split(Arns.Normalize(text));
+        if (!fields.SkipLast(1).Any(field => Wildcard.IsIn(field) || field.Contains('$')))
+        {
+            fields = [string.Join(':', fields)];
+        }
+
+        _fields = [.. fields.Select(field => new TextPattern(field, TextComparison.Like, syntax))];
+    }
+
+    /// <summary>Splits at the first five colons outside variables.</summary>
+    public static List<string> Split(string text)
+    {
+        var (fields, start, isInVariable) = (new List<string>(), 0, false);
+        for (var i = 0; i < text.Length && fields.Count < FieldCount - 1; i++)
+        {
+            isInVariable = isInVariable ? text[i] != '}' : text.AsSpan(i).StartsWith("${");
+            if (text[i] == ':' && !isInVariable)
+            {
+                fields.Add(text[start..i]);
+                start = i + 1;
+            }
+        }
+
+        return [.. fields, text[start..]];
+    }
+
+    public bool Matches(string value, in Evaluation evaluation) => Matches(value.AsSpan(), evaluation);
+
+    public bool Matches(ReadOnlySpan<char> arn, in Evaluation evaluation)
+    {
+        for (var i = 0; i < _fields.Length - 1; i++)
+        {
+            var colon = arn.IndexOf(':');
+            if (colon < 0 || !_fields[i].Matches(arn[..colon], evaluation))
+            {
+                return false;
+            }
+
+            arn = arn[(colon + 1)..];
+        }
+
+        return _fields[^1].Matches(arn, evaluation);
+    }
+}

@@ -1,0 +1,48 @@
+namespace Ambry.Access.Policies;
+
+/// <summary>One access request in the form that statements are matched against.</summary>
+internal readonly ref struct Evaluation
+{
+    private readonly IRequestContext? _context;
+
+    public Evaluation(
+        Principal who, string action, ReadOnlySpan<char> arn, IRequestContext? context, List<StatementResult>? trace)
+    {
+        _context = context;
+        Who = who;
+        Arn = arn;
+        Trace = trace;
+        S3Action = S3Actions.Find(action);
+        Action = S3Action?.Name ?? action.ToLowerInvariant();
+    }
+
+    public Principal Who { get; }
+
+    /// <summary>In lower case.</summary>
+    public string Action { get; }
+
+    /// <summary>Null for the actions of other services.</summary>
+    public S3Action? S3Action { get; }
+
+    public ReadOnlySpan<char> Arn { get; }
+
+    /// <summary>Receives the result of every statement, if the decision is being explained.</summary>
+    public List<StatementResult>? Trace { get; }
+
+    /// <summary>Neither a request nor a token's claim can override the keys that describe the principal.</summary>
+    public ConditionValue Find(ConditionKey key) => key.Name switch
+    {
+        "aws:username" => Who.Kind == PrincipalKind.User ? Who.Name : null,
+        "aws:userid" => Who.UniqueId,
+        "aws:principalarn" => Who.Kind == PrincipalKind.RoleSession ? Who.IssuerArn : Who.Arn,
+        "aws:principalaccount" => Who.AccountNumber,
+        "aws:principaltype" => Who.Kind == PrincipalKind.RoleSession ? "AssumedRole" : Who.Kind.ToString(),
+        "aws:principaltag/" => key.FindTag(Who.Tags),
+        "aws:tokenissuetime" => Who.IssuedAt,
+        "aws:principalisawsservice" or "aws:viaawsservice" => Who.Kind == PrincipalKind.Anonymous ? null : "false",
+
+        // A client must not satisfy a condition with a header or parameter that its operation ignores.
+        _ when S3Action is not null && key.Actions?.Contains(S3Action) == false => default(ConditionValue),
+        _ => _context?.Find(key) is { Count: > 0 } value ? value : Who.Keys.Find(key),
+    };
+}

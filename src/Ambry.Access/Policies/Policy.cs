@@ -1,0 +1,105 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Ambry.Access.Policies;
+
+/// <summary>A validated and compiled document of the IAM policy language. Immutable.</summary>
+public sealed class Policy
+{
+    /// <summary>IAM's limit for a document with its white space. Each kind has a smaller quota besides.</summary>
+    public const int TextLengthMax = 128 * 1024;
+
+    public static readonly Policy AllowAll = OfEverything("Allow");
+
+    /// <summary>Takes the place of a stored document that does not compile, of any kind.</summary>
+    public static readonly Policy DenyAll = OfEverything("Deny");
+
+    private readonly Statement[] _statements;
+    private readonly IReadOnlyDictionary<string, string>? _ids;
+
+    internal Policy(
+        string text,
+        PolicyKind kind,
+        Statement[] statements,
+        bool readsObjectTags,
+        IReadOnlyDictionary<string, string>? ids = null)
+    {
+        (Text, Kind, ReadsObjectTags) = (text, kind, readsObjectTags);
+        (_statements, _ids) = (statements, ids);
+        IsPublic = statements.Any(PublicStatements.IsPublic);
+    }
+
+    /// <summary>The document as it was given, without a byte order mark.</summary>
+    public string Text { get; }
+
+    public PolicyKind Kind { get; }
+
+    /// <summary>Whether the policy is public in the sense of the public access block.</summary>
+    public bool IsPublic { get; }
+
+    /// <summary>Whether a decision may depend on s3:ExistingObjectTag.</summary>
+    public bool ReadsObjectTags { get; }
+
+    /// <summary>The account numbers and the ARNs of the users and roles that the statements name.</summary>
+    public IReadOnlyList<string> NamedPrincipals =>
+        [.. _statements.SelectMany(statement => statement.Principals?.Names ?? []).Distinct()];
+
+    /// <summary>The ids that the statements name as CanonicalUser.</summary>
+    public IReadOnlyList<string> NamedOwners =>
+        [.. _statements.SelectMany(statement => statement.Principals?.CanonicalIds ?? []).Distinct()];
+
+    /// <param name="error">A sentence for the client that names the first fault.</param>
+    public static bool TryParse(
+        string json, PolicyKind kind, [NotNullWhen(true)] out Policy? policy, [NotNullWhen(false)] out string? error) =>
+        TryRead(json, kind, bucket: null, out policy, out error);
+
+    /// <summary>Compiles a new bucket policy, and also rejects statements that cannot apply to the bucket.</summary>
+    public static bool TryParseForBucket(
+        string json, string bucket, [NotNullWhen(true)] out Policy? policy, [NotNullWhen(false)] out string? error) =>
+        TryRead(json, PolicyKind.Resource, bucket, out policy, out error);
+
+    /// <summary>The size that counts against IAM's quotas: the characters other than white space.</summary>
+    public static int SizeOf(string json) => json.Count(character => character is not (' ' or '\t' or '\r' or '\n'));
+
+    /// <summary>Ties ARNs to unique ids, so that a new user or role with an old name inherits no grant.</summary>
+    public Policy Bind(IReadOnlyDictionary<string, string> uniqueIdByArn) =>
+        new(Text, Kind, _statements, ReadsObjectTags, uniqueIdByArn);
+
+    internal PolicyResult Evaluate(in Evaluation evaluation, string source, string name)
+    {
+        var result = default(PolicyResult);
+        for (var i = 0; i < _statements.Length; i++)
+        {
+            var statement = _statements[i];
+            var match = statement.Match(evaluation, _ids);
+            var applies = match != PrincipalMatch.None;
+            if (applies)
+            {
+                result = result.Add(new PolicyResult(statement.IsDeny, statement.IsDeny ? PrincipalMatch.None : match));
+            }
+
+            evaluation.Trace?.Add(new StatementResult(
+                source, name, i + 1, statement.Sid, statement.IsDeny, applies, statement.Explain(evaluation, _ids)));
+        }
+
+        return result;
+    }
+
+    private static Policy OfEverything(string effect) => PolicyReader.Read(
+        $$"""{"Version":"2012-10-17","Statement":[{"Effect":"{{effect}}","Action":"*","Resource":"*"}]}""",
+        PolicyKind.Identity,
+        bucket: null);
+
+    private static bool TryRead(string json, PolicyKind kind, string? bucket, out Policy? policy, out string? error)
+    {
+        try
+        {
+            (policy, error) = (PolicyReader.Read(json, kind, bucket), null);
+        }
+        catch (MalformedPolicyException fault)
+        {
+            (policy, error) = (null, fault.Message);
+        }
+
+        return policy is not null;
+    }
+}

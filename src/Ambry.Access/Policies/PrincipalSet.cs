@@ -1,0 +1,97 @@
+namespace Ambry.Access.Policies;
+
+/// <summary>The value of Principal or NotPrincipal. Immutable.</summary>
+internal sealed class PrincipalSet
+{
+    private readonly HashSet<string> _accountNumbers = [];
+    private readonly HashSet<string> _canonicalIds = [];
+    private readonly HashSet<string> _identities = [];
+    private readonly HashSet<string> _providers = [];
+    private readonly bool _isEverybody;
+
+    public PrincipalSet(IEnumerable<(string Type, string Value)> entries)
+    {
+        foreach (var (type, value) in entries)
+        {
+            if (type == "AWS" && value == "*")
+            {
+                _isEverybody = true;
+            }
+            else if (value.Length == 0 || Wildcard.IsIn(value) || !TryAdd(type, Arns.Normalize(value)))
+            {
+                throw new MalformedPolicyException("Invalid principal in policy", $"{type} {value}");
+            }
+        }
+    }
+
+    /// <summary>Whether the set includes callers that no account of this store controls.</summary>
+    public bool IsOpen => _isEverybody || _providers.Count > 0;
+
+    public IEnumerable<string> Names =>
+        _accountNumbers.Concat(_identities.Where(arn => arn.StartsWith("arn:aws:iam:", StringComparison.Ordinal)));
+
+    public IEnumerable<string> CanonicalIds => _canonicalIds;
+
+    /// <param name="ids">The unique ids that ARNs are bound to; null to compare names only.</param>
+    public PrincipalMatch Match(Principal who, IReadOnlyDictionary<string, string>? ids) => who.Kind switch
+    {
+        PrincipalKind.Anonymous => _isEverybody ? PrincipalMatch.Indirect : PrincipalMatch.None,
+        PrincipalKind.WebIdentity => _providers.Contains(who.Arn ?? "") ? PrincipalMatch.Direct : PrincipalMatch.None,
+        _ when NamesCaller(who, ids) => PrincipalMatch.Direct,
+        _ when _isEverybody || NamesIssuer(who, ids) => PrincipalMatch.Indirect,
+        _ => NamesAccount(who) ? PrincipalMatch.Account : PrincipalMatch.None,
+    };
+
+    /// <summary>A denial applies by name, and "everybody" includes web identities.</summary>
+    public bool Covers(Principal who) => _isEverybody || Match(who, ids: null) != PrincipalMatch.None;
+
+    /// <summary>
+    /// Whether NotPrincipal exempts the caller. As at AWS, it must list the account, the role and the caller, and it
+    /// never exempts a caller with a permissions boundary.
+    /// </summary>
+    public bool Exempts(Principal who, IReadOnlyDictionary<string, string>? ids) =>
+        _isEverybody
+        || (NamesAccount(who) && who.Boundary is null
+            && (who.Kind == PrincipalKind.Account || NamesCaller(who, ids))
+            && (who.Kind != PrincipalKind.RoleSession || NamesIssuer(who, ids)));
+
+    private bool NamesAccount(Principal who) =>
+        _accountNumbers.Contains(who.AccountNumber ?? "") || _canonicalIds.Contains(who.Account);
+
+    private bool NamesCaller(Principal who, IReadOnlyDictionary<string, string>? ids) =>
+        who.Kind != PrincipalKind.Account && Lists(who.Arn, who.UniqueId, ids);
+
+    private bool NamesIssuer(Principal who, IReadOnlyDictionary<string, string>? ids) =>
+        Lists(who.IssuerArn, who.IssuerId ?? who.UniqueId, ids);
+
+    private bool Lists(string? arn, ReadOnlySpan<char> uniqueId, IReadOnlyDictionary<string, string>? ids) =>
+        arn is not null && _identities.Contains(arn)
+        && (ids is null || !ids.TryGetValue(arn, out var bound)
+            || WithoutSession(uniqueId).SequenceEqual(WithoutSession(bound)));
+
+    private static ReadOnlySpan<char> WithoutSession(ReadOnlySpan<char> id) =>
+        id.IndexOf(':') is >= 0 and var colon ? id[..colon] : id;
+
+    private bool TryAdd(string type, string value)
+    {
+        var (set, entry) = (type, value.Split(':', ArnPattern.FieldCount)) switch
+        {
+            ("CanonicalUser", _) => (_canonicalIds, value),
+            ("Federated", _) => (_providers, value),
+            ("AWS", _) when Arns.IsAccountNumber(value) => (_accountNumbers, value),
+            ("AWS", ["arn", "aws", var service, "", var account, var name]) when Arns.IsAccountNumber(account) =>
+                (service, name.Split('/')) switch
+                {
+                    ("iam", ["root"]) => (_accountNumbers, account),
+                    ("iam", ["user" or "role", .., not ""]) => (_identities, value),
+                    ("sts", ["assumed-role", not "", not ""] or ["federated-user", not ""]) => (_identities, value),
+                    _ => default,
+                },
+            _ => default,
+        };
+        set?.Add(entry);
+
+        // No AWS service calls this store, so a service principal is valid and matches no caller.
+        return set is not null || type == "Service";
+    }
+}

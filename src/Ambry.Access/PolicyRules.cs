@@ -1,0 +1,117 @@
+using Ambry.Access.Acls;
+using Ambry.Access.Policies;
+
+namespace Ambry.Access;
+
+/// <summary>AWS's order of evaluation: explicit denies, the public access block, then the Allows. Pure.</summary>
+internal static class PolicyRules
+{
+    /// <summary>Enough for the ARN of any object.</summary>
+    private const int StackLengthMax = 1200;
+
+    private static readonly PolicyResult Unlimited = new(IsDenied: false, PrincipalMatch.Direct);
+
+    public static Decision Decide(Principal who, in Ask ask, in Facts facts, List<StatementResult>? trace)
+    {
+        var length = ask.Resource.ArnLengthMax;
+        var buffer = length <= StackLengthMax ? stackalloc char[length] : new char[length];
+        var evaluation = new Evaluation(who, ask.Action, ask.Resource.WriteArn(buffer), facts.Context, trace);
+        var (reason, denial) = Combine(who, evaluation.Action, facts, Evaluate(evaluation, facts.Policy));
+        return denial == Denial.None ? new(new Grant(ask), reason) : new(null, AccessReason.None, denial);
+    }
+
+    /// <summary>Whether only a trust policy can allow the action, even for an account's root.</summary>
+    public static bool NeedsTrust(string action, in Facts facts) =>
+        facts.Policy?.Kind == PolicyKind.Trust
+        || action.StartsWith("sts:AssumeRole", StringComparison.OrdinalIgnoreCase);
+
+    private static Results Evaluate(in Evaluation evaluation, Policy? ofResource)
+    {
+        var who = evaluation.Who;
+        var identity = Evaluate(evaluation, who.Policies, "identity-based policy");
+        return new Results(
+            who.Kind == PrincipalKind.Account || !who.IsOfAccount ? identity.Add(Unlimited) : identity,
+            ofResource?.Evaluate(evaluation, "resource-based policy", "") ?? default,
+            who.Boundary?.Policy.Evaluate(evaluation, "permissions boundary", who.Boundary.Name) ?? Unlimited,
+            who.SessionPolicies is { } session ? Evaluate(evaluation, session, "session policy")
+            : who.Kind == PrincipalKind.FederatedUser ? default
+            : Unlimited);
+    }
+
+    private static PolicyResult Evaluate(in Evaluation evaluation, IReadOnlyList<NamedPolicy> policies, string source)
+    {
+        var result = default(PolicyResult);
+        for (var i = 0; i < policies.Count; i++)
+        {
+            result = result.Add(policies[i].Policy.Evaluate(evaluation, source, policies[i].Name));
+        }
+
+        return result;
+    }
+
+    private static (AccessReason, Denial) Combine(Principal who, string action, in Facts facts, Results results)
+    {
+        // A bucket policy cannot lock the owner out of repairing it.
+        if (who.Kind == PrincipalKind.Account && who.Account == facts.Owner
+            && action is "s3:getbucketpolicy" or "s3:putbucketpolicy" or "s3:deletebucketpolicy")
+        {
+            results = results with { Resource = default };
+        }
+
+        if (results.ExplicitDeny != Denial.None)
+        {
+            return (default, results.ExplicitDeny);
+        }
+
+        if (facts.Block.HasFlag(PublicAccessBlock.RestrictPublicBuckets) && facts.Policy is { IsPublic: true }
+            && !IsWithin(who, facts.Owner))
+        {
+            return (default, Denial.RestrictPublicBuckets);
+        }
+
+        if (NeedsTrust(action, facts) && !results.Resource.IsAllowed)
+        {
+            return (default, Denial.NotInTrustPolicy);
+        }
+
+        // A bucket policy can deny access to another account's object, but cannot allow it.
+        var owner = AclRules.OwnerFor(action, facts);
+        var byPolicy = owner == facts.Owner ? results.Resource.Allowed : PrincipalMatch.None;
+        var byAcl = AclRules.Match(who, action, facts, facts.Block.HasFlag(PublicAccessBlock.IgnorePublicAcls));
+        var (match, reason) = byAcl > byPolicy ? (byAcl, AccessReason.Acl) : (byPolicy, AccessReason.ResourcePolicy);
+        if (IsWithin(who, owner))
+        {
+            return results.MissingAllow == Denial.None
+                ? (who.Kind == PrincipalKind.Account ? AccessReason.Owner : AccessReason.IdentityPolicy, Denial.None)
+                : match == PrincipalMatch.Direct ? (reason, Denial.None)
+                : (reason, match == PrincipalMatch.Indirect ? results.Limit : results.MissingAllow);
+        }
+
+        var denial = match != PrincipalMatch.None ? results.MissingAllow
+            : AclRules.Match(who, action, facts, ignoresPublic: false) != PrincipalMatch.None ? Denial.IgnorePublicAcls
+            : owner == facts.Owner ? Denial.NotInResourcePolicy
+            : results.MissingAllow != Denial.None ? results.MissingAllow
+            : Denial.NotInObjectAcl;
+        return (reason, denial);
+    }
+
+    private static bool IsWithin(Principal who, string? owner) =>
+        who.IsOfAccount && (owner is null || owner == who.Account);
+
+    private readonly record struct Results(
+        PolicyResult Identity, PolicyResult Resource, PolicyResult Boundary, PolicyResult Session)
+    {
+        public Denial ExplicitDeny =>
+            Identity.IsDenied ? Denial.ByIdentityPolicy
+            : Resource.IsDenied ? Denial.ByResourcePolicy
+            : Boundary.IsDenied ? Denial.ByBoundary
+            : Session.IsDenied ? Denial.BySessionPolicy
+            : Denial.None;
+
+        /// <summary>The first of the caller's own policies that does not allow the request.</summary>
+        public Denial MissingAllow => Identity.IsAllowed ? Limit : Denial.NotInIdentityPolicy;
+
+        public Denial Limit =>
+            !Boundary.IsAllowed ? Denial.NotInBoundary : !Session.IsAllowed ? Denial.NotInSessionPolicy : Denial.None;
+    }
+}
