@@ -3,6 +3,8 @@ using System.CommandLine;
 using Ambry.Disks;
 using Ambry.Host.Credentials;
 using Ambry.Host.MetadataStore;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;

@@ -21,7 +21,7 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
 
     public const int AccessKeyLengthMin = 3;
 
-    /// <summary>The minimum of earlier versions; <see cref="Credentials.NewCredential"/> requires more.</summary>
+    /// <summary>The minimum of earlier versions; a stored key needs more.</summary>
     public const int SecretKeyLengthMin = 8;
 
     private const int MaxFileBytes = 64 * 1024;

@@ -1,4 +1,5 @@
-using Ambry.Host.Credentials;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Microsoft.AspNetCore.Http;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using Ambry.Host.Credentials;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Microsoft.AspNetCore.Http;
 

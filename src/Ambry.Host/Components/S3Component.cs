@@ -3,6 +3,7 @@ using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Host.Credentials;
 using Ambry.Host.MetadataStore;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;

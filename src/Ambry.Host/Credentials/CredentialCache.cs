@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Text;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.S3.Auth;
 using Microsoft.Extensions.Logging;

@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Host.Configuration;
+using Ambry.Identity.Secrets;
 
 namespace Ambry.Host.Credentials;
 

@@ -1,3 +1,4 @@
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging;

@@ -3,6 +3,8 @@ using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
 using Ambry.Host.MetadataStore;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging;
 

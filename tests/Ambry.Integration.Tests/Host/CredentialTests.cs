@@ -1,5 +1,7 @@
 using Ambry.Host;
 using Ambry.Host.Credentials;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -7,6 +7,7 @@ using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
+using Ambry.Identity.Secrets;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

@@ -1,4 +1,4 @@
-using Ambry.Host.Credentials;
+using Ambry.Identity.Secrets;
 
 namespace Ambry.Integration.Tests.Host;
 

@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Credentials;
+using Ambry.Identity.Secrets;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

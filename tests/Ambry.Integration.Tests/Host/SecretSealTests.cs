@@ -1,6 +1,8 @@
 using System.Text;
 using Ambry.Host;
 using Ambry.Host.Credentials;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -6,6 +6,8 @@ using Ambry.Host;
 using Ambry.Host.Credentials;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;

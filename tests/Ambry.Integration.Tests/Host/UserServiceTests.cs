@@ -2,6 +2,8 @@ using System.Text;
 using Ambry.Gateway;
 using Ambry.Host;
 using Ambry.Host.Credentials;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Testing.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>Admin operations on access keys. All state is in the settings; thread safe.</summary>
 internal sealed class CredentialService(ISystemSettings settings, SecretSeal seal, TimeProvider time)

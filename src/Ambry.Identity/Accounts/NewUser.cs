@@ -1,4 +1,4 @@
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>A request to create a user. Immutable.</summary>
 /// <param name="Id">Null to generate a random id in AWS's format.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Ambry.Metadata;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Secrets;
 
 /// <summary>The setting that records that access key secrets are sealed, and with which key. Immutable.</summary>
 /// <param name="IsClean">Whether earlier plaintext secrets have also been purged from the files.</param>

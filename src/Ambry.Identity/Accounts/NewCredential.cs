@@ -1,4 +1,4 @@
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>A request to create an access key. Immutable; the secret is never printed.</summary>
 /// <param name="AccessKey">Null, together with the secret, to generate a random pair.</param>
@@ -10,7 +10,7 @@ internal sealed record NewCredential(string? AccessKey, string? SecretKey)
     /// </summary>
     public const int SecretKeyLengthMin = 16;
 
-    /// <summary>The same minimum as for <see cref="RootCredentials"/>.</summary>
+    /// <summary>The same minimum as for the root key.</summary>
     private const int AccessKeyLengthMin = 3;
 
     private const int KeyLengthMax = 128;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>A non-root bucket owner, stored as JSON in the metadata store's settings. Immutable.</summary>
 /// <param name="Id">The canonical id, which buckets record.</param>

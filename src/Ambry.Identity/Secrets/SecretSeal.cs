@@ -1,6 +1,7 @@
+using Ambry.Identity.Accounts;
 using Ambry.Metadata;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Secrets;
 
 /// <summary>
 /// Seals access key secrets with the key ring before they enter the metadata store, so that logs, files and backups

@@ -1,6 +1,7 @@
+using Ambry.Identity.Accounts;
 using Ambry.Metadata;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Secrets;
 
 /// <summary>
 /// Seals stored secrets that are in plaintext or under an older key with the ring's first key. Can be interrupted at

@@ -1,7 +1,7 @@
 using System.Text;
 using Ambry.Metadata;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>
 /// Reserves account numbers for users. Each number names a setting, so concurrently added users cannot get the same

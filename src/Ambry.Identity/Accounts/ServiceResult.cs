@@ -1,6 +1,6 @@
 using Ambry.Metadata;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>The result of an admin change to users or access keys.</summary>
 /// <param name="Fault">A one-line error; null on success.</param>

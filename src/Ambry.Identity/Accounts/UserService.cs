@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
 using Ambry.Gateway;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>Admin operations on non-root owners. All state is in the settings and the buckets; thread safe.</summary>
 internal sealed class UserService(

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Secrets;
 
 /// <summary>
 /// The keys that seal (encrypt) secrets before they are sent to the metadata store. The first key seals; all keys

@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
+using Ambry.Identity.Secrets;
 
-namespace Ambry.Host.Credentials;
+namespace Ambry.Identity.Accounts;
 
 /// <summary>
 /// An access key, stored as JSON in the metadata store's settings. Immutable; the secret is never printed.
