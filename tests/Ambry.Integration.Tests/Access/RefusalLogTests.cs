@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using Ambry.Gateway;
 using Ambry.Host.Connections;
+using Ambry.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
@@ -14,7 +15,7 @@ public sealed class RefusalLogTests : IDisposable
 {
     private readonly FakeTimeProvider _time = new();
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
-    private readonly Lines _lines = new();
+    private readonly RecordingLogger _lines = new();
 
     public void Dispose() => _services.Dispose();
 
@@ -24,23 +25,23 @@ public sealed class RefusalLogTests : IDisposable
         using RefusalLog log = Create();
         Note(log, "10.0.0.1", 5);
         Note(log, "10.0.0.2", 1);
-        _lines.ShouldBe(["admin: refused 1 request(s) from 10.0.0.1: WrongProof",
+        _lines.Texts.ShouldBe(["admin: refused 1 request(s) from 10.0.0.1: WrongProof",
             "admin: refused 1 request(s) from 10.0.0.2: WrongProof"]);
         _lines.Clear();
 
         _time.Advance(TimeSpan.FromMinutes(1));
-        _lines.ShouldBe(["admin: refused 4 request(s) from 10.0.0.1: WrongProof"]);
+        _lines.Texts.ShouldBe(["admin: refused 4 request(s) from 10.0.0.1: WrongProof"]);
         _lines.Clear();
 
         Note(log, "10.0.0.1", 2);
-        _lines.ShouldBeEmpty("it goes on, and is joined");
+        _lines.Texts.ShouldBeEmpty("it goes on, and is joined");
         _time.Advance(TimeSpan.FromMinutes(1));
-        _lines.ShouldBe(["admin: refused 2 request(s) from 10.0.0.1: WrongProof"]);
+        _lines.Texts.ShouldBe(["admin: refused 2 request(s) from 10.0.0.1: WrongProof"]);
         _time.Advance(TimeSpan.FromMinutes(2));
         _lines.Clear();
 
         Note(log, "10.0.0.1", 1);
-        _lines.Count.ShouldBe(1, "it was quiet meanwhile");
+        _lines.Texts.Length.ShouldBe(1, "it was quiet meanwhile");
     }
 
     [Fact]
@@ -52,7 +53,7 @@ public sealed class RefusalLogTests : IDisposable
             log.Note(new IPAddress(i), Refusal.NoProof);
         }
 
-        _lines.Count.ShouldBe(1001);
+        _lines.Texts.Length.ShouldBe(1001);
     }
 
     private static void Note(RefusalLog log, string address, int times)
@@ -65,19 +66,4 @@ public sealed class RefusalLogTests : IDisposable
 
     private RefusalLog Create() => new(
         "admin", new ListenerMetrics(_services.GetRequiredService<IMeterFactory>()), _time, _lines);
-
-    private sealed class Lines : ConcurrentQueue<string>, ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) => Enqueue(formatter(state, exception));
-    }
 }

@@ -4,6 +4,7 @@ using Ambry.Handles;
 using Ambry.Host;
 using Ambry.Host.Handles;
 using Ambry.Protocol;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Microsoft.Extensions.Logging;
 
@@ -37,7 +38,12 @@ internal sealed class HandleWorld : IAsyncDisposable
         Cluster.Time.SetUtcNow(Start);
         Cluster.Peers.FaultBefore = call => Fault?.Invoke(call) ?? ExpiryOf(call);
         _server = HandleServer.Create(
-            options, Cluster.Router, Cluster.Time, new RandomIdSource(), new RecordingLoggers(Log), () => Reason);
+            options,
+            Cluster.Router,
+            Cluster.Time,
+            new RandomIdSource(),
+            new RecordingLogger { OnLine = line => Log.Enqueue(line.ToString()) },
+            () => Reason);
     }
 
     public HandleOptions Options { get; }
@@ -155,31 +161,5 @@ internal sealed class HandleWorld : IAsyncDisposable
         return isExpired && call.Operation == PeerOperation.Get && !call.Get!.IncludeExpired
             ? PeerError.Expired
             : PeerError.None;
-    }
-
-    private sealed class RecordingLoggers(ConcurrentQueue<string> lines) : ILoggerFactory, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider)
-        {
-        }
-
-        public void Dispose()
-        {
-        }
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) =>
-            lines.Enqueue($"{logLevel} {eventId.Id} {formatter(state, exception)} {exception}");
     }
 }

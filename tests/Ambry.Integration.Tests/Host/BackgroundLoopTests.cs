@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Ambry.Host;
+using Ambry.Testing;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Integration.Tests.Host;
@@ -11,10 +12,7 @@ public sealed class BackgroundLoopTests
     private static readonly LoopInterval Pace = LoopInterval.WhenIdle(Pause);
 
     private readonly ManualTimers _time = new();
-    private readonly ConcurrentQueue<string> _errors = new();
-    private readonly ILogger _logger;
-
-    public BackgroundLoopTests() => _logger = new RecordingLogger(_errors);
+    private readonly RecordingLogger _logger = new();
 
     [Fact]
     public async Task Work_goes_on_at_once_and_idleness_pauses()
@@ -30,7 +28,7 @@ public sealed class BackgroundLoopTests
             timer.Fire();
         }
 
-        _errors.ShouldBeEmpty();
+        _logger.Texts.ShouldBeEmpty();
     }
 
     [Fact]
@@ -48,7 +46,7 @@ public sealed class BackgroundLoopTests
         await waits.DisposeAsync();
         await holds.DisposeAsync();
 
-        _errors.ShouldBeEmpty();
+        _logger.Texts.ShouldBeEmpty();
 
         async ValueTask<int> HoldAsync(CancellationToken token)
         {
@@ -79,7 +77,7 @@ public sealed class BackgroundLoopTests
             timer.Fire();
         }
 
-        _errors.ShouldBeEmpty();
+        _logger.Texts.ShouldBeEmpty();
     }
 
     [Fact]
@@ -94,8 +92,8 @@ public sealed class BackgroundLoopTests
             timer.Fire();
         }
 
-        _errors.Count.ShouldBeGreaterThanOrEqualTo(7);
-        _errors.ShouldAllBe(line => line.Contains("'worker' failed", StringComparison.Ordinal));
+        _logger.Texts.Length.ShouldBeGreaterThanOrEqualTo(7);
+        _logger.Texts.ShouldAllBe(line => line.Contains("'worker' failed", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -142,21 +140,6 @@ public sealed class BackgroundLoopTests
         disposal.IsCompleted.ShouldBeFalse();
         end.SetResult(1);
         await disposal;
-        _errors.ShouldBeEmpty();
-    }
-
-    private sealed class RecordingLogger(ConcurrentQueue<string> lines) : ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) => lines.Enqueue(formatter(state, exception));
+        _logger.Texts.ShouldBeEmpty();
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Ambry.Control.Certificates;
 using Ambry.Host;
+using Ambry.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -9,18 +10,21 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Ambry.Integration.Tests.Host;
 
 /// <summary>TLS on a listener: which protocols it speaks, and what it does when its files change.</summary>
 public sealed class ListenerCertificateTests : IDisposable
 {
+    private const int CertificateTaken = 8030;
+
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-tls-").FullName;
     private readonly PemPair _authority = CertificateMaker.MakeAuthority("Ours", Now, 9 * Day);
-    private readonly Clock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
 
     private TlsFiles Files => new(Path.Combine(_folder, "tls.crt"), Path.Combine(_folder, "tls.key"));
 
@@ -64,14 +68,14 @@ public sealed class ListenerCertificateTests : IDisposable
     public async Task An_end_that_is_near_is_a_warning(int days, LogLevel level)
     {
         Write(MakePair(days));
-        var logs = new LevelRecorder();
+        var logs = new RecordingLogger();
         ListenerCertificate certificate = await LoadAsync();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Services.AddSingleton<ILoggerFactory>(logs);
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, certificate.Secure));
         await using WebApplication app = builder.Build();
         await app.StartAsync();
-        logs.Levels.ShouldBe([level]);
+        logs.Lines.Where(line => line.EventId == CertificateTaken).Select(line => line.Level).ShouldBe([level]);
     }
 
     [Fact]
@@ -132,52 +136,5 @@ public sealed class ListenerCertificateTests : IDisposable
     {
         File.WriteAllText(Files.Certificate, pair.Certificate + "\n" + _authority.Certificate);
         File.WriteAllText(Files.Key, pair.Key);
-    }
-
-    /// <summary>Of what is said about certificates.</summary>
-    private sealed class LevelRecorder : ILoggerFactory, ILogger
-    {
-        private const int CertificateTaken = 8030;
-
-        public List<LogLevel> Levels { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider)
-        {
-        }
-
-        public void Dispose()
-        {
-        }
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter)
-        {
-            if (eventId.Id == CertificateTaken)
-            {
-                Levels.Add(logLevel);
-            }
-        }
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Interlocked.Read(ref _ticks);
-
-        public void Advance(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
     }
 }

@@ -199,7 +199,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
 
         // The last step of opening tells the log what became of the deletion.
         await Should.ThrowAsync<NotSupportedException>(async () => await LocalMetadataStore.OpenAsync(
-            _disk, "meta", new MetadataOptions { LogSegmentBytes = 1 << 20 }, time, new DeafLoggers(), Token));
+            _disk, "meta", new MetadataOptions { LogSegmentBytes = 1 << 20 }, time, FailingLogs(), Token));
 
         time.Created.ShouldBeGreaterThan(0);
         time.Running.ShouldBe(0);
@@ -300,35 +300,15 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         }
     }
 
-    /// <summary>Throws on the news of a resumed deletion.</summary>
-    private sealed class DeafLoggers : ILoggerFactory, ILogger
+    /// <summary>Throws when a resumed deletion is logged.</summary>
+    private static RecordingLogger FailingLogs() => new()
     {
-        public void AddProvider(ILoggerProvider provider)
+        OnLine = line =>
         {
-        }
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void Dispose()
-        {
-        }
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter)
-        {
-            if (eventId.Id == 5530)
+            if (line.EventId == 5530)
             {
                 throw new NotSupportedException();
             }
-        }
-    }
+        },
+    };
 }

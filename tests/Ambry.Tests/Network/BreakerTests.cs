@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
@@ -99,7 +101,7 @@ public sealed class BreakerTests
     public async Task A_peer_that_stays_away_is_told_of_once()
     {
         await using var peer = new HangUpPeer();
-        var lines = new LoudLines();
+        var lines = new RecordingLogger { LevelMin = LogLevel.Information };
         await using var client = new TcpPeerClient(new TcpPeerClientOptions(), new NetworkServices(_time, lines));
         await FailAsync(client, peer.Node, times: 2);
         for (int round = 0; round < 5; round++)

@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
@@ -252,7 +254,7 @@ public sealed class ListenerTests
     [Fact]
     public async Task A_flood_of_connections_is_told_of_once()
     {
-        var lines = new LoudLines();
+        var lines = new RecordingLogger { LevelMin = LogLevel.Information };
         await using var listener = new PeerListener(
             new PeerListenerOptions { Listen = new IPEndPoint(IPAddress.Loopback, 0), MaxConnections = 1 },
             new InMemoryPeerService(),

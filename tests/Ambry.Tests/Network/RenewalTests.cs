@@ -1,5 +1,7 @@
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.Testing;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
@@ -78,7 +80,7 @@ public sealed class RenewalTests : IDisposable
     [InlineData(20, true)]
     public async Task The_end_of_a_certificate_is_a_warning_a_month_before(int days, bool isWarned)
     {
-        var lines = new LoudLines();
+        var lines = new RecordingLogger { LevelMin = LogLevel.Information };
         PeerTls tls = _certificates.Make("node", "127.0.0.1", PeerRoles.Data, days);
         await using var client = new TcpPeerClient(
             new TcpPeerClientOptions { Tls = tls }, new NetworkServices(TimeProvider.System, lines));

@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
@@ -62,7 +64,7 @@ public sealed class StrangerTests
     [Fact]
     public async Task Refused_connections_of_an_address_are_a_line_and_then_one_a_minute()
     {
-        var lines = new LoudLines();
+        var lines = new RecordingLogger { LevelMin = LogLevel.Information };
         var options = new PeerListenerOptions { Listen = new IPEndPoint(IPAddress.Loopback, 0), Secrets = Secrets };
         await using var listener = new PeerListener(
             options, new InMemoryPeerService(), new NetworkServices(_time, lines));

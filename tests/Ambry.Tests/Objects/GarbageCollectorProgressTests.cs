@@ -3,6 +3,7 @@ using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.Router;
+using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Ambry.Tests.Metadata;
 using Microsoft.Extensions.Logging;
@@ -17,7 +18,7 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
 
     private readonly MetadataSamples _samples = new(seed: 5);
     private readonly DeletingRouter _router = new();
-    private readonly GarbageLog _log = new();
+    private readonly RecordingLogger _log = new();
     private InMemoryMetadataStore _store = null!;
     private BucketRecord _bucket = null!;
     private GarbageCollector _garbageCollector = null!;
@@ -27,7 +28,7 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
         _store = InMemoryMetadataStore.Create(new MetadataOptions { ShardCount = Shards });
         var made = await _store.CreateBucketAsync("bucket", "owner", "region", Shards, MetadataSamples.Time, default);
         _bucket = made.Bucket!;
-        _garbageCollector = new GarbageCollector(_store, _router, _log);
+        _garbageCollector = new GarbageCollector(_store, _router, _log.CreateLogger<GarbageCollector>());
     }
 
     public async Task DisposeAsync() => await _store.DisposeAsync();
@@ -108,7 +109,8 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
             displaced.AddRange(await DisplaceAsync(key, 2));
         }
 
-        var garbageCollector = new GarbageCollector(StoppedShard.Wrap(_store, number: 0), _router, _log);
+        var garbageCollector =
+            new GarbageCollector(StoppedShard.Wrap(_store, number: 0), _router, _log.CreateLogger<GarbageCollector>());
         (await garbageCollector.RunOnceAsync(default)).ShouldBe(2 * (Shards - 1));
         (await garbageCollector.RunOnceAsync(default)).ShouldBe(0);
 
@@ -267,23 +269,5 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
 
         public ValueTask<RouterError> UndeleteAsync(BlobId id, CancellationToken token) =>
             throw new NotSupportedException();
-    }
-
-    /// <summary>Remembers what was said.</summary>
-    private sealed class GarbageLog : ILogger<GarbageCollector>
-    {
-        public List<(LogLevel Level, string Text)> Lines { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) => Lines.Add((logLevel, formatter(state, exception)));
     }
 }

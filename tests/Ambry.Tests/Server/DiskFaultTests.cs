@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Server;
+using Ambry.Testing;
 using Shouldly;
 using Xunit;
 
@@ -322,7 +323,7 @@ public class DiskFaultTests
     [Fact]
     public async Task With_every_disk_out_the_node_says_so_and_lives()
     {
-        var log = new DiskLogLines();
+        var log = new RecordingLogger();
         await using var world = new DiskWorld { Logger = log };
         await world.OpenAsync();
         await world.PutAsync(0, 1);
@@ -333,7 +334,7 @@ public class DiskFaultTests
         await world.RunAsync(1);
 
         DiskStatus.FaultOf(world.Node.Disks)!.ShouldStartWith("no disk serves: ");
-        log.Lines.ShouldContain(line => line.Contains("has no disk left that serves"));
+        log.Texts.ShouldContain(line => line.Contains("has no disk left that serves"));
         Array.ForEach(world.Disks, disk => disk.Broken = null);
         world.Time.Advance(BadInterval);
         await world.RunAsync(0);

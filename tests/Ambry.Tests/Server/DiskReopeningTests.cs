@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Server;
+using Ambry.Testing;
 using Shouldly;
 using Xunit;
 
@@ -169,14 +170,14 @@ public class DiskReopeningTests
     [Fact]
     public async Task A_start_names_foreign_folders_and_a_disk_that_is_too_small_and_touches_nothing()
     {
-        var log = new DiskLogLines();
+        var log = new RecordingLogger();
         await using var world = new DiskWorld(disks: 1, partitions: 2) { Logger = log };
         world.Disks[0].CreateDirectory("partitions/77");
         world.Disks[0].CapacityBytes = 40L << 20;
         await world.OpenAsync();
 
-        log.Lines.ShouldContain(line => line.Contains("partitions/77"));
-        log.Lines.ShouldContain(line => line.Contains("has 41943040 bytes") && line.Contains("grow to 67108864"));
+        log.Texts.ShouldContain(line => line.Contains("partitions/77"));
+        log.Texts.ShouldContain(line => line.Contains("has 41943040 bytes") && line.Contains("grow to 67108864"));
         world.StatusOf(0).IsOvercommitted.ShouldBeTrue();
         world.Disks[0].ListDirectories("partitions").ShouldContain("77");
         (await world.PutAsync(0, 1)).ShouldBe(PeerError.None);

@@ -91,7 +91,7 @@ public class LayoutChangeTests
     [Fact]
     public async Task A_replica_that_is_gone_by_surprise_is_closed_and_its_data_stay_and_come_back()
     {
-        var logger = new DiskLogLines();
+        var logger = new RecordingLogger();
         await using NodesWorld world = await LevelAsync(logger: logger);
         (await world.PutAsync(2, 0, 1)).ShouldBe(PeerError.None);
         world.Remove(0, 2);
@@ -99,7 +99,7 @@ public class LayoutChangeTests
 
         world.HasFolder(2, 0).ShouldBeTrue();
         (await world.GetAsync(2, 0, 1)).ShouldBe(PeerError.PartitionUnknown);
-        logger.Lines.ShouldContain(line => line.Contains("its folder stays"));
+        logger.Texts.ShouldContain(line => line.Contains("its folder stays"));
 
         // A slip of the operator's hand costs nothing; what came meanwhile has to be fetched.
         (await world.PutAsync(0, 0, 2)).ShouldBe(PeerError.None);
@@ -118,7 +118,7 @@ public class LayoutChangeTests
     [Fact]
     public async Task A_replica_that_is_made_for_a_move_brings_nothing_back_that_an_earlier_one_left_there()
     {
-        var logger = new DiskLogLines();
+        var logger = new RecordingLogger();
         await using NodesWorld world = await LevelAsync(logger: logger);
         (await world.PutAsync(2, 0, 1)).ShouldBe(PeerError.None);
         (await world.PutAsync(0, 0, 2)).ShouldBe(PeerError.None);
@@ -131,7 +131,7 @@ public class LayoutChangeTests
         world.StateOf(2, 0).ShouldBe(ReplicaState.Bootstrap);
         await world.RunAsync();
 
-        logger.Lines.ShouldContain(line => line.Contains("an earlier one left"));
+        logger.Texts.ShouldContain(line => line.Contains("an earlier one left"));
         world.StateOf(2, 0).ShouldBe(ReplicaState.Standby);
         for (int node = 0; node < 3; node++)
         {
@@ -291,7 +291,7 @@ public class LayoutChangeTests
         world[0].Replicas.ShouldAllBe(r => r.IsServing);
     }
 
-    private static async Task<NodesWorld> LevelAsync(int partitions = 2, DiskLogLines? logger = null)
+    private static async Task<NodesWorld> LevelAsync(int partitions = 2, RecordingLogger? logger = null)
     {
         var world = new NodesWorld(nodes: 3, partitions);
         if (logger is not null)

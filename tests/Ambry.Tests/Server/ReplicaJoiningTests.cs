@@ -62,7 +62,7 @@ public class ReplicaJoiningTests
     [Fact]
     public async Task While_a_peer_is_out_of_reach_a_wiped_replica_waits_and_says_for_whom()
     {
-        var logger = new DiskLogLines();
+        var logger = new RecordingLogger();
         await using NodesWorld world = await LevelAsync(logger);
         await world.StopAsync(1);
         world.Wipe(1);
@@ -71,7 +71,7 @@ public class ReplicaJoiningTests
         await world.RunAsync(rounds: 70);
 
         world.StateOf(1, 0).ShouldBe(ReplicaState.Bootstrap);
-        logger.Lines.ShouldContain(line => line.Contains("catch up before localhost:7002"));
+        logger.Texts.ShouldContain(line => line.Contains("catch up before localhost:7002"));
 
         // The operator says that it is gone.
         world.Put(0, 2, ReplicaState.Offline);
@@ -215,7 +215,7 @@ public class ReplicaJoiningTests
     private static ReplicaFlags Marks(NodesWorld world, int node, uint partition) =>
         new(world.DiskOf(node, "/d0"), StoreOpener.FolderOf(new PartitionId(partition)));
 
-    private static async Task<NodesWorld> LevelAsync(DiskLogLines? logger = null, StorageNodeOptions? options = null)
+    private static async Task<NodesWorld> LevelAsync(RecordingLogger? logger = null, StorageNodeOptions? options = null)
     {
         var world = new NodesWorld { Options = options ?? new StorageNodeOptions() };
         if (logger is not null)

@@ -187,7 +187,7 @@ public class ReturningReplicaTests
     [Fact]
     public async Task A_disk_that_comes_back_as_it_was_earlier_is_made_anew_from_the_peers()
     {
-        var logger = new DiskLogLines();
+        var logger = new RecordingLogger();
         await using NodesWorld world = await LevelAsync(partitions: 1, logger: logger);
         (await world.PutAsync(1, 0, 1)).ShouldBe(PeerError.None);
         await world.RunAsync(rounds: 3);
@@ -201,13 +201,13 @@ public class ReturningReplicaTests
         await world.StartAsync(1);
         await world.RunAsync();
 
-        logger.Lines.ShouldContain(line => line.Contains("came back as it was earlier"));
+        logger.Texts.ShouldContain(line => line.Contains("came back as it was earlier"));
         world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
         (await world.GetAsync(1, 0, 1)).ShouldBe(PeerError.Deleted);
         (await world.GetAsync(1, 0, 2)).ShouldBe(PeerError.None);
     }
 
-    private static async Task<NodesWorld> LevelAsync(int partitions = 2, DiskLogLines? logger = null)
+    private static async Task<NodesWorld> LevelAsync(int partitions = 2, RecordingLogger? logger = null)
     {
         var world = new NodesWorld(nodes: 3, partitions);
         if (logger is not null)

@@ -1,4 +1,5 @@
 using Ambry.Disks;
+using Ambry.Testing;
 
 namespace Ambry.Tests.Store;
 
@@ -6,11 +7,9 @@ namespace Ambry.Tests.Store;
 /// A disk whose reads wait until somebody lets them go, one by one: for trying orders of events. Everything runs on the
 /// caller's thread. Not thread safe.
 /// </summary>
-internal sealed class HeldReadsDisk(IDisk inner) : IDisk
+internal sealed class HeldReadsDisk(IDisk inner) : DelayedDisk(inner)
 {
     private readonly List<TaskCompletionSource> _held = [];
-
-    public string Name => inner.Name;
 
     public bool HoldsReads { get; set; }
 
@@ -23,58 +22,17 @@ internal sealed class HeldReadsDisk(IDisk inner) : IDisk
         read.SetResult();
     }
 
-    public bool FileExists(string path) => inner.FileExists(path);
+    protected override ValueTask WaitAsync() => ValueTask.CompletedTask;
 
-    public void CreateDirectory(string path) => inner.CreateDirectory(path);
-
-    public IReadOnlyList<string> ListFiles(string directory) => inner.ListFiles(directory);
-
-    public IReadOnlyList<string> ListDirectories(string directory) => inner.ListDirectories(directory);
-
-    public IDiskFile Open(string path, bool create) => new File(this, inner.Open(path, create));
-
-    public void Rename(string from, string to) => inner.Rename(from, to);
-
-    public void Delete(string path) => inner.Delete(path);
-
-    public void DeleteDirectory(string path) => inner.DeleteDirectory(path);
-
-    public ValueTask SyncDirectoryAsync(string directory, CancellationToken token) =>
-        inner.SyncDirectoryAsync(directory, token);
-
-    public IDisposable? TryLock(string path) => inner.TryLock(path);
-
-    private Task HoldAsync()
+    protected override ValueTask BeforeReadAsync()
     {
         if (!HoldsReads)
         {
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
 
         var read = new TaskCompletionSource();
         _held.Add(read);
-        return read.Task;
-    }
-
-    private sealed class File(HeldReadsDisk disk, IDiskFile inner) : IDiskFile
-    {
-        public long LengthBytes => inner.LengthBytes;
-
-        public async ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)
-        {
-            await disk.HoldAsync();
-            return await inner.ReadAsync(offset, destination, token);
-        }
-
-        public ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token) =>
-            inner.WriteAsync(offset, parts, token);
-
-        public ValueTask SyncAsync(CancellationToken token) => inner.SyncAsync(token);
-
-        public void Preallocate(long bytes) => inner.Preallocate(bytes);
-
-        public void Truncate(long bytes) => inner.Truncate(bytes);
-
-        public void Dispose() => inner.Dispose();
+        return new ValueTask(read.Task);
     }
 }

@@ -10,7 +10,7 @@ public class StoreClockTests
     [Fact]
     public void A_clock_set_back_never_shows_less_than_a_frozen_reference()
     {
-        var time = new SettableTime { Now = Start };
+        var time = new SettableClock(Start);
         var clock = new StoreClock(time);
         time.Now = Start.AddDays(-1);
         clock.Now.ShouldBe(Start.AddDays(-1), "nothing has relied on the later time yet");
@@ -21,12 +21,5 @@ public class StoreClockTests
         clock.Freeze().ShouldBe(Start);
         time.Now = Start.AddSeconds(1);
         clock.Now.ShouldBe(Start.AddSeconds(1));
-    }
-
-    private sealed class SettableTime : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; }
-
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }
