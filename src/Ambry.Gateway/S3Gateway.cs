@@ -89,7 +89,7 @@ public sealed class S3Gateway : IDisposable
 
         var elapsed = _time.GetElapsedTime(started);
         _metrics.Finished(call.OperationName, context.Response.StatusCode, elapsed);
-        Tell(call, elapsed);
+        LogRequest(call, elapsed);
     }
 
     public void Dispose()
@@ -98,7 +98,7 @@ public sealed class S3Gateway : IDisposable
         _meter.Dispose();
     }
 
-    private void Tell(S3Call call, TimeSpan elapsed)
+    private void LogRequest(S3Call call, TimeSpan elapsed)
     {
         var isDebug = _logger.IsEnabled(LogLevel.Debug);
         if (isDebug || _options.LogsRequests)

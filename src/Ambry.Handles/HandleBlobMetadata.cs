@@ -6,7 +6,7 @@ namespace Ambry.Handles;
 
 /// <summary>
 /// The blob metadata of the handle API. The encoding is canonical: decoding and encoding again gives the same bytes.
-/// Layout: docs/formats.md, "Handle annotation". Immutable.
+/// Layout: docs/formats.md, "Handle blob metadata". Immutable.
 /// </summary>
 internal sealed record HandleBlobMetadata
 {

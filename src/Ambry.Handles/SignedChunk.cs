@@ -7,7 +7,7 @@ namespace Ambry.Handles;
 
 /// <summary>
 /// A stored chunk, as its uploader passes it back for stitching. Only ids signed by this API can be stitched. Layout:
-/// docs/formats.md, "Handle annotation". Immutable.
+/// docs/formats.md, "Handle blob metadata". Immutable.
 /// </summary>
 /// <param name="ExpiresAt">When the chunk expires unless it is stitched, in whole milliseconds.</param>
 internal sealed record SignedChunk(BlobId Id, long SizeBytes, DateTimeOffset ExpiresAt, string Session)

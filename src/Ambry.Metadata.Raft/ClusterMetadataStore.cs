@@ -28,7 +28,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         : base(
             shards,
             parts.View.Buckets,
-            setup.Options.DefaultBucketWidth,
+            setup.Options.BucketShardCount,
             setup.Options.Limits,
             parts.Release,
             setup.Ids,

@@ -30,7 +30,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
 
     private LocalMetadataStore(
         LocalMetadataParts parts, MetadataOptions options, string folder, TimeProvider time, ILogger logger)
-        : base(parts.Shards, parts.BucketCache, options.DefaultBucketWidth, options.Limits, time: time)
+        : base(parts.Shards, parts.BucketCache, options.BucketShardCount, options.Limits, time: time)
     {
         _parts = parts;
         _folder = folder;

@@ -3,10 +3,10 @@ using System.Collections.Immutable;
 namespace Ambry.Metadata;
 
 /// <summary>A bucket's record in the system shard. Immutable; equality includes the settings.</summary>
-/// <param name="Owner">The bucket's creator.</param>
-/// <param name="Width">How many shards hold its keys, from 1 to the number of shards.</param>
+/// <param name="Creator">The account that created it; see <see cref="Owner"/>.</param>
+/// <param name="ShardCount">How many shards use its keys, from 1 to the number of shards.</param>
 public sealed record BucketRecord(
-    BucketId Id, string Name, DateTimeOffset CreatedAt, string Owner, string Region, int Width)
+    BucketId Id, string Name, DateTimeOffset CreatedAt, string Creator, string Region, int ShardCount)
 {
     /// <summary>
     /// The settings in ordinal name order, within the bounds of <see cref="BucketSettings"/>. Empty in an owning key,
@@ -21,15 +21,20 @@ public sealed record BucketRecord(
     public ImmutableSortedDictionary<string, DocumentId> Documents { get; init; } = BucketSettings.NoDocuments;
 
     /// <summary>The creator, unless ownership was transferred.</summary>
-    public string CurrentOwner => BucketSettings.OwnerOf(this);
+    public string Owner => BucketSettings.OwnerOf(this);
 
     /// <summary>The mode stored in <see cref="BucketSettings.Versioning"/>.</summary>
     public VersioningMode Versioning => BucketSettings.ModeOf(Settings);
 
+    /// <summary>A reference to this exact bucket.</summary>
+    public BucketRef Ref => new(Name) { Id = Id };
+
+    public bool HasSetting(string name) => Settings.ContainsKey(name) || Documents.ContainsKey(name);
+
     public bool Equals(BucketRecord? other) =>
         other is not null
-        && (Id, Name, CreatedAt, Owner, Region, Width)
-            .Equals((other.Id, other.Name, other.CreatedAt, other.Owner, other.Region, other.Width))
+        && (Id, Name, CreatedAt, Creator, Region, ShardCount)
+            .Equals((other.Id, other.Name, other.CreatedAt, other.Creator, other.Region, other.ShardCount))
         && BucketSettings.AreEqual(Settings, other.Settings)
         && Documents.SequenceEqual(other.Documents);
 

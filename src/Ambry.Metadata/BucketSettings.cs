@@ -55,7 +55,7 @@ public static class BucketSettings
     internal static string OwnerOf(BucketRecord bucket) =>
         !bucket.Settings.IsEmpty && bucket.Settings.TryGetValue(Owner, out var owner)
             ? Encoding.UTF8.GetString(owner.Span)
-            : bucket.Owner;
+            : bucket.Creator;
 
     /// <summary>Whether a name and a value may be set at all.</summary>
     internal static bool IsInBounds(string name, ReadOnlyMemory<byte>? value) =>

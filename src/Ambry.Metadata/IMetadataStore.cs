@@ -60,7 +60,7 @@ public interface IMetadataStore
     /// IfMatch on an absent key, or PreconditionFailed.
     /// </summary>
     ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token);
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token);
 
     /// <summary>
     /// Deletes a key. Without versioning, removes the null version, queues its blob as garbage, and returns the removed
@@ -89,7 +89,7 @@ public interface IMetadataStore
     /// versions. A removal proceeds even if versioning was just enabled, because the content already has another key.
     /// </summary>
     /// <param name="present">The reference id of the expected version.</param>
-    /// <param name="entry">The replacement; null to remove the version.</param>
+    /// <param name="version">The replacement; null to remove the version.</param>
     /// <param name="absorbs">The new blob has taken over the old blob's content, so none of it is queued as garbage.
     /// The result is Shared if the old blob has other references.</param>
     /// <param name="keepsTags">The replacement inherits the old version's tags at apply time, because tagging creates
@@ -98,21 +98,21 @@ public interface IMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectVersion? entry,
+        ObjectVersion? version,
         bool absorbs,
         bool keepsTags,
         CancellationToken token);
 
     /// <summary>
     /// Replaces all tags of a version in place. Returns NoSuchKey or NoSuchVersion if it is absent, NoSuchKey with the
-    /// marker for a delete marker, and TooLarge beyond the bounds of <see cref="ObjectTags"/>.
+    /// marker for a delete marker, and TooLarge beyond the bounds of <see cref="TagLimits"/>.
     /// </summary>
     /// <param name="version">Null for the current one.</param>
     ValueTask<ObjectResult> SetTagsAsync(
         BucketRecord bucket,
         ObjectKey key,
         VersionRef? version,
-        IReadOnlyList<NameValue> tags,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
         CancellationToken token);
 
     /// <summary>Lists the keys whose current version is an object. The cost is proportional to the page.</summary>
@@ -157,7 +157,7 @@ public interface IMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectVersion entry,
+        ObjectVersion version,
         WriteCondition condition,
         CancellationToken token);
 
@@ -195,7 +195,7 @@ public interface IMetadataStore
     /// shard, or every possible shard if the bucket is gone. Linearizable: Free means that the blob was unreferenced at
     /// some moment after the call began. It stays so unless a writer that knows its id can still commit it.
     /// </summary>
-    ValueTask<HoldResult> FindHoldsAsync(BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token);
+    ValueTask<BlobUseResult> FindUseAsync(BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token);
 
     /// <summary>
     /// Lists the distinct blobs referenced at an owning key: by versions, by parts of uploads in progress, and by
@@ -213,7 +213,7 @@ public interface IMetadataStore
     /// throughout the scan appears at least once.
     /// </summary>
     /// <param name="from">Empty at first, then the previous page's cursor.</param>
-    ValueTask<ReferencePage> ListNamedAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token);
+    ValueTask<ReferencePage> ListVersionReferencesAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token);
 
     /// <summary>Like <see cref="ReleaseReferenceAsync"/>, for a reference found by scanning a shard.</summary>
     ValueTask<MetadataError> ReleaseSharedAsync(int shard, ReferenceKey reference, CancellationToken token);
@@ -237,4 +237,4 @@ public interface IMetadataStore
 
 public readonly record struct BucketResult(MetadataError Error, BucketRecord? Bucket);
 
-public readonly record struct ObjectResult(MetadataError Error, ObjectVersion? Entry);
+public readonly record struct ObjectResult(MetadataError Error, ObjectVersion? Version);

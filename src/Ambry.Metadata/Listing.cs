@@ -10,7 +10,7 @@ public sealed record ListQuery(
     ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> Delimiter, ReadOnlyMemory<byte> After, int MaxItems);
 
 /// <summary>A key with its version, or a common prefix without one.</summary>
-public readonly record struct ListItem(ReadOnlyMemory<byte> Key, ObjectVersion? Entry);
+public readonly record struct ListItem(ReadOnlyMemory<byte> Key, ObjectVersion? Version);
 
 /// <param name="IsTruncated">More items follow the last one.</param>
 public sealed record ListPage(MetadataError Error, IReadOnlyList<ListItem> Items, bool IsTruncated);
@@ -28,7 +28,7 @@ public sealed record VersionListQuery(
 
 /// <summary>A version, a delete marker or a common prefix.</summary>
 /// <param name="IsLatest">Whether this is the key's current version.</param>
-public readonly record struct VersionListItem(ReadOnlyMemory<byte> Key, ObjectVersion? Entry, bool IsLatest);
+public readonly record struct VersionListItem(ReadOnlyMemory<byte> Key, ObjectVersion? Version, bool IsLatest);
 
 public sealed record VersionListPage(MetadataError Error, IReadOnlyList<VersionListItem> Items, bool IsTruncated);
 
@@ -47,5 +47,6 @@ public readonly record struct UploadListItem(ReadOnlyMemory<byte> Key, UploadRec
 
 public sealed record UploadListPage(MetadataError Error, IReadOnlyList<UploadListItem> Items, bool IsTruncated);
 
+/// <param name="Upload">Null only with an error.</param>
 public sealed record PartListPage(
     MetadataError Error, UploadRecord? Upload, IReadOnlyList<PartRecord> Parts, bool IsTruncated);

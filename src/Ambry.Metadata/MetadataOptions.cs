@@ -11,7 +11,7 @@ public sealed record MetadataOptions
     public int ShardCount { get; init; } = 4;
 
     /// <summary>The default shard count of a bucket; 0 for all shards.</summary>
-    public int DefaultBucketWidth { get; init; }
+    public int BucketShardCount { get; init; }
 
     public DurabilityMode Durability { get; init; } = DurabilityMode.Group;
 
@@ -50,7 +50,7 @@ public sealed record MetadataOptions
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(ShardCount, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(ShardCount, State.SlotMap.Slots);
-        ArgumentOutOfRangeException.ThrowIfNegative(DefaultBucketWidth);
+        ArgumentOutOfRangeException.ThrowIfNegative(BucketShardCount);
         ArgumentOutOfRangeException.ThrowIfLessThan(LogSegmentBytes, AppendLogOptions.MinSegmentBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(QueueMaxCommands, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(QueueMaxBytes, 1);

@@ -4,16 +4,16 @@ namespace Ambry.Metadata;
 public static class MetadataStoreExtensions
 {
     /// <summary>Creates a bucket without settings.</summary>
-    /// <param name="width">0 for the store's default.</param>
+    /// <param name="shardCount">0 for the store's default.</param>
     public static ValueTask<BucketResult> CreateBucketAsync(
         this IMetadataStore store,
         string name,
         string owner,
         string region,
-        int width,
+        int shardCount,
         DateTimeOffset now,
         CancellationToken token) =>
-        store.CreateBucketAsync(new BucketSeed(name, owner, region, width, now), token);
+        store.CreateBucketAsync(new BucketSeed(name, owner, region, shardCount, now), token);
 
     /// <summary>Deletes a key in a bucket that never had versioning. Returns Busy for a versioned bucket.</summary>
     public static ValueTask<ObjectResult> DeleteObjectAsync(

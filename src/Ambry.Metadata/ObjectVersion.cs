@@ -1,7 +1,7 @@
 namespace Ambry.Metadata;
 
 /// <summary>The kind of an object version.</summary>
-public enum EntryKind : byte
+public enum VersionKind : byte
 {
     Object = 1,
     DeleteMarker = 2,
@@ -11,9 +11,11 @@ public enum EntryKind : byte
 public sealed record ObjectVersion
 {
     /// <summary>Commit order within the key; set by the shard when the version is installed, 0 before.</summary>
-    public ulong Version { get; init; }
+    public ulong Number { get; init; }
 
-    public EntryKind Kind { get; init; } = EntryKind.Object;
+    public VersionKind Kind { get; init; } = VersionKind.Object;
+
+    public bool IsDeleteMarker => Kind == VersionKind.DeleteMarker;
 
     /// <summary>
     /// Whether this is the null version, written while versioning was off or suspended. A key has at most one. Set by
@@ -25,7 +27,7 @@ public sealed record ObjectVersion
     public required Guid ReferenceId { get; init; }
 
     /// <summary>The blob reference. Meaningless for a delete marker.</summary>
-    public required BlobReference Handle { get; init; }
+    public required BlobReference Blob { get; init; }
 
     public required long SizeBytes { get; init; }
 
@@ -39,21 +41,21 @@ public sealed record ObjectVersion
     public required string Owner { get; init; }
 
     /// <summary>Content-Type, Cache-Control and the other headers that are stored and replayed verbatim.</summary>
-    public IReadOnlyList<NameValue> Headers { get; init; } = [];
+    public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
     /// <summary>Names without the x-amz-meta- prefix, in lower case.</summary>
-    public IReadOnlyList<NameValue> UserMetadata { get; init; } = [];
+    public IReadOnlyList<KeyValuePair<string, string>> UserMetadata { get; init; } = [];
 
     public ObjectChecksum? Checksum { get; init; }
 
     /// <summary>The parts of a multipart upload in order; empty for an object written in one go.</summary>
     public IReadOnlyList<PartSummary> Parts { get; init; } = [];
 
-    /// <summary>Within the bounds of <see cref="ObjectTags"/>.</summary>
-    public IReadOnlyList<NameValue> Tags { get; init; } = [];
+    /// <summary>Within the bounds of <see cref="TagLimits"/>.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
 
     /// <summary>Opaque fields, such as locks and encryption, in ascending order of their numbers.</summary>
-    public IReadOnlyList<EntryField> Fields { get; init; } = [];
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
 
     /// <summary>The upload that made this version, so that a repeated Complete is recognised.</summary>
     public Guid? UploadId { get; init; }
@@ -63,9 +65,9 @@ public sealed record ObjectVersion
 
     internal static ObjectVersion Marker(MarkerSeed seed) => new()
     {
-        Kind = EntryKind.DeleteMarker,
+        Kind = VersionKind.DeleteMarker,
         ReferenceId = seed.ReferenceId,
-        Handle = NoBlob,
+        Blob = NoBlob,
         SizeBytes = 0,
         ETag = "",
         LastModified = seed.Now,
@@ -75,13 +77,11 @@ public sealed record ObjectVersion
 
 /// <param name="Number">From 1 to 255. Assigned in docs/formats.md and never reused.</param>
 /// <param name="Value">Up to 16 KiB.</param>
-public readonly record struct EntryField(int Number, ReadOnlyMemory<byte> Value);
-
-public readonly record struct NameValue(string Name, string Value);
+public readonly record struct VersionField(int Number, ReadOnlyMemory<byte> Value);
 
 /// <summary>A checksum as S3 shows it.</summary>
 /// <param name="Algorithm">As S3 names it, such as CRC64NVME.</param>
 /// <param name="Value">Base64; for a composite one with the suffix -N.</param>
-public sealed record ObjectChecksum(string Algorithm, string Value, bool IsComposite);
+public sealed record ObjectChecksum(string Algorithm, string Value, bool IsComposite = false);
 
 public readonly record struct PartSummary(int Number, long SizeBytes, string? Checksum);

@@ -51,9 +51,9 @@ public abstract partial class ShardedMetadataStore
 
         try
         {
-            int width = seed.Width <= 0 ? _defaultWidth : Math.Min(seed.Width, ShardCount);
+            int shardCount = seed.ShardCount <= 0 ? _bucketShards : Math.Min(seed.ShardCount, ShardCount);
             var command = new CreateBucketCommand(
-                seed.Name, seed.Owner, seed.Region, width, seed.CreatedAt, seed.Settings);
+                seed.Name, seed.Owner, seed.Region, shardCount, seed.CreatedAt, seed.Settings);
             var outcome = await SubmitAsync(SystemShard, command, token);
             await BucketsChangedAsync();
             return new BucketResult(outcome.Error, outcome.Bucket);
@@ -110,7 +110,7 @@ public abstract partial class ShardedMetadataStore
         var present = _bucketCache.Find(bucket.Id) ?? bucket;
         long former = present.Documents.TryGetValue(name, out var document) ? document.Length : 0;
         var more = new OwnerTotals(0, Math.Max(0, DocumentBytes(name, value?.Length ?? 0) - former));
-        var share = new OwnerShare(present.CurrentOwner, bucket.Name, more);
+        var share = new OwnerShare(present.Owner, bucket.Name, more);
         var refusal = _ownerShares.Begin(share);
         if (refusal != MetadataError.None)
         {
@@ -216,14 +216,14 @@ public abstract partial class ShardedMetadataStore
             return begun.Error;
         }
 
-        var error = await CloseEverywhereAsync(bucket, CommandKind.CloseForDeletion, begun.Version);
+        var error = await CloseEverywhereAsync(bucket, CommandKind.CloseForDeletion, begun.Number);
         if (error == MetadataError.None)
         {
-            error = await EndAsync(bucket, CommandKind.RemoveDeleted, begun.Version);
+            error = await EndAsync(bucket, CommandKind.RemoveDeleted, begun.Number);
         }
         else if (error == MetadataError.BucketNotEmpty)
         {
-            error = await ReopenAsync(bucket, begun.Version);
+            error = await ReopenAsync(bucket, begun.Number);
             return error == MetadataError.None ? MetadataError.BucketNotEmpty : MetadataError.Unavailable;
         }
 

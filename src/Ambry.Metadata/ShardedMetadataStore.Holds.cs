@@ -10,32 +10,32 @@ namespace Ambry.Metadata;
 public abstract partial class ShardedMetadataStore
 {
     /// <summary>Bounds the retries for a key that changes while it is read.</summary>
-    private const int MaxHoldTries = 8;
+    private const int MaxReadTries = 8;
 
     /// <summary>Bounds the retries after losing a race with another process.</summary>
     private const int MaxIdentityTries = 64;
 
     private OwnId _ownId;
 
-    public async ValueTask<HoldResult> FindHoldsAsync(
+    public async ValueTask<BlobUseResult> FindUseAsync(
         BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token)
     {
         foreach (var shard in OwningShardsOf(bucket, key))
         {
-            var held = await ReadHoldsAsync(shard, bucket, key, blob, token);
-            if (held.Error != MetadataError.None || held.Rows.Count > 0)
+            var used = await ReadUsesAsync(shard, bucket, key, blob, token);
+            if (used.Error != MetadataError.None || used.Rows.Count > 0)
             {
-                return new HoldResult(held.Error, held.Rows.Count > 0 ? held.Rows[0].Kind : HoldKind.Free);
+                return new BlobUseResult(used.Error, used.Rows.Count > 0 ? used.Rows[0].Kind : BlobUse.Free);
             }
 
             if (await IsQueuedAsync(shard, blob, token) is var (error, isQueued)
                 && (error != MetadataError.None || isQueued))
             {
-                return new HoldResult(error, HoldKind.Queued);
+                return new BlobUseResult(error, BlobUse.Queued);
             }
         }
 
-        return new HoldResult(MetadataError.None, HoldKind.Free);
+        return new BlobUseResult(MetadataError.None, BlobUse.Free);
     }
 
     public async ValueTask<ReferencesResult> ListReferencesAsync(
@@ -44,13 +44,13 @@ public abstract partial class ShardedMetadataStore
         var blobs = new HashSet<BlobId>();
         foreach (var shard in OwningShardsOf(bucket, key))
         {
-            var held = await ReadHoldsAsync(shard, bucket, key, blob: null, token);
-            if (held.Error != MetadataError.None)
+            var used = await ReadUsesAsync(shard, bucket, key, blob: null, token);
+            if (used.Error != MetadataError.None)
             {
-                return new ReferencesResult(held.Error, []);
+                return new ReferencesResult(used.Error, []);
             }
 
-            blobs.UnionWith(held.Rows.Select(row => row.Blob));
+            blobs.UnionWith(used.Rows.Select(row => row.Blob));
         }
 
         return new ReferencesResult(MetadataError.None, [.. blobs]);
@@ -106,59 +106,59 @@ public abstract partial class ShardedMetadataStore
 
     /// <summary>The shard of a key, or every possible shard if the bucket and its shard count are gone.</summary>
     private IEnumerable<IShard> OwningShardsOf(BucketId bucket, ObjectKey key) =>
-        SlotMap.OwningShardsOf(bucket, key, _bucketCache.Find(bucket)?.Width, ShardCount)
+        SlotMap.OwningShardsOf(bucket, key, _bucketCache.Find(bucket)?.ShardCount, ShardCount)
             .Select(number => _shards[number]);
 
-    private static async ValueTask<Holds> ReadHoldsAsync(
+    private static async ValueTask<BlobUses> ReadUsesAsync(
         IShard shard, BucketId bucket, ObjectKey key, BlobId? blob, CancellationToken token)
     {
-        for (int i = 0; i < MaxHoldTries; i++)
+        for (int i = 0; i < MaxReadTries; i++)
         {
             var before = await CurrentVersionAsync(shard, bucket, key, token);
-            var held = await ReadHoldsOnceAsync(shard, bucket, key, blob, token);
-            if (before.Error != MetadataError.None || held.Error != MetadataError.None)
+            var used = await ReadUsesOnceAsync(shard, bucket, key, blob, token);
+            if (before.Error != MetadataError.None || used.Error != MetadataError.None)
             {
-                return held with { Error = held.Error == MetadataError.None ? before.Error : held.Error };
+                return used with { Error = used.Error == MetadataError.None ? before.Error : used.Error };
             }
 
-            if (blob is not null && held.Rows.Count > 0)
+            if (blob is not null && used.Rows.Count > 0)
             {
-                return held;
+                return used;
             }
 
             var after = await CurrentVersionAsync(shard, bucket, key, token);
             if (after == before)
             {
-                return held;
+                return used;
             }
         }
 
-        return new Holds(MetadataError.Busy, []);
+        return new BlobUses(MetadataError.Busy, []);
     }
 
-    private static async ValueTask<Holds> ReadHoldsOnceAsync(
+    private static async ValueTask<BlobUses> ReadUsesOnceAsync(
         IShard shard, BucketId bucket, ObjectKey key, BlobId? blob, CancellationToken token)
     {
-        var rows = new List<(HoldKind, BlobId)>();
-        var query = new HoldsQuery(bucket, key, blob, default);
+        var rows = new List<(BlobUse, BlobId)>();
+        var query = new BlobUseQuery(bucket, key, blob, default);
         while (true)
         {
             var page = await shard.ReadAsync(query, token);
             if (page.Error != MetadataError.None)
             {
-                return new Holds(page.Error, []);
+                return new BlobUses(page.Error, []);
             }
 
             foreach (var row in page.Rows)
             {
-                rows.Add(HoldCodec.TryDecode(row.Value!.Value.Span, out var kind, out var held)
-                    ? (kind, held)
-                    : throw new CorruptRecordException("A row of what is held does not decode."));
+                rows.Add(BlobUseCodec.TryDecode(row.Value!.Value.Span, out var kind, out var used)
+                    ? (kind, used)
+                    : throw new CorruptRecordException("A row of blob uses does not decode."));
             }
 
             if (!page.IsTruncated || page.Next is not { } next)
             {
-                return new Holds(MetadataError.None, rows);
+                return new BlobUses(MetadataError.None, rows);
             }
 
             query = query with { From = next };
@@ -170,7 +170,7 @@ public abstract partial class ShardedMetadataStore
         IShard shard, BucketId bucket, ObjectKey key, CancellationToken token)
     {
         var page = await shard.ReadAsync(new GetQuery(null, StateKeys.Object(bucket, key)), token);
-        return (page.Error, page.Rows.Count > 0 ? StoredValues.Entry(page.Rows[0].Value!.Value).Version : 0);
+        return (page.Error, page.Rows.Count > 0 ? StoredValues.Version(page.Rows[0].Value!.Value).Number : 0);
     }
 
     /// <summary>Called only for unreferenced blobs, so the queue is rarely scanned.</summary>
@@ -215,5 +215,5 @@ public abstract partial class ShardedMetadataStore
         }
     }
 
-    private readonly record struct Holds(MetadataError Error, IReadOnlyList<(HoldKind Kind, BlobId Blob)> Rows);
+    private readonly record struct BlobUses(MetadataError Error, IReadOnlyList<(BlobUse Kind, BlobId Blob)> Rows);
 }

@@ -22,17 +22,17 @@ public abstract partial class ShardedMetadataStore
         {
             { Error: not MetadataError.None } => new ObjectResult(page.Error, null),
             { Rows.Count: 0 } => new ObjectResult(MetadataError.NoSuchKey, null),
-            _ => Current(StoredValues.Entry(page.Rows[0].Value!.Value)),
+            _ => Current(StoredValues.Version(page.Rows[0].Value!.Value)),
         };
 
-        static ObjectResult Current(ObjectVersion entry) => new(
-            entry.Kind == EntryKind.DeleteMarker ? MetadataError.NoSuchKey : MetadataError.None, entry);
+        static ObjectResult Current(ObjectVersion version) => new(
+            version.Kind == VersionKind.DeleteMarker ? MetadataError.NoSuchKey : MetadataError.None, version);
     }
 
     public ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token) =>
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
         ChangeObjectAsync(
-            bucket, key, new CommitObjectCommand(bucket.Id, key, entry, condition, ModeOf(bucket)), token);
+            bucket, key, new CommitObjectCommand(bucket.Id, key, version, condition, ModeOf(bucket)), token);
 
     public ValueTask<ObjectResult> DeleteObjectAsync(
         BucketRecord bucket, ObjectKey key, WriteCondition condition, MarkerSeed? marker, CancellationToken token)
@@ -45,19 +45,19 @@ public abstract partial class ShardedMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectVersion? entry,
+        ObjectVersion? version,
         bool absorbs,
         bool keepsTags,
         CancellationToken token)
     {
-        if (entry is not null && ModeOf(bucket) != VersioningMode.Off)
+        if (version is not null && ModeOf(bucket) != VersioningMode.Off)
         {
             return ValueTask.FromResult(new ObjectResult(MetadataError.Busy, null));
         }
 
         var kind = keepsTags ? CommandKind.ExtendVersion : CommandKind.ExchangeVersion;
         return ChangeObjectAsync(
-            bucket, key, new ExchangeCommand(bucket.Id, key, present, entry, absorbs, kind), token);
+            bucket, key, new ExchangeCommand(bucket.Id, key, present, version, absorbs, kind), token);
     }
 
     public async ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token)
@@ -71,7 +71,7 @@ public abstract partial class ShardedMetadataStore
         var range = new ListRange(StateKeys.ObjectTable, bucket.Id, query.Prefix, query.Delimiter, query.After);
         var listed = await BucketLister.ListAsync([.. ShardsOf(bucket)], range, query.MaxItems, token);
         var items = listed.Names.ConvertAll(
-            name => new ListItem(name.Name, name.Row.Value is { } bytes ? StoredValues.Entry(bytes) : null));
+            name => new ListItem(name.Name, name.Row.Value is { } bytes ? StoredValues.Version(bytes) : null));
         return new ListPage(listed.Error, listed.Error == MetadataError.None ? items : [], listed.IsTruncated);
     }
 
@@ -87,6 +87,6 @@ public abstract partial class ShardedMetadataStore
         var outcome = _bucketCache.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);
-        return new ObjectResult(outcome.Error, outcome.Entry);
+        return new ObjectResult(outcome.Error, outcome.Version);
     }
 }

@@ -17,12 +17,12 @@ public abstract partial class ShardedMetadataStore
         Guid newReference,
         CancellationToken token)
     {
-        var (bucket, key) = source.Handle.OwningKey is { } owningKey
+        var (bucket, key) = source.Blob.OwningKey is { } owningKey
             ? (owningKey.Bucket, owningKey.Key)
             : (sourceBucket, sourceKey);
-        ulong version = source.Handle.OwningKey is null ? source.Version : 0;
+        ulong version = source.Blob.OwningKey is null ? source.Number : 0;
         var command = new AddReferenceCommand(
-            source.Handle.Id, bucket.Id, key, source.ReferenceId, newReference, version);
+            source.Blob.Id, bucket.Id, key, source.ReferenceId, newReference, version);
         return ChangeAsync(ShardOf(bucket, key), command, token);
     }
 

@@ -24,7 +24,8 @@ public abstract partial class ShardedMetadataStore
     /// An older version may become current and so move before the cursor. A page that ends within a key is therefore
     /// followed by all versions of that key.
     /// </remarks>
-    public async ValueTask<ReferencePage> ListNamedAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token)
+    public async ValueTask<ReferencePage> ListVersionReferencesAsync(
+        int shard, ReadOnlyMemory<byte> from, CancellationToken token)
     {
         var page = await ScanTableAsync(shard, StateKeys.ObjectTable, from, token);
         if (page.Error != MetadataError.None)
@@ -44,9 +45,9 @@ public abstract partial class ShardedMetadataStore
         return new ReferencePage(
             MetadataError.None,
             [
-                .. page.Rows.Select(row => StoredValues.Entry(row.Value!.Value))
-                    .Where(entry => entry.Kind == EntryKind.Object)
-                    .Select(entry => new ReferenceKey(entry.Handle.Id, entry.ReferenceId)),
+                .. page.Rows.Select(row => StoredValues.Version(row.Value!.Value))
+                    .Where(version => version.Kind == VersionKind.Object)
+                    .Select(version => new ReferenceKey(version.Blob.Id, version.ReferenceId)),
             ],
             next);
     }

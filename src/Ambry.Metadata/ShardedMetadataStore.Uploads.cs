@@ -83,13 +83,13 @@ public abstract partial class ShardedMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectVersion entry,
+        ObjectVersion version,
         WriteCondition condition,
         CancellationToken token)
     {
         var used = usedParts.Select(part => new UsedPart(part.Number, part.Blob)).ToList();
         var command = new CompleteUploadCommand(
-            bucket.Id, key, uploadId, used, entry, condition, ModeOf(bucket));
+            bucket.Id, key, uploadId, used, version, condition, ModeOf(bucket));
         return ChangeObjectAsync(bucket, key, command, token);
     }
 

@@ -22,7 +22,7 @@ public abstract partial class ShardedMetadataStore
         {
             { Error: not MetadataError.None } => new ObjectResult(page.Error, null),
             { Rows.Count: 0 } => new ObjectResult(MetadataError.NoSuchVersion, null),
-            _ => new ObjectResult(MetadataError.None, StoredValues.Entry(page.Rows[0].Value!.Value)),
+            _ => new ObjectResult(MetadataError.None, StoredValues.Version(page.Rows[0].Value!.Value)),
         };
     }
 
@@ -34,10 +34,10 @@ public abstract partial class ShardedMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         VersionRef? version,
-        IReadOnlyList<NameValue> tags,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
         CancellationToken token)
     {
-        return ObjectTags.AreInBounds(tags)
+        return TagLimits.AreInBounds(tags)
             ? await ChangeObjectAsync(bucket, key, new SetTagsCommand(bucket.Id, key, version, tags), token)
             : new ObjectResult(MetadataError.TooLarge, null);
     }
@@ -73,7 +73,7 @@ public abstract partial class ShardedMetadataStore
 
     private static VersionListItem ToVersion(ListedKey name) => name.Row.Value is { } bytes
         ? new VersionListItem(
-            name.Name, StoredValues.Entry(bytes), IsCurrent(name))
+            name.Name, StoredValues.Version(bytes), IsCurrent(name))
         : new VersionListItem(name.Name, null, IsLatest: false);
 
     private static bool IsCurrent(ListedKey name) =>
@@ -101,12 +101,12 @@ public abstract partial class ShardedMetadataStore
                 return (MetadataError.None, StateKeys.Object(bucket.Id, key));
             }
 
-            if (found.Entry is null)
+            if (found.Version is null)
             {
                 return (found.Error, null);
             }
 
-            number = found.Entry.Version;
+            number = found.Version.Number;
         }
 
         return (MetadataError.None, (byte[])[.. StateKeys.Older(bucket.Id, key, number), 0]);

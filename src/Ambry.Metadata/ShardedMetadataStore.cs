@@ -13,7 +13,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
 {
     private readonly IReadOnlyList<IShard> _shards;
     private readonly BucketCache _bucketCache;
-    private readonly int _defaultWidth;
+    private readonly int _bucketShards;
     private readonly IIdSource _ids;
     private readonly TimeProvider _time;
 
@@ -23,7 +23,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
     private protected ShardedMetadataStore(
         IReadOnlyList<IShard> shards,
         BucketCache bucketCache,
-        int defaultWidth,
+        int bucketShards,
         BucketLimits? limits,
         ICommandGate? gate = null,
         IIdSource? ids = null,
@@ -36,7 +36,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
         _shards = shards;
         _bucketCache = bucketCache;
         _ownerShares = new OwnerShares(bucketCache, limits ?? new BucketLimits());
-        _defaultWidth = defaultWidth is > 0 && defaultWidth < shards.Count ? defaultWidth : shards.Count;
+        _bucketShards = bucketShards is > 0 && bucketShards < shards.Count ? bucketShards : shards.Count;
     }
 
     /// <summary>The store-wide settings.</summary>

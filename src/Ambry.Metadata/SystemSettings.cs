@@ -117,6 +117,6 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
     private async ValueTask<SettingResult> SubmitAsync(Command command, CancellationToken token)
     {
         var outcome = await system.SubmitAsync(CommandCodec.Encode(command), token);
-        return new SettingResult(outcome.Error, outcome.Version);
+        return new SettingResult(outcome.Error, outcome.Number);
     }
 }

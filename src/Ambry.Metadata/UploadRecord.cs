@@ -13,15 +13,15 @@ public sealed record UploadRecord
 
     public required string Owner { get; init; }
 
-    public IReadOnlyList<NameValue> Headers { get; init; } = [];
+    public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
-    public IReadOnlyList<NameValue> UserMetadata { get; init; } = [];
+    public IReadOnlyList<KeyValuePair<string, string>> UserMetadata { get; init; } = [];
 
     /// <summary>The tags of the resulting version.</summary>
-    public IReadOnlyList<NameValue> Tags { get; init; } = [];
+    public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
 
     /// <summary>The <see cref="ObjectVersion.Fields"/> of the resulting version.</summary>
-    public IReadOnlyList<EntryField> Fields { get; init; } = [];
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
 
     /// <summary>The algorithm named at Create; null when none was.</summary>
     public string? ChecksumAlgorithm { get; init; }

@@ -7,11 +7,11 @@ public readonly record struct VersionRef(ulong? Number)
     public static VersionRef Null => default;
 
     /// <summary>Returns the selector of a version.</summary>
-    public static VersionRef Of(ObjectVersion entry) => new(entry.IsNull ? null : entry.Version);
+    public static VersionRef Of(ObjectVersion version) => new(version.IsNull ? null : version.Number);
 
-    public bool Matches(ObjectVersion entry) => Number is { } number
-        ? !entry.IsNull && entry.Version == number
-        : entry.IsNull;
+    public bool Matches(ObjectVersion version) => Number is { } number
+        ? !version.IsNull && version.Number == number
+        : version.IsNull;
 }
 
 /// <summary>A bucket's versioning state.</summary>

@@ -22,7 +22,7 @@ public readonly record struct WriteCondition(
     /// </summary>
     public MetadataError Check(ObjectVersion? version, MetadataError whenAbsent = MetadataError.NoSuchKey)
     {
-        if (version is not { Kind: EntryKind.Object })
+        if (version is not { Kind: VersionKind.Object })
         {
             return RequiresOne ? whenAbsent : MetadataError.None;
         }

@@ -32,12 +32,12 @@ internal static class BlobMetadataFields
     public static void WriteText(ArrayBufferWriter<byte> output, string value) =>
         WriteBytes(output, Encoding.UTF8.GetBytes(value));
 
-    public static void WriteItems(ArrayBufferWriter<byte> output, IReadOnlyList<NameValue> items)
+    public static void WriteItems(ArrayBufferWriter<byte> output, IReadOnlyList<KeyValuePair<string, string>> items)
     {
         WriteCount(output, items.Count);
         foreach (var item in items)
         {
-            WriteText(output, item.Name);
+            WriteText(output, item.Key);
             WriteText(output, item.Value);
         }
     }
@@ -80,7 +80,8 @@ internal static class BlobMetadataFields
         return read;
     }
 
-    public static bool TryReadItems(ReadOnlyMemory<byte> source, ref int at, out List<NameValue> items)
+    public static bool TryReadItems(
+        ReadOnlyMemory<byte> source, ref int at, out List<KeyValuePair<string, string>> items)
     {
         items = [];
         if (!TryReadCount(source, ref at, out int count))
@@ -95,7 +96,7 @@ internal static class BlobMetadataFields
                 return false;
             }
 
-            items.Add(new NameValue(name, value));
+            items.Add(KeyValuePair.Create(name, value));
         }
 
         return true;

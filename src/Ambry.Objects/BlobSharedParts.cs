@@ -18,53 +18,53 @@ internal sealed class BlobSharedParts(
     /// <summary>
     /// Returns Conflict if the source has released its blob, or has more pieces than a list can hold.
     /// </summary>
-    public async ValueTask<Lent> ShareAsync(
+    public async ValueTask<SharedPart> ShareAsync(
         StoredObject source, ObjectBlobMetadata blobMetadata, CancellationToken token)
     {
-        var entry = source.Entry;
+        var version = source.Version;
         var bucket = await metadata.FindRecordAsync(source.Path.Bucket, token);
         if (bucket is null)
         {
-            return new Lent(ObjectError.Conflict);
+            return new SharedPart(ObjectError.Conflict);
         }
 
         var key = new ObjectKey(source.Path.Key);
         var referenceId = ids.NextId();
-        var owningKey = entry.Handle.OwningKey ?? new OwningKey(bucket, key, entry.ReferenceId);
-        var release = new ReferenceRelease(entry.Handle.Id, owningKey, referenceId);
-        var (error, pieces) = await PiecesOfAsync(entry, token);
+        var owningKey = version.Blob.OwningKey ?? new OwningKey(bucket, key, version.ReferenceId);
+        var release = new ReferenceRelease(version.Blob.Id, owningKey, referenceId);
+        var (error, pieces) = await PiecesOfAsync(version, token);
         if (error != ObjectError.None)
         {
-            bool isGone = error == ObjectError.Corrupt && !await IsStillThereAsync(bucket, key, entry, token);
-            return new Lent(isGone ? ObjectError.Conflict : error);
+            bool isGone = error == ObjectError.Corrupt && !await IsStillThereAsync(bucket, key, version, token);
+            return new SharedPart(isGone ? ObjectError.Conflict : error);
         }
 
-        var encoded = (blobMetadata with { Loan = release }).Encode();
+        var encoded = (blobMetadata with { SharedPart = release }).Encode();
         var options = new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, encoded) { IsSharedPart = true };
         var list = await router.StitchAsync(options, pieces, token);
         if (list.Error != RouterError.None)
         {
             // The request can be invalid only because the list is too long.
-            return new Lent(
+            return new SharedPart(
                 list.Error == RouterError.BadRequest ? ObjectError.Conflict : ObjectErrorMap.From(list.Error));
         }
 
         // The listed blobs are intact: this fails unless the source has referenced them until now.
-        var held = await metadata.AddReferenceAsync(bucket, key, entry, referenceId, token);
-        if (held != MetadataError.None)
+        var added = await metadata.AddReferenceAsync(bucket, key, version, referenceId, token);
+        if (added != MetadataError.None)
         {
-            await TakeBackAsync(list.Id, release);
-            return new Lent(held == MetadataError.NoSuchKey ? ObjectError.Conflict : ObjectErrorMap.From(held));
+            await UndoAsync(list.Id, release);
+            return new SharedPart(added == MetadataError.NoSuchKey ? ObjectError.Conflict : ObjectErrorMap.From(added));
         }
 
-        return new Lent(ObjectError.None, new BlobPart(list.Id, list.SizeBytes), release);
+        return new SharedPart(ObjectError.None, new BlobPart(list.Id, list.SizeBytes), release);
     }
 
     /// <summary>The parts of a stitched object, or the blob of any other object.</summary>
     public async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Parts)> PartsOfAsync(
-        ObjectVersion entry, CancellationToken token)
+        ObjectVersion version, CancellationToken token)
     {
-        var whole = new BlobPart(entry.Handle.Id, entry.SizeBytes);
+        var whole = new BlobPart(version.Blob.Id, version.SizeBytes);
         if (!whole.Id.IsList)
         {
             return (ObjectError.None, [whole]);
@@ -77,7 +77,7 @@ internal sealed class BlobSharedParts(
     }
 
     /// <summary>Undoes a shared part that was not committed.</summary>
-    public async ValueTask TakeBackAsync(BlobId list, ReferenceRelease release)
+    public async ValueTask UndoAsync(BlobId list, ReferenceRelease release)
     {
         await shared.ReleaseAsync(release);
         await pending.DiscardAsync(list, DeleteScope.MetadataBlobOnly);
@@ -88,9 +88,9 @@ internal sealed class BlobSharedParts(
     /// expanded into the blobs they list.
     /// </summary>
     private async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Pieces)> PiecesOfAsync(
-        ObjectVersion entry, CancellationToken token)
+        ObjectVersion version, CancellationToken token)
     {
-        var (error, parts) = await PartsOfAsync(entry, token);
+        var (error, parts) = await PartsOfAsync(version, token);
         if (error != ObjectError.None || !parts.Any(IsSharedPart))
         {
             return (error, parts);
@@ -127,12 +127,13 @@ internal sealed class BlobSharedParts(
     /// This request has no reference while it reads the source's blob, which may have been deleted with its key.
     /// </summary>
     private async ValueTask<bool> IsStillThereAsync(
-        BucketRecord bucket, ObjectKey key, ObjectVersion entry, CancellationToken token)
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, CancellationToken token)
     {
-        var now = await metadata.FindVersionAsync(bucket, key, VersionRef.Of(entry), token);
-        return now.Error == MetadataError.None && now.Entry?.ReferenceId == entry.ReferenceId;
+        var now = await metadata.FindVersionAsync(bucket, key, VersionRef.Of(version), token);
+        return now.Error == MetadataError.None && now.Version?.ReferenceId == version.ReferenceId;
     }
 
     /// <param name="Release">Null when nothing was shared.</param>
-    public readonly record struct Lent(ObjectError Error, BlobPart List = default, ReferenceRelease? Release = null);
+    public readonly record struct SharedPart(
+        ObjectError Error, BlobPart List = default, ReferenceRelease? Release = null);
 }

@@ -5,31 +5,27 @@ namespace Ambry.Objects;
 /// <summary>Creates, configures, lists and deletes buckets. Thread safe.</summary>
 internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock clock)
 {
-    public async ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token)
+    public async ValueTask<Outcome<BucketRecord>> CreateBucketAsync(
+        CreateBucketRequest request, CancellationToken token)
     {
-        var seed = new BucketSeed(request.Name, request.Owner, request.Region, Width: 0, clock.Now());
+        var seed = new BucketSeed(request.Name, request.Owner, request.Region, ShardCount: 0, clock.Now());
         var result = await metadata.CreateBucketAsync(
             seed with { Settings = seed.Settings.AddRange(request.Settings) }, token);
-        return new Outcome<Bucket>(
-            ObjectErrorMap.From(result.Error),
-            result.Bucket is null ? null : VersionTranslation.ToBucket(result.Bucket));
+        return new Outcome<BucketRecord>(ObjectErrorMap.From(result.Error), result.Bucket);
     }
 
-    public async ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token)
+    public async ValueTask<Outcome<BucketRecord>> FindBucketAsync(BucketRef bucket, CancellationToken token)
     {
         var record = await metadata.FindRecordAsync(bucket, token);
-        return record is null ? ObjectError.NoSuchBucket : VersionTranslation.ToBucket(record);
+        return record is null ? ObjectError.NoSuchBucket : record;
     }
 
     public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
-        Bucket bucket, string name, CancellationToken token) =>
-        metadata.FindBucketSettingAsync(bucket.Record, name, token);
+        BucketRecord bucket, string name, CancellationToken token) =>
+        metadata.FindBucketSettingAsync(bucket, name, token);
 
-    public async ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token)
-    {
-        var buckets = await metadata.ListBucketsAsync(token);
-        return [.. buckets.Select(VersionTranslation.ToBucket)];
-    }
+    public ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token) =>
+        metadata.ListBucketsAsync(token);
 
     public async ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token)
     {
@@ -49,7 +45,7 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
         return ObjectErrorMap.From(error);
     }
 
-    public async ValueTask<Outcome<Bucket>> SetBucketSettingAsync(
+    public async ValueTask<Outcome<BucketRecord>> SetBucketSettingAsync(
         BucketRef bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
     {
         var record = await metadata.FindRecordAsync(bucket, token);
@@ -60,7 +56,7 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
 
         var result = await metadata.SetBucketSettingAsync(record, name, value, token);
         return result.Error == MetadataError.None && result.Bucket is not null
-            ? VersionTranslation.ToBucket(result.Bucket)
+            ? result.Bucket
             : ObjectErrorMap.From(result.Error);
     }
 

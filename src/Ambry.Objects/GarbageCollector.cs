@@ -31,7 +31,7 @@ public sealed class GarbageCollector
     private readonly ILogger _logger;
     private readonly Progress[] _shards;
     private readonly ObjectsMetrics _metrics;
-    private readonly Pace? _pace;
+    private readonly RateLimit? _rate;
     private readonly Func<int, bool>? _leads;
 
     public GarbageCollector(IMetadataStore metadata, IBlobRouter router, ILogger<GarbageCollector> logger)
@@ -52,7 +52,7 @@ public sealed class GarbageCollector
         Func<int, bool>? leads = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(itemsPerSecond);
-        _pace = itemsPerSecond > 0 ? new Pace(time, itemsPerSecond) : null;
+        _rate = itemsPerSecond > 0 ? new RateLimit(time, itemsPerSecond) : null;
         _metrics = metrics ?? ObjectsMetrics.None;
         _metadata = metadata;
         _router = router;
@@ -132,9 +132,9 @@ public sealed class GarbageCollector
         var finished = new List<ulong>(items.Count);
         foreach (var batch in items.Chunk(InFlight))
         {
-            await (_pace?.SpendAsync(batch.Length, token) ?? ValueTask.CompletedTask);
+            await (_rate?.SpendAsync(batch.Length, token) ?? ValueTask.CompletedTask);
             bool[] done = await Task.WhenAll(batch.Select(item => TryFinishAsync(shard, item, token)));
-            Array.ForEach(done, _metrics.Reclaimed);
+            Array.ForEach(done, _metrics.Collected);
             finished.AddRange(batch.Where((_, i) => done[i]).Select(item => item.Sequence));
         }
 
@@ -163,7 +163,7 @@ public sealed class GarbageCollector
     {
         if (item.DeleteBlob is { } blob)
         {
-            if (!await _sharedParts.TryReturnAsync(blob, token))
+            if (!await _sharedParts.TryReleaseAsync(blob, token))
             {
                 return false;
             }

@@ -1,3 +1,5 @@
+using Ambry.Metadata;
+
 namespace Ambry.Objects;
 
 /// <summary>
@@ -11,17 +13,17 @@ public interface IObjectStore
     /// Creates a bucket with its settings atomically. BucketExists carries the existing bucket; TooManyBuckets means
     /// that the owner has reached the limit.
     /// </summary>
-    ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token);
+    ValueTask<Outcome<BucketRecord>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token);
 
-    ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token);
+    ValueTask<Outcome<BucketRecord>> FindBucketAsync(BucketRef bucket, CancellationToken token);
 
     /// <summary>Returns a bucket setting, or null. Returns the same array for as long as it is cached.</summary>
     /// <param name="name">One of <see cref="BucketSettingNames"/>.</param>
     /// <exception cref="IOException">The setting is not cached and cannot be read.</exception>
-    ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(Bucket bucket, string name, CancellationToken token);
+    ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(BucketRecord bucket, string name, CancellationToken token);
 
     /// <summary>By name, in ordinal order.</summary>
-    ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token);
+    ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token);
 
     /// <summary>
     /// Returns BucketNotEmpty if the bucket has a version or delete marker. Aborts unfinished uploads.
@@ -34,7 +36,7 @@ public interface IObjectStore
     /// </summary>
     /// <param name="name">One of <see cref="BucketSettingNames"/>.</param>
     /// <param name="value">Null removes it.</param>
-    ValueTask<Outcome<Bucket>> SetBucketSettingAsync(
+    ValueTask<Outcome<BucketRecord>> SetBucketSettingAsync(
         BucketRef bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token);
 
     /// <summary>
@@ -107,21 +109,19 @@ public interface IObjectStore
     /// Lists current objects by key, with only the listed fields. Use <see cref="FindObjectAsync"/> for version, tags
     /// and parts.
     /// </summary>
-    ValueTask<Outcome<ObjectListing>> ListObjectsAsync(BucketRef bucket, ListRequest request, CancellationToken token);
+    ValueTask<Outcome<ListPage>> ListObjectsAsync(BucketRef bucket, ListQuery query, CancellationToken token);
 
-    /// <summary>
-    /// All versions and delete markers, by key and newest first; InvalidVersionId for a malformed marker.
-    /// </summary>
-    ValueTask<Outcome<VersionListing>> ListVersionsAsync(
-        BucketRef bucket, ListVersionsRequest request, CancellationToken token);
+    /// <summary>All versions and delete markers, by key and newest first.</summary>
+    ValueTask<Outcome<VersionListPage>> ListVersionsAsync(
+        BucketRef bucket, VersionListQuery query, CancellationToken token);
 
-    ValueTask<Outcome<MultipartUpload>> CreateUploadAsync(
+    ValueTask<Outcome<UploadRecord>> CreateUploadAsync(
         ObjectPath path, CreateUploadRequest request, CancellationToken token);
 
     /// <summary>NoSuchUpload for an unknown or malformed id.</summary>
-    ValueTask<Outcome<MultipartUpload>> FindUploadAsync(ObjectPath path, string uploadId, CancellationToken token);
+    ValueTask<Outcome<UploadRecord>> FindUploadAsync(ObjectPath path, string uploadId, CancellationToken token);
 
-    ValueTask<Outcome<StoredPart>> PutPartAsync(
+    ValueTask<Outcome<PartRecord>> PutPartAsync(
         ObjectPath path, string uploadId, int partNumber, ObjectContent content, CancellationToken token);
 
     /// <summary>
@@ -129,7 +129,7 @@ public interface IObjectStore
     /// the object was replaced or has too many pieces.
     /// </summary>
     /// <param name="digest">The digest of the object's bytes.</param>
-    ValueTask<Outcome<StoredPart>> SharePartAsync(
+    ValueTask<Outcome<PartRecord>> SharePartAsync(
         StoredObject source,
         ObjectPath path,
         string uploadId,
@@ -138,11 +138,11 @@ public interface IObjectStore
         CancellationToken token);
 
     /// <summary>Parts after <paramref name="afterPart"/>, at most <paramref name="maxParts"/>, 0 to 10,000.</summary>
-    ValueTask<Outcome<PartListing>> ListPartsAsync(
+    ValueTask<Outcome<PartListPage>> ListPartsAsync(
         ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token);
 
-    ValueTask<Outcome<UploadListing>> ListUploadsAsync(
-        BucketRef bucket, ListUploadsRequest request, CancellationToken token);
+    ValueTask<Outcome<UploadListPage>> ListUploadsAsync(
+        BucketRef bucket, UploadListQuery query, CancellationToken token);
 
     ValueTask<ObjectError> AbortUploadAsync(ObjectPath path, string uploadId, CancellationToken token);
 

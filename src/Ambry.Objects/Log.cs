@@ -9,20 +9,20 @@ namespace Ambry.Objects;
 /// <summary>Log messages of the object layer; event ids 6000 to 6999.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(6000, LogLevel.Error, "The blob {Blob} of a live name cannot be read: {Error}.")]
+    [LoggerMessage(6000, LogLevel.Error, "The blob {Blob} of a live key cannot be read: {Error}.")]
     public static partial void BlobUnreadable(ILogger logger, BlobId blob, RouterError error);
 
     [LoggerMessage(
         6001,
         LogLevel.Warning,
-        "The blob {Blob} got no name and could not be deleted ({Error}); it is left for the garbage scan.")]
+        "The blob {Blob} was not committed and could not be deleted ({Error}); it is left for the garbage scan.")]
     public static partial void BlobLeaked(ILogger logger, BlobId blob, RouterError error);
 
     [LoggerMessage(
         6002,
         LogLevel.Warning,
         "A reference of the blob {Blob} could not be released ({Error}); it is left for the garbage scan.")]
-    public static partial void HolderLeaked(ILogger logger, BlobId blob, MetadataError error);
+    public static partial void ReferenceLeaked(ILogger logger, BlobId blob, MetadataError error);
 
     [LoggerMessage(
         6003,
@@ -42,13 +42,13 @@ internal static partial class Log
     [LoggerMessage(
         6006,
         LogLevel.Warning,
-        "The blob {Blob} took longer than {Limit} to write; it is not named, for a garbage scan may take it.")]
+        "The blob {Blob} took longer than {Limit} to write; it is not committed, as a garbage scan may delete it.")]
     public static partial void PutTookTooLong(ILogger logger, BlobId blob, TimeSpan limit);
 
     [LoggerMessage(
         6007,
         LogLevel.Error,
-        "The blob {Blob} was named after its time, and whether it is still there could not be made sure: {Error}.")]
+        "The blob {Blob} was committed after its deadline and may have been deleted: {Error}.")]
     public static partial void LateNameUnsafe(ILogger logger, BlobId blob, RouterError error);
 
     [LoggerMessage(
@@ -72,19 +72,19 @@ internal static partial class Log
     [LoggerMessage(6103, LogLevel.Warning, "The blob {Blob} has no reference and could not be deleted: {Error}.")]
     public static partial void GarbageNotDeleted(ILogger logger, BlobId blob, RouterError error);
 
-    [LoggerMessage(6104, LogLevel.Information, "The blob {Blob} was held by a copy that never came to be; released.")]
+    [LoggerMessage(6104, LogLevel.Information, "The blob {Blob} had a reference of a failed copy; released.")]
     public static partial void ReferenceReleased(ILogger logger, BlobId blob);
 
     [LoggerMessage(
         6105,
         LogLevel.Warning,
-        "A shard did not answer: what copies that never came to be hold is left for another time.")]
+        "A shard did not answer: the references of failed copies are left for the next scan.")]
     public static partial void ReferencesUnknown(ILogger logger);
 
     [LoggerMessage(
         6010,
         LogLevel.Error,
-        "A copy of the blob {Blob} got its name long after it was begun, and may not hold its content: {Error}. "
+        "A copy of the blob {Blob} was committed after its deadline and may have lost its content: {Error}. "
         + "Copy it again.")]
     public static partial void LateShareUnsafe(ILogger logger, BlobId blob, MetadataError error);
 
@@ -98,12 +98,12 @@ internal static partial class Log
 
     [LoggerMessage(
         6120, LogLevel.Information,
-        "{Names} names were compared with their blobs: {Faults} faults; complete: {Complete}.")]
+        "{Names} keys were compared with their blobs: {Faults} faults; complete: {Complete}.")]
     public static partial void MetadataVerified(ILogger logger, long names, long faults, bool complete);
 
     [LoggerMessage(
         6008,
         LogLevel.Debug,
-        "The metadata store does not say which it is ({Reason}); what is written now is never taken for garbage.")]
+        "The metadata store returned no identity ({Reason}); garbage scans will keep the blobs written now.")]
     public static partial void MetadataUnknown(ILogger logger, string reason);
 }

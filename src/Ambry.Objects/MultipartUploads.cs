@@ -14,7 +14,7 @@ internal sealed class MultipartUploads(
     PendingBlobs pending,
     BlobSharedParts sharedParts)
 {
-    public async ValueTask<Outcome<MultipartUpload>> CreateUploadAsync(
+    public async ValueTask<Outcome<UploadRecord>> CreateUploadAsync(
         ObjectPath path, CreateUploadRequest request, CancellationToken token)
     {
         var bucket = await metadata.FindRecordAsync(path.Bucket, token);
@@ -30,26 +30,24 @@ internal sealed class MultipartUploads(
             Key = new ObjectKey(path.Key),
             InitiatedAt = now,
             Owner = request.Owner,
-            Headers = VersionTranslation.ToRecords(request.Headers),
-            UserMetadata = VersionTranslation.ToRecords(request.UserMetadata),
-            Tags = VersionTranslation.ToRecords(request.Tags),
+            Headers = request.Headers,
+            UserMetadata = request.UserMetadata,
+            Tags = request.Tags,
             ChecksumAlgorithm = request.ChecksumAlgorithm,
             ChecksumIsComposite = request.ChecksumIsComposite,
         };
         var error = await metadata.CreateUploadAsync(bucket, upload, token);
-        return error == MetadataError.None
-            ? VersionTranslation.ToUpload(path.Bucket, upload)
-            : ObjectErrorMap.From(error);
+        return error == MetadataError.None ? upload : ObjectErrorMap.From(error);
     }
 
-    public async ValueTask<Outcome<MultipartUpload>> FindUploadAsync(
+    public async ValueTask<Outcome<UploadRecord>> FindUploadAsync(
         ObjectPath path, string uploadId, CancellationToken token)
     {
         var located = await LocateUploadAsync(path, uploadId, token);
-        return located.Upload is null ? located.Error : VersionTranslation.ToUpload(path.Bucket, located.Upload);
+        return located.Upload is null ? located.Error : located.Upload;
     }
 
-    public async ValueTask<Outcome<StoredPart>> PutPartAsync(
+    public async ValueTask<Outcome<PartRecord>> PutPartAsync(
         ObjectPath path, string uploadId, int partNumber, ObjectContent content, CancellationToken token)
     {
         var located = await LocateUploadAsync(path, uploadId, token);
@@ -83,10 +81,10 @@ internal sealed class MultipartUploads(
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
         }
 
-        return error == MetadataError.None ? VersionTranslation.ToStored(part) : ObjectErrorMap.From(error);
+        return error == MetadataError.None ? part : ObjectErrorMap.From(error);
     }
 
-    public async ValueTask<Outcome<StoredPart>> SharePartAsync(
+    public async ValueTask<Outcome<PartRecord>> SharePartAsync(
         StoredObject source,
         ObjectPath path,
         string uploadId,
@@ -106,37 +104,37 @@ internal sealed class MultipartUploads(
             PartNumber = partNumber,
             ETag = digest.ETag,
             LastModified = clock.Now(),
-            Checksums = [.. digest.Checksums.Select(sum => VersionTranslation.ToRecord(sum)!)],
+            Checksums = digest.Checksums,
         };
-        var lent = await sharedParts.ShareAsync(source, blobMetadata, token);
-        if (lent.Release is not { } release)
+        var share = await sharedParts.ShareAsync(source, blobMetadata, token);
+        if (share.Release is not { } release)
         {
-            return lent.Error;
+            return share.Error;
         }
 
-        if (pending.IsTooLate(blobMetadata, lent.List.Id))
+        if (pending.IsTooLate(blobMetadata, share.List.Id))
         {
-            await sharedParts.TakeBackAsync(lent.List.Id, release);
+            await sharedParts.UndoAsync(share.List.Id, release);
             return ObjectError.Unavailable;
         }
 
         var part = new PartRecord(
             partNumber,
-            lent.List.Id,
-            lent.List.SizeBytes,
+            share.List.Id,
+            share.List.SizeBytes,
             blobMetadata.ETag,
             blobMetadata.LastModified,
             blobMetadata.Checksums);
         var error = await metadata.PutPartAsync(bucket, upload.Key, upload.Id, part, CancellationToken.None);
         if (error.HadNoEffect())
         {
-            await sharedParts.TakeBackAsync(lent.List.Id, release);
+            await sharedParts.UndoAsync(share.List.Id, release);
         }
 
-        return error == MetadataError.None ? VersionTranslation.ToStored(part) : ObjectErrorMap.From(error);
+        return error == MetadataError.None ? part : ObjectErrorMap.From(error);
     }
 
-    public async ValueTask<Outcome<PartListing>> ListPartsAsync(
+    public async ValueTask<Outcome<PartListPage>> ListPartsAsync(
         ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token)
     {
         var bucket = await metadata.FindRecordAsync(path.Bucket, token);
@@ -151,16 +149,11 @@ internal sealed class MultipartUploads(
         }
 
         var page = await metadata.ListPartsAsync(bucket, new ObjectKey(path.Key), id, afterPart, maxParts, token);
-        return page.Error == MetadataError.None && page.Upload is not null
-            ? new PartListing(
-                VersionTranslation.ToUpload(path.Bucket, page.Upload),
-                [.. page.Parts.Select(VersionTranslation.ToStored)],
-                page.IsTruncated)
-            : ObjectErrorMap.From(page.Error);
+        return page.Error == MetadataError.None ? page : ObjectErrorMap.From(page.Error);
     }
 
-    public async ValueTask<Outcome<UploadListing>> ListUploadsAsync(
-        BucketRef bucket, ListUploadsRequest request, CancellationToken token)
+    public async ValueTask<Outcome<UploadListPage>> ListUploadsAsync(
+        BucketRef bucket, UploadListQuery query, CancellationToken token)
     {
         var record = await metadata.FindRecordAsync(bucket, token);
         if (record is null)
@@ -168,21 +161,8 @@ internal sealed class MultipartUploads(
             return ObjectError.NoSuchBucket;
         }
 
-        // An unknown upload id marker sorts before every id: the listing begins with the first upload of the marker
-        // key.
-        Guid? marker = request.UploadIdMarker is { Length: > 0 } text
-            ? UploadIds.TryParse(text, out var parsed) ? parsed : Guid.Empty
-            : null;
-        var query = new UploadListQuery(request.Prefix, request.Delimiter, request.KeyMarker, marker, request.MaxItems);
         var page = await metadata.ListUploadsAsync(record, query, token);
-        if (page.Error != MetadataError.None)
-        {
-            return ObjectErrorMap.From(page.Error);
-        }
-
-        var items = page.Items.Select(item => new ObjectUploadListItem(
-            item.Key, item.Upload is null ? null : VersionTranslation.ToUpload(bucket, item.Upload)));
-        return new UploadListing([.. items], page.IsTruncated);
+        return page.Error == MetadataError.None ? page : ObjectErrorMap.From(page.Error);
     }
 
     public async ValueTask<ObjectError> AbortUploadAsync(ObjectPath path, string uploadId, CancellationToken token)
@@ -209,10 +189,11 @@ internal sealed class MultipartUploads(
             return ObjectError.InvalidPart;
         }
 
-        var entry = DescribeCompleted(located.Upload, request);
-        var begun = await pending.BeginAsync(located.Bucket, located.Upload.Key, entry.Owner, entry.ReferenceId, token);
-        var blobMetadata = Complete(begun, located.Upload, entry);
-        var parts = request.Parts.Select(part => new BlobPart(part.Record.Blob, part.SizeBytes)).ToList();
+        var version = DescribeCompleted(located.Upload, request);
+        var begun = await pending.BeginAsync(
+            located.Bucket, located.Upload.Key, version.Owner, version.ReferenceId, token);
+        var blobMetadata = Complete(begun, located.Upload, version);
+        var parts = request.Parts.Select(part => new BlobPart(part.Blob, part.SizeBytes)).ToList();
         var stitched = await router.StitchAsync(
             new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, blobMetadata.Encode()), parts, token);
         if (stitched.Error != RouterError.None)
@@ -220,25 +201,25 @@ internal sealed class MultipartUploads(
             return ObjectErrorMap.From(stitched.Error);
         }
 
-        entry = entry with { Handle = new BlobReference(stitched.Id) };
+        version = version with { Blob = new BlobReference(stitched.Id) };
         var result = await metadata.CompleteUploadAsync(
             located.Bucket,
             located.Upload.Key,
             located.Upload.Id,
-            [.. request.Parts.Select(part => part.Record)],
-            entry,
-            VersionTranslation.ToRecord(request.Condition),
+            request.Parts,
+            version,
+            request.Condition,
             CancellationToken.None);
         await pending.RescueAsync(blobMetadata, stitched.Id, result.Error);
 
         // If the commit was refused or another Complete of this upload won, delete our list but not the parts.
-        bool lostRace = result.Error == MetadataError.None && result.Entry?.Handle.Id != stitched.Id;
+        bool lostRace = result.Error == MetadataError.None && result.Version?.Blob.Id != stitched.Id;
         if (result.Error.HadNoEffect() || lostRace)
         {
             await pending.DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);
         }
 
-        return VersionTranslation.ToOutcome(path, located.Bucket, result);
+        return StoredObject.OutcomeOf(path, located.Bucket, result);
     }
 
     public async ValueTask<Outcome<StoredObject>> FindCompletedUploadAsync(
@@ -246,14 +227,14 @@ internal sealed class MultipartUploads(
     {
         var found = await reads.FindObjectAsync(path, versionId: null, token);
         bool isTheOne = found.Value is not null && UploadIds.TryParse(uploadId, out var id)
-            && found.Value.Entry.UploadId == id;
+            && found.Value.Version.UploadId == id;
         return isTheOne || found.Error == ObjectError.NoSuchBucket ? found : ObjectError.NoSuchUpload;
     }
 
     private ObjectVersion DescribeCompleted(UploadRecord upload, CompleteUploadRequest request) => new()
     {
         ReferenceId = ids.NextId(),
-        Handle = new BlobReference(default),
+        Blob = new BlobReference(default),
         SizeBytes = request.Parts.Sum(part => part.SizeBytes),
         ETag = request.ETag,
         LastModified = clock.Now(),
@@ -262,7 +243,7 @@ internal sealed class MultipartUploads(
         Tags = upload.Tags,
         Fields = upload.Fields,
         UserMetadata = upload.UserMetadata,
-        Checksum = VersionTranslation.ToRecord(request.Checksum),
+        Checksum = request.Checksum,
         Parts =
         [
             .. request.Parts.Select(part => new PartSummary(part.Number, part.SizeBytes, ChecksumOf(part, request))),
@@ -270,18 +251,18 @@ internal sealed class MultipartUploads(
         UploadId = upload.Id,
     };
 
-    private static string? ChecksumOf(StoredPart part, CompleteUploadRequest request) =>
+    private static string? ChecksumOf(PartRecord part, CompleteUploadRequest request) =>
         part.Checksums.FirstOrDefault(sum => sum.Algorithm == request.Checksum?.Algorithm)?.Value;
 
-    private static ObjectBlobMetadata Complete(ObjectBlobMetadata begun, UploadRecord upload, ObjectVersion entry) =>
+    private static ObjectBlobMetadata Complete(ObjectBlobMetadata begun, UploadRecord upload, ObjectVersion version) =>
         begun with
         {
             UploadId = upload.Id,
-            ETag = entry.ETag,
-            LastModified = entry.LastModified,
-            Headers = entry.Headers,
-            UserMetadata = entry.UserMetadata,
-            Checksums = entry.Checksum is { } checksum ? [checksum] : [],
+            ETag = version.ETag,
+            LastModified = version.LastModified,
+            Headers = version.Headers,
+            UserMetadata = version.UserMetadata,
+            Checksums = version.Checksum is { } checksum ? [checksum] : [],
         };
 
     private async ValueTask<LocatedUpload> LocateUploadAsync(ObjectPath path, string uploadId, CancellationToken token)
@@ -301,7 +282,7 @@ internal sealed class MultipartUploads(
         }
 
         // The upload may be gone with its bucket, whose deletion this process only just learned of.
-        bool isBucketThere = await metadata.FindRecordAsync(BucketRef.Of(bucket), token) is not null;
+        bool isBucketThere = await metadata.FindRecordAsync(bucket.Ref, token) is not null;
         return new LocatedUpload(isBucketThere ? ObjectError.NoSuchUpload : ObjectError.NoSuchBucket, bucket, null);
     }
 

@@ -30,14 +30,14 @@ internal sealed class ObjectAppends(
         }
 
         // A copy's shared content becomes a single part on append.
-        if (current.Parts.Count >= PartsMax && current.Entry.Handle.OwningKey is null)
+        if (current.Version.Parts.Count >= PartsMax && current.Version.Blob.OwningKey is null)
         {
             return ObjectError.TooManyParts;
         }
 
         var key = new ObjectKey(current.Path.Key);
-        var begun = await pending.BeginAsync(bucket, key, current.Owner, ids.NextId(), token);
-        var write = new PartWrite(begun, Math.Max(current.Parts.Count, 1) + 1, request.Content, clock.Now);
+        var begun = await pending.BeginAsync(bucket, key, current.Version.Owner, ids.NextId(), token);
+        var write = new PartWrite(begun, Math.Max(current.Version.Parts.Count, 1) + 1, request.Content, clock.Now);
         var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
         var put = await router.PutAsync(options, request.Content.Stream, token);
         if (put.Error != RouterError.None)
@@ -51,7 +51,7 @@ internal sealed class ObjectAppends(
             : await AbsorbAsync(appending, token);
         if (result.IsShared)
         {
-            result = await BorrowAsync(appending, token);
+            result = await ShareAsync(appending, token);
         }
 
         if (result.HadNoEffect)
@@ -59,14 +59,14 @@ internal sealed class ObjectAppends(
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
         }
 
-        return result.Entry is { } entry ? VersionTranslation.ToStored(current.Path, bucket, entry) : result.Error;
+        return result.Version is { } version ? StoredObject.Of(current.Path, bucket, version) : result.Error;
     }
 
     /// <summary>Makes the old blob, or its parts, parts of the new one.</summary>
     private async ValueTask<Appended> AbsorbAsync(Appending appending, CancellationToken token)
     {
-        var old = appending.Current.Entry;
-        if (old.Handle.OwningKey is not null)
+        var old = appending.Current.Version;
+        if (old.Blob.OwningKey is not null)
         {
             return new Appended(ObjectError.Conflict, IsShared: true);
         }
@@ -80,29 +80,29 @@ internal sealed class ObjectAppends(
         IReadOnlyList<PartSummary> summaries =
             old.Parts.Count > 0 ? old.Parts : [new PartSummary(1, old.SizeBytes, null)];
         var result = await InstallAsync(appending, parts, summaries, absorbs: true, token);
-        if (result.Error == ObjectError.None && parts[0].Id != old.Handle.Id)
+        if (result.Error == ObjectError.None && parts[0].Id != old.Blob.Id)
         {
             // The parts have a new list.
-            await pending.DiscardAsync(old.Handle.Id, DeleteScope.MetadataBlobOnly);
+            await pending.DiscardAsync(old.Blob.Id, DeleteScope.MetadataBlobOnly);
         }
 
         return result;
     }
 
     /// <summary>Lists the old content as one shared part, because it has other references.</summary>
-    private async ValueTask<Appended> BorrowAsync(Appending appending, CancellationToken token)
+    private async ValueTask<Appended> ShareAsync(Appending appending, CancellationToken token)
     {
-        var lent = await sharedParts.ShareAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
-        if (lent.Release is not { } release)
+        var share = await sharedParts.ShareAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
+        if (share.Release is not { } release)
         {
-            return new Appended(lent.Error);
+            return new Appended(share.Error);
         }
 
-        var summary = new PartSummary(1, lent.List.SizeBytes, null);
-        var result = await InstallAsync(appending, [lent.List], [summary], absorbs: false, token);
+        var summary = new PartSummary(1, share.List.SizeBytes, null);
+        var result = await InstallAsync(appending, [share.List], [summary], absorbs: false, token);
         if (result.HadNoEffect)
         {
-            await sharedParts.TakeBackAsync(lent.List.Id, release);
+            await sharedParts.UndoAsync(share.List.Id, release);
         }
 
         return result;
@@ -115,15 +115,15 @@ internal sealed class ObjectAppends(
         bool absorbs,
         CancellationToken token)
     {
-        var entry = Describe(appending, summaries);
+        var version = Describe(appending, summaries);
         var blobMetadata = appending.Begun with
         {
             IsAppended = true,
-            ETag = entry.ETag,
-            LastModified = entry.LastModified,
-            Headers = entry.Headers,
-            UserMetadata = entry.UserMetadata,
-            Checksums = entry.Checksum is { } checksum ? [checksum] : [],
+            ETag = version.ETag,
+            LastModified = version.LastModified,
+            Headers = version.Headers,
+            UserMetadata = version.UserMetadata,
+            Checksums = version.Checksum is { } checksum ? [checksum] : [],
         };
         var stitched = await router.StitchAsync(
             new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, blobMetadata.Encode()),
@@ -137,8 +137,8 @@ internal sealed class ObjectAppends(
         var result = await metadata.ExchangeObjectAsync(
             appending.Bucket,
             appending.Key,
-            appending.Current.Entry.ReferenceId,
-            entry with { Handle = new BlobReference(stitched.Id) },
+            appending.Current.Version.ReferenceId,
+            version with { Blob = new BlobReference(stitched.Id) },
             absorbs,
             keepsTags: true,
             CancellationToken.None);
@@ -152,7 +152,7 @@ internal sealed class ObjectAppends(
         bool isOther = result.Error is MetadataError.PreconditionFailed or MetadataError.NoSuchKey;
         return new Appended(
             isOther ? ObjectError.Conflict : ObjectErrorMap.From(result.Error),
-            result.Error == MetadataError.None ? result.Entry : null,
+            result.Error == MetadataError.None ? result.Version : null,
             result.Error == MetadataError.Shared,
             result.Error == MetadataError.Unavailable);
     }
@@ -160,14 +160,14 @@ internal sealed class ObjectAppends(
     private ObjectVersion Describe(Appending appending, IReadOnlyList<PartSummary> summaries)
     {
         var added = appending.Added;
-        var digest = appending.Combine(VersionTranslation.ToStored(added), summaries.Count + 1);
-        var checksum = VersionTranslation.ToRecord(digest.Checksums.Count > 0 ? digest.Checksums[0] : null);
+        var digest = appending.Combine(added, summaries.Count + 1);
+        var checksum = digest.Checksums.Count > 0 ? digest.Checksums[0] : null;
         var last = new PartSummary(
             0, added.SizeBytes, added.Checksums.FirstOrDefault(sum => sum.Algorithm == checksum?.Algorithm)?.Value);
-        return appending.Current.Entry with
+        return appending.Current.Version with
         {
             ReferenceId = appending.Begun.ReferenceId,
-            SizeBytes = appending.Current.SizeBytes + added.SizeBytes,
+            SizeBytes = appending.Current.Version.SizeBytes + added.SizeBytes,
             ETag = digest.ETag,
             LastModified = clock.Now(),
             Checksum = checksum,
@@ -184,12 +184,12 @@ internal sealed class ObjectAppends(
         StoredObject Current,
         ObjectBlobMetadata Begun,
         PartRecord Added,
-        Func<StoredPart, int, ContentDigest> Combine);
+        Func<PartRecord, int, ContentDigest> Combine);
 
     /// <param name="IsShared">Nothing changed, because the old content has other references.</param>
     /// <param name="IsOpen">The outcome is unknown.</param>
     private readonly record struct Appended(
-        ObjectError Error, ObjectVersion? Entry = null, bool IsShared = false, bool IsOpen = false)
+        ObjectError Error, ObjectVersion? Version = null, bool IsShared = false, bool IsOpen = false)
     {
         public bool HadNoEffect => Error != ObjectError.None && !IsOpen;
     }

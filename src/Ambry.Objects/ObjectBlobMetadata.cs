@@ -20,7 +20,7 @@ internal enum VersionMode : byte
 /// <summary>
 /// The metadata stored with a blob: the key it was written for and the object's attributes. It allows rebuilding the
 /// metadata store from blobs and identifying unreferenced blobs. Chunks omit the attributes. Layout: docs/formats.md,
-/// "Blob annotation". Pure.
+/// "Object blob metadata". Pure.
 /// </summary>
 internal sealed record ObjectBlobMetadata
 {
@@ -63,7 +63,7 @@ internal sealed record ObjectBlobMetadata
     public Guid UploadId { get; init; }
 
     /// <summary>The writer's deadline for committing the blob; default if there is none.</summary>
-    public DateTimeOffset NamedBefore { get; init; }
+    public DateTimeOffset CommitDeadline { get; init; }
 
     /// <summary>Default where it is not known.</summary>
     public DateTimeOffset LastModified { get; init; }
@@ -73,9 +73,9 @@ internal sealed record ObjectBlobMetadata
     /// <summary>Empty where it was not known when the blob was begun.</summary>
     public string ETag { get; init; } = "";
 
-    public IReadOnlyList<NameValue> Headers { get; init; } = [];
+    public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
-    public IReadOnlyList<NameValue> UserMetadata { get; init; } = [];
+    public IReadOnlyList<KeyValuePair<string, string>> UserMetadata { get; init; } = [];
 
     /// <summary>An object's visible checksum, or all checksums computed for a part.</summary>
     public IReadOnlyList<ObjectChecksum> Checksums { get; init; } = [];
@@ -88,7 +88,7 @@ internal sealed record ObjectBlobMetadata
     /// <summary>
     /// For a shared part, the reference that keeps its listed blobs alive. Released when the part is deleted.
     /// </summary>
-    public ReferenceRelease? Loan { get; init; }
+    public ReferenceRelease? SharedPart { get; init; }
 
     /// <summary>The subset that a chunk carries: enough to look up its references.</summary>
     public ObjectBlobMetadata ForChunk() => new()
@@ -101,7 +101,7 @@ internal sealed record ObjectBlobMetadata
         PartNumber = PartNumber,
         IsChunk = true,
         StoreId = StoreId,
-        NamedBefore = NamedBefore,
+        CommitDeadline = CommitDeadline,
     };
 
     public ReadOnlyMemory<byte> Encode()
@@ -114,11 +114,11 @@ internal sealed record ObjectBlobMetadata
         ReferenceId.TryWriteBytes(head.Slice(9, 16), bigEndian: true, out _);
         StoreId.TryWriteBytes(head.Slice(25, 16), bigEndian: true, out _);
         UploadId.TryWriteBytes(head.Slice(41, 16), bigEndian: true, out _);
-        BinaryPrimitives.WriteInt64LittleEndian(head[57..], NamedBefore.ToUnixTimeMilliseconds());
+        BinaryPrimitives.WriteInt64LittleEndian(head[57..], CommitDeadline.ToUnixTimeMilliseconds());
         BinaryPrimitives.WriteInt64LittleEndian(head[65..], LastModified.ToUnixTimeMilliseconds());
         BinaryPrimitives.WriteInt64LittleEndian(head[73..], BucketCreatedAt.ToUnixTimeMilliseconds());
         head[81] = (byte)(
-            (IsChunk ? ChunkFlag : 0) | ((byte)Mode << ModeShift) | (Loan is null ? 0 : SharedPartFlag)
+            (IsChunk ? ChunkFlag : 0) | ((byte)Mode << ModeShift) | (SharedPart is null ? 0 : SharedPartFlag)
             | (IsAppended ? AppendedFlag : 0));
         output.Advance(FixedLength);
         WriteBytes(output, Key.Span);
@@ -129,9 +129,9 @@ internal sealed record ObjectBlobMetadata
         WriteItems(output, Headers);
         WriteItems(output, UserMetadata);
         WriteChecksums(output, Checksums);
-        if (Loan is not null)
+        if (SharedPart is not null)
         {
-            SharedPartFields.Write(output, Loan);
+            SharedPartFields.Write(output, SharedPart);
         }
 
         return output.WrittenMemory;
@@ -159,7 +159,7 @@ internal sealed record ObjectBlobMetadata
         var span = source.Span;
         int at = FixedLength;
         ReferenceRelease? sharedPart = null;
-        if (!TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[57..]), out var namedBefore)
+        if (!TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[57..]), out var deadline)
             || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[65..]), out var modified)
             || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(span[73..]), out var created)
             || !TryReadBytes(source, ref at, out var key) || !TryReadText(source, ref at, out string bucket)
@@ -178,13 +178,13 @@ internal sealed record ObjectBlobMetadata
             ReferenceId = new Guid(span.Slice(9, 16), bigEndian: true),
             StoreId = new Guid(span.Slice(25, 16), bigEndian: true),
             UploadId = new Guid(span.Slice(41, 16), bigEndian: true),
-            NamedBefore = namedBefore,
+            CommitDeadline = deadline,
             LastModified = modified,
             BucketCreatedAt = created,
             IsChunk = (span[81] & ChunkFlag) != 0,
             IsAppended = (span[81] & AppendedFlag) != 0,
             Mode = (VersionMode)((span[81] >> ModeShift) & 0b11),
-            Loan = sharedPart,
+            SharedPart = sharedPart,
             Key = key,
             BucketName = bucket,
             BucketRegion = region,

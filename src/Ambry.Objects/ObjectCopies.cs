@@ -31,17 +31,17 @@ internal sealed class ObjectCopies(
 
             var request = decide(found.Value);
             var sourceKey = new ObjectKey(source.Key);
-            var entry = found.Value.Entry;
+            var version = found.Value.Version;
             var referenceId = SharingId.Create(ids, clock.Now());
-            var held = await metadata.AddReferenceAsync(sourceBucket, sourceKey, entry, referenceId, token);
-            if (held == MetadataError.NoSuchKey)
+            var added = await metadata.AddReferenceAsync(sourceBucket, sourceKey, version, referenceId, token);
+            if (added == MetadataError.NoSuchKey)
             {
                 continue;
             }
 
-            return held == MetadataError.None
-                ? await InstallCopyAsync(sourceBucket, entry, targetBucket, target, request, referenceId, sourceKey)
-                : ObjectErrorMap.From(held);
+            return added == MetadataError.None
+                ? await InstallCopyAsync(sourceBucket, version, targetBucket, target, request, referenceId, sourceKey)
+                : ObjectErrorMap.From(added);
         }
 
         return ObjectError.Conflict;
@@ -57,29 +57,29 @@ internal sealed class ObjectCopies(
         Guid referenceId,
         ObjectKey sourceKey)
     {
-        var owningKey = source.Handle.OwningKey ?? new OwningKey(sourceBucket, sourceKey, source.ReferenceId);
-        var entry = new ObjectVersion
+        var owningKey = source.Blob.OwningKey ?? new OwningKey(sourceBucket, sourceKey, source.ReferenceId);
+        var version = new ObjectVersion
         {
             ReferenceId = referenceId,
-            Handle = new BlobReference(source.Handle.Id, owningKey),
+            Blob = new BlobReference(source.Blob.Id, owningKey),
             SizeBytes = source.SizeBytes,
             ETag = source.ETag,
             LastModified = clock.Now(),
             Owner = request.Owner,
-            Headers = VersionTranslation.ToRecords(request.Headers),
-            UserMetadata = VersionTranslation.ToRecords(request.UserMetadata),
-            Tags = VersionTranslation.ToRecords(request.Tags),
-            Checksum = VersionTranslation.ToRecord(request.Checksum),
+            Headers = request.Headers,
+            UserMetadata = request.UserMetadata,
+            Tags = request.Tags,
+            Checksum = request.Checksum,
             Parts = source.Parts,
         };
         var sharing = new SharedBlobs.Sharing(
-            sourceBucket, sourceKey, source, new ReferenceRelease(source.Handle.Id, owningKey, referenceId));
-        var result = await shared.NameSharedAsync(sharing, () => metadata.CommitObjectAsync(
+            sourceBucket, sourceKey, source, new ReferenceRelease(source.Blob.Id, owningKey, referenceId));
+        var result = await shared.CommitSharedAsync(sharing, () => metadata.CommitObjectAsync(
             targetBucket,
             new ObjectKey(target.Key),
-            entry,
-            VersionTranslation.ToRecord(request.Condition),
+            version,
+            request.Condition,
             CancellationToken.None));
-        return VersionTranslation.ToOutcome(target, targetBucket, result);
+        return StoredObject.OutcomeOf(target, targetBucket, result);
     }
 }

@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Metadata;
 using Ambry.Protocol;
 
 namespace Ambry.Objects;
@@ -20,7 +21,7 @@ public readonly record struct ObjectPath
     public ReadOnlyMemory<byte> Key { get; internal init; }
 
     /// <param name="grant">For an object of this bucket.</param>
-    public static ObjectPath Of(Grant grant, Bucket bucket)
+    public static ObjectPath Of(Grant grant, BucketRecord bucket)
     {
         ArgumentNullException.ThrowIfNull(grant);
         ArgumentNullException.ThrowIfNull(bucket);

@@ -19,11 +19,11 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         var key = new ObjectKey(path.Key);
         if (versionId is null)
         {
-            return VersionTranslation.ToOutcome(path, bucket, await metadata.FindObjectAsync(bucket, key, token));
+            return StoredObject.OutcomeOf(path, bucket, await metadata.FindObjectAsync(bucket, key, token));
         }
 
         return VersionIds.TryParse(versionId, out var name)
-            ? VersionTranslation.ToOutcome(path, bucket, await FindVersionAsync(bucket, key, name, token))
+            ? StoredObject.OutcomeOf(path, bucket, await FindVersionAsync(bucket, key, name, token))
             : ObjectError.InvalidVersionId;
     }
 
@@ -31,7 +31,7 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         BucketRecord bucket, ObjectKey key, VersionName name, CancellationToken token)
     {
         var found = await metadata.FindVersionAsync(bucket, key, name.Version, token);
-        return found.Entry is null || name.Names(found.Entry)
+        return found.Version is null || name.Names(found.Version)
             ? found
             : new ObjectResult(MetadataError.NoSuchVersion, null);
     }
@@ -41,7 +41,7 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
     {
         // The version existed when it was looked up; a blob that was replaced since then stays readable.
         var opened = await router.OpenReadAsync(
-            source.Entry.Handle.Id, offset, length, ReadScope.IncludeDeleted, token);
+            source.Version.Blob.Id, offset, length, ReadScope.IncludeDeleted, token);
         if (opened.Reader is null)
         {
             if (opened.Error == RouterError.NotFound && !await IsThereAsync(source, token))
@@ -53,7 +53,7 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
             var error = ObjectErrorMap.From(opened.Error);
             if (error is ObjectError.Corrupt or ObjectError.Internal)
             {
-                Log.BlobUnreadable(logger, source.Entry.Handle.Id, opened.Error);
+                Log.BlobUnreadable(logger, source.Version.Blob.Id, opened.Error);
             }
 
             return error;
@@ -62,8 +62,8 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         return new ObjectReader(opened.Reader);
     }
 
-    public async ValueTask<Outcome<ObjectListing>> ListObjectsAsync(
-        BucketRef bucket, ListRequest request, CancellationToken token)
+    public async ValueTask<Outcome<ListPage>> ListObjectsAsync(
+        BucketRef bucket, ListQuery query, CancellationToken token)
     {
         var record = await metadata.FindRecordAsync(bucket, token);
         if (record is null)
@@ -71,23 +71,12 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
             return ObjectError.NoSuchBucket;
         }
 
-        var query = new ListQuery(request.Prefix, request.Delimiter, request.After, request.MaxItems);
         var page = await metadata.ListObjectsAsync(record, query, token);
-        if (page.Error != MetadataError.None)
-        {
-            return ObjectErrorMap.From(page.Error);
-        }
-
-        var items = page.Items.Select(item => new ObjectListItem(
-            item.Key,
-            item.Entry is { } entry
-                ? VersionTranslation.ToStored(new ObjectPath(bucket, item.Key), record, entry, isListed: true)
-                : null));
-        return new ObjectListing([.. items], page.IsTruncated);
+        return page.Error == MetadataError.None ? page : ObjectErrorMap.From(page.Error);
     }
 
-    public async ValueTask<Outcome<VersionListing>> ListVersionsAsync(
-        BucketRef bucket, ListVersionsRequest request, CancellationToken token)
+    public async ValueTask<Outcome<VersionListPage>> ListVersionsAsync(
+        BucketRef bucket, VersionListQuery query, CancellationToken token)
     {
         var record = await metadata.FindRecordAsync(bucket, token);
         if (record is null)
@@ -95,31 +84,8 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
             return ObjectError.NoSuchBucket;
         }
 
-        var marker = default(VersionName);
-        if (request.VersionIdMarker is not null && !VersionIds.TryParse(request.VersionIdMarker, out marker))
-        {
-            return ObjectError.InvalidVersionId;
-        }
-
-        var query = new VersionListQuery(
-            request.Prefix,
-            request.Delimiter,
-            request.KeyMarker,
-            request.VersionIdMarker is null ? null : marker.Version,
-            request.MaxItems);
         var page = await metadata.ListVersionsAsync(record, query, token);
-        if (page.Error != MetadataError.None)
-        {
-            return ObjectErrorMap.From(page.Error);
-        }
-
-        var items = page.Items.Select(item => new ObjectVersionListItem(
-            item.Key,
-            item.Entry is { } entry
-                ? VersionTranslation.ToStored(new ObjectPath(bucket, item.Key), record, entry)
-                : null,
-            item.IsLatest));
-        return new VersionListing([.. items], page.IsTruncated);
+        return page.Error == MetadataError.None ? page : ObjectErrorMap.From(page.Error);
     }
 
     private async ValueTask<bool> IsThereAsync(StoredObject source, CancellationToken token)
@@ -131,7 +97,7 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         }
 
         var found = await metadata.FindVersionAsync(
-            bucket, new ObjectKey(source.Path.Key), VersionRef.Of(source.Entry), token);
-        return found.Entry?.Handle.Id == source.Entry.Handle.Id;
+            bucket, new ObjectKey(source.Path.Key), VersionRef.Of(source.Version), token);
+        return found.Version?.Blob.Id == source.Version.Blob.Id;
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
                 }
             }
 
-            var renaming = new Renaming(bucket, source, target, found.Entry, present.Entry);
+            var renaming = new Renaming(bucket, source, target, found.Version, present.Version);
             if (FindEarlier(renaming, request) is { } earlier)
             {
                 return earlier.Error == ObjectError.None
@@ -39,19 +39,19 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
                     : earlier.Error;
             }
 
-            if (found.Entry is null || found.Error != MetadataError.None)
+            if (found.Version is null || found.Error != MetadataError.None)
             {
                 return ObjectError.NoSuchKey;
             }
 
             request.Check(
-                VersionTranslation.ToStored(source, bucket, found.Entry),
-                present.Entry is null ? null : VersionTranslation.ToStored(target, bucket, present.Entry));
-            var installed = await InstallRenamedAsync(renaming, found.Entry, request, token);
+                StoredObject.Of(source, bucket, found.Version),
+                present.Version is null ? null : StoredObject.Of(target, bucket, present.Version));
+            var installed = await InstallRenamedAsync(renaming, found.Version, request, token);
             if (installed.Error == MetadataError.None)
             {
                 return await FinishAsync(
-                    renaming with { Target = installed.Entry }, found.Entry.ReferenceId, isInstalledNow: true);
+                    renaming with { Target = installed.Version }, found.Version.ReferenceId, isInstalledNow: true);
             }
 
             if (installed.Error is not (MetadataError.PreconditionFailed or MetadataError.NoSuchKey))
@@ -83,35 +83,35 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
     {
         var key = new ObjectKey(renaming.SourcePath.Key);
         var referenceId = SharingId.Create(ids, clock.Now());
-        var held = await metadata.AddReferenceAsync(renaming.Bucket, key, source, referenceId, token);
-        if (held != MetadataError.None)
+        var added = await metadata.AddReferenceAsync(renaming.Bucket, key, source, referenceId, token);
+        if (added != MetadataError.None)
         {
-            return new ObjectResult(held, null);
+            return new ObjectResult(added, null);
         }
 
-        var owningKey = source.Handle.OwningKey ?? new OwningKey(renaming.Bucket, key, source.ReferenceId);
+        var owningKey = source.Blob.OwningKey ?? new OwningKey(renaming.Bucket, key, source.ReferenceId);
         var mark = request.ClientToken is null ? null : RenameMark.Of(renaming.SourcePath, request, source.ReferenceId);
-        var entry = source with
+        var version = source with
         {
             ReferenceId = referenceId,
-            Handle = new BlobReference(source.Handle.Id, owningKey),
+            Blob = new BlobReference(source.Blob.Id, owningKey),
             Fields = RenameMark.Replace(source.Fields, mark),
             UploadId = null,
         };
         var target = new ObjectKey(renaming.TargetPath.Key);
         var sharing = new SharedBlobs.Sharing(
-            renaming.Bucket, key, source, new ReferenceRelease(source.Handle.Id, owningKey, referenceId));
-        return await shared.NameSharedAsync(sharing, () => renaming.Target is { } displaced
+            renaming.Bucket, key, source, new ReferenceRelease(source.Blob.Id, owningKey, referenceId));
+        return await shared.CommitSharedAsync(sharing, () => renaming.Target is { } displaced
             ? metadata.ExchangeObjectAsync(
                 renaming.Bucket,
                 target,
                 displaced.ReferenceId,
-                entry,
+                version,
                 absorbs: false,
                 keepsTags: false,
                 CancellationToken.None)
             : metadata.CommitObjectAsync(
-                renaming.Bucket, target, entry, new WriteCondition(IfNoneMatch: "*"), CancellationToken.None));
+                renaming.Bucket, target, version, new WriteCondition(IfNoneMatch: "*"), CancellationToken.None));
     }
 
     /// <summary>Removes the old key, unless it has been overwritten since.</summary>
@@ -122,17 +122,17 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             renaming.Bucket,
             new ObjectKey(renaming.SourcePath.Key),
             source,
-            entry: null,
+            version: null,
             absorbs: false,
             keepsTags: false,
             CancellationToken.None);
-        if (gone is { Error: MetadataError.None, Entry: { } last } && isInstalledNow)
+        if (gone is { Error: MetadataError.None, Version: { } last } && isInstalledNow)
         {
             target = await KeepTagsAsync(renaming, target, last);
         }
 
         return gone.Error is MetadataError.None or MetadataError.NoSuchKey or MetadataError.PreconditionFailed
-            ? VersionTranslation.ToStored(renaming.TargetPath, renaming.Bucket, target)
+            ? StoredObject.Of(renaming.TargetPath, renaming.Bucket, target)
             : ObjectErrorMap.From(gone.Error);
     }
 
@@ -150,7 +150,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             VersionRef.Of(target),
             last.Tags,
             CancellationToken.None);
-        return set.Error == MetadataError.None && set.Entry is { } tagged ? tagged : target;
+        return set.Error == MetadataError.None && set.Version is { } tagged ? tagged : target;
     }
 
     private sealed record Renaming(

@@ -47,23 +47,23 @@ public sealed class ObjectStore : IObjectStore
         _uploads = new MultipartUploads(metadata, router, ids, clock, _reads, pending, sharedParts);
     }
 
-    public ValueTask<Outcome<Bucket>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token) =>
+    public ValueTask<Outcome<BucketRecord>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token) =>
         _buckets.CreateBucketAsync(request, token);
 
-    public ValueTask<Outcome<Bucket>> FindBucketAsync(BucketRef bucket, CancellationToken token) =>
+    public ValueTask<Outcome<BucketRecord>> FindBucketAsync(BucketRef bucket, CancellationToken token) =>
         _buckets.FindBucketAsync(bucket, token);
 
     public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
-        Bucket bucket, string name, CancellationToken token) =>
+        BucketRecord bucket, string name, CancellationToken token) =>
         _buckets.FindBucketSettingAsync(bucket, name, token);
 
-    public ValueTask<IReadOnlyList<Bucket>> ListBucketsAsync(CancellationToken token) =>
+    public ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token) =>
         _buckets.ListBucketsAsync(token);
 
     public ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token) =>
         _buckets.DeleteBucketAsync(bucket, token);
 
-    public ValueTask<Outcome<Bucket>> SetBucketSettingAsync(
+    public ValueTask<Outcome<BucketRecord>> SetBucketSettingAsync(
         BucketRef bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
         _buckets.SetBucketSettingAsync(bucket, name, value, token);
 
@@ -75,13 +75,13 @@ public sealed class ObjectStore : IObjectStore
         StoredObject source, long offset, long length, CancellationToken token) =>
         _reads.OpenReadAsync(source, offset, length, token);
 
-    public ValueTask<Outcome<ObjectListing>> ListObjectsAsync(
-        BucketRef bucket, ListRequest request, CancellationToken token) =>
-        _reads.ListObjectsAsync(bucket, request, token);
+    public ValueTask<Outcome<ListPage>> ListObjectsAsync(
+        BucketRef bucket, ListQuery query, CancellationToken token) =>
+        _reads.ListObjectsAsync(bucket, query, token);
 
-    public ValueTask<Outcome<VersionListing>> ListVersionsAsync(
-        BucketRef bucket, ListVersionsRequest request, CancellationToken token) =>
-        _reads.ListVersionsAsync(bucket, request, token);
+    public ValueTask<Outcome<VersionListPage>> ListVersionsAsync(
+        BucketRef bucket, VersionListQuery query, CancellationToken token) =>
+        _reads.ListVersionsAsync(bucket, query, token);
 
     public ValueTask<Outcome<StoredObject>> PutObjectAsync(
         ObjectPath path, PutObjectRequest request, CancellationToken token) =>
@@ -114,19 +114,19 @@ public sealed class ObjectStore : IObjectStore
         StoredObject current, AppendObjectRequest request, CancellationToken token) =>
         _appends.AppendObjectAsync(current, request, token);
 
-    public ValueTask<Outcome<MultipartUpload>> CreateUploadAsync(
+    public ValueTask<Outcome<UploadRecord>> CreateUploadAsync(
         ObjectPath path, CreateUploadRequest request, CancellationToken token) =>
         _uploads.CreateUploadAsync(path, request, token);
 
-    public ValueTask<Outcome<MultipartUpload>> FindUploadAsync(
+    public ValueTask<Outcome<UploadRecord>> FindUploadAsync(
         ObjectPath path, string uploadId, CancellationToken token) =>
         _uploads.FindUploadAsync(path, uploadId, token);
 
-    public ValueTask<Outcome<StoredPart>> PutPartAsync(
+    public ValueTask<Outcome<PartRecord>> PutPartAsync(
         ObjectPath path, string uploadId, int partNumber, ObjectContent content, CancellationToken token) =>
         _uploads.PutPartAsync(path, uploadId, partNumber, content, token);
 
-    public ValueTask<Outcome<StoredPart>> SharePartAsync(
+    public ValueTask<Outcome<PartRecord>> SharePartAsync(
         StoredObject source,
         ObjectPath path,
         string uploadId,
@@ -135,13 +135,13 @@ public sealed class ObjectStore : IObjectStore
         CancellationToken token) =>
         _uploads.SharePartAsync(source, path, uploadId, partNumber, digest, token);
 
-    public ValueTask<Outcome<PartListing>> ListPartsAsync(
+    public ValueTask<Outcome<PartListPage>> ListPartsAsync(
         ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token) =>
         _uploads.ListPartsAsync(path, uploadId, afterPart, maxParts, token);
 
-    public ValueTask<Outcome<UploadListing>> ListUploadsAsync(
-        BucketRef bucket, ListUploadsRequest request, CancellationToken token) =>
-        _uploads.ListUploadsAsync(bucket, request, token);
+    public ValueTask<Outcome<UploadListPage>> ListUploadsAsync(
+        BucketRef bucket, UploadListQuery query, CancellationToken token) =>
+        _uploads.ListUploadsAsync(bucket, query, token);
 
     public ValueTask<ObjectError> AbortUploadAsync(ObjectPath path, string uploadId, CancellationToken token) =>
         _uploads.AbortUploadAsync(path, uploadId, token);

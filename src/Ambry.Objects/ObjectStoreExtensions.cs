@@ -1,12 +1,18 @@
+using Ambry.Metadata;
+
 namespace Ambry.Objects;
 
 /// <summary>Convenience overloads for the object store.</summary>
 public static class ObjectStoreExtensions
 {
     /// <summary>Creates a bucket without settings.</summary>
-    public static ValueTask<Outcome<Bucket>> CreateBucketAsync(
+    public static ValueTask<Outcome<BucketRecord>> CreateBucketAsync(
         this IObjectStore store, string name, string owner, string region, CancellationToken token) =>
         store.CreateBucketAsync(new CreateBucketRequest(name, owner, region), token);
+
+    /// <summary>The outcome of a commit against this version, or against none, by the shard's own rule.</summary>
+    public static ObjectError Preview(this WriteCondition condition, StoredObject? current) =>
+        ObjectErrorMap.From(condition.Check(current?.Version));
 
     /// <summary>The current version.</summary>
     public static ValueTask<Outcome<StoredObject>> FindObjectAsync(

@@ -12,15 +12,15 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
     /// <summary>Complete once <see cref="Describe"/> was called.</summary>
     public ObjectBlobMetadata BlobMetadata { get; private set; } = begun with
     {
-        Headers = VersionTranslation.ToRecords(request.Headers),
-        UserMetadata = VersionTranslation.ToRecords(request.UserMetadata),
+        Headers = request.Headers,
+        UserMetadata = request.UserMetadata,
     };
 
     /// <summary>Adds the fields that are known once the content is fully read.</summary>
     public ObjectBlobMetadata Describe()
     {
         var digest = request.Content.Digest();
-        var checksum = VersionTranslation.ToRecord(digest.Checksums.Count > 0 ? digest.Checksums[0] : null);
+        var checksum = digest.Checksums.Count > 0 ? digest.Checksums[0] : null;
         BlobMetadata = BlobMetadata with
         {
             ETag = digest.ETag,
@@ -30,17 +30,17 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
         return BlobMetadata;
     }
 
-    public ObjectVersion ToEntry(PutBlobResult put) => new()
+    public ObjectVersion ToVersion(PutBlobResult put) => new()
     {
         ReferenceId = BlobMetadata.ReferenceId,
-        Handle = new BlobReference(put.Id),
+        Blob = new BlobReference(put.Id),
         SizeBytes = put.SizeBytes,
         ETag = BlobMetadata.ETag,
         LastModified = BlobMetadata.LastModified,
         Owner = BlobMetadata.Owner,
         Headers = BlobMetadata.Headers,
         UserMetadata = BlobMetadata.UserMetadata,
-        Tags = VersionTranslation.ToRecords(request.Tags),
+        Tags = request.Tags,
         Checksum = BlobMetadata.Checksums.Count > 0 ? BlobMetadata.Checksums[0] : null,
     };
 }

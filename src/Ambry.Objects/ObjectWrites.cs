@@ -46,14 +46,14 @@ internal sealed class ObjectWrites(
 
         // Not cancellable: a client that disconnects now must not leave the outcome unknown.
         var result = await metadata.CommitObjectAsync(
-            bucket, key, write.ToEntry(put), VersionTranslation.ToRecord(request.Condition), CancellationToken.None);
+            bucket, key, write.ToVersion(put), request.Condition, CancellationToken.None);
         await pending.RescueAsync(write.BlobMetadata, put.Id, result.Error);
         if (result.Error.HadNoEffect())
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Whole);
         }
 
-        return VersionTranslation.ToOutcome(path, bucket, result);
+        return StoredObject.OutcomeOf(path, bucket, result);
     }
 
     public async ValueTask<Outcome<StoredObject>> SetTagsAsync(
@@ -75,10 +75,10 @@ internal sealed class ObjectWrites(
             return ObjectError.NoSuchBucket;
         }
 
-        VersionRef? version = found.Value is { } named ? VersionRef.Of(named.Entry) : null;
+        VersionRef? version = found.Value is { } named ? VersionRef.Of(named.Version) : null;
         var result = await metadata.SetTagsAsync(
-            bucket, new ObjectKey(path.Key), version, VersionTranslation.ToRecords(tags), token);
-        return VersionTranslation.ToOutcome(path, bucket, result);
+            bucket, new ObjectKey(path.Key), version, tags, token);
+        return StoredObject.OutcomeOf(path, bucket, result);
     }
 
     public async ValueTask<Outcome<StoredObject>> DeleteObjectAsync(
@@ -91,7 +91,7 @@ internal sealed class ObjectWrites(
         }
 
         var key = new ObjectKey(path.Key);
-        var condition = VersionTranslation.ToRecord(request.Condition);
+        var condition = request.Condition;
         if (request.VersionId is null)
         {
             var marker = new MarkerSeed(ids.NextId(), clock.Now(), request.Owner);
@@ -107,7 +107,7 @@ internal sealed class ObjectWrites(
         {
             // A running store never reuses a version number, so the version found is the one deleted.
             var found = await reads.FindVersionAsync(bucket, key, name, token);
-            if (found.Entry is null)
+            if (found.Version is null)
             {
                 return ObjectErrorMap.From(found.Error);
             }
@@ -122,7 +122,7 @@ internal sealed class ObjectWrites(
         result switch
         {
             { Error: not MetadataError.None } => ObjectErrorMap.From(result.Error),
-            { Entry: { } entry } => VersionTranslation.ToStored(path, bucket, entry),
+            { Version: { } version } => StoredObject.Of(path, bucket, version),
             _ => ObjectError.NoSuchVersion,
         };
 
@@ -131,7 +131,7 @@ internal sealed class ObjectWrites(
     /// commit.
     /// </summary>
     private async ValueTask<ObjectError> CheckConditionEarlyAsync(
-        BucketRecord bucket, ObjectKey key, ObjectCondition condition, CancellationToken token)
+        BucketRecord bucket, ObjectKey key, WriteCondition condition, CancellationToken token)
     {
         if (condition is { IfMatch: null, IfNoneMatch: null })
         {
@@ -144,6 +144,6 @@ internal sealed class ObjectWrites(
             return ObjectErrorMap.From(found.Error);
         }
 
-        return ObjectErrorMap.From(VersionTranslation.ToRecord(condition).Check(found.Entry));
+        return ObjectErrorMap.From(condition.Check(found.Version));
     }
 }

@@ -13,7 +13,7 @@ public sealed class ObjectsMetrics
     public const string MeterName = "Ambry.Objects";
 
     private readonly Meter _meter;
-    private readonly Counter<long> _reclaimed;
+    private readonly Counter<long> _collected;
     private readonly Counter<long> _scanned;
     private readonly Counter<long> _orphansDeleted;
     private readonly Counter<long> _orphanBytes;
@@ -27,7 +27,7 @@ public sealed class ObjectsMetrics
     private ObjectsMetrics(Meter meter)
     {
         _meter = meter;
-        _reclaimed = meter.CreateCounter<long>(
+        _collected = meter.CreateCounter<long>(
             "ambry.objects.reclaim.items", "{item}", "Entries of the garbage queues that were done, or deferred");
         _scanned = meter.CreateCounter<long>(
             "ambry.objects.orphan_scan.blobs", "{blob}", "Blobs that garbage scans looked at, by what they are");
@@ -59,7 +59,7 @@ public sealed class ObjectsMetrics
             "Entries of a shard's garbage queue that were seen and could not be done yet");
     }
 
-    internal void Reclaimed(bool isDone) => _reclaimed.Add(
+    internal void Collected(bool isDone) => _collected.Add(
         1, new KeyValuePair<string, object?>("outcome", isDone ? "done" : "deferred"));
 
     internal void Scanned(GarbageScanResult verdict) =>

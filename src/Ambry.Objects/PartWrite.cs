@@ -17,7 +17,7 @@ internal sealed class PartWrite(ObjectBlobMetadata begun, int number, ObjectCont
         {
             ETag = digest.ETag,
             LastModified = now(),
-            Checksums = [.. digest.Checksums.Select(sum => VersionTranslation.ToRecord(sum)!)],
+            Checksums = digest.Checksums,
         };
         return BlobMetadata;
     }

@@ -29,7 +29,7 @@ internal sealed class PendingBlobs(
             ReferenceId = referenceId,
             StoreId = await FindStoreIdAsync(token),
             Mode = ToMode(bucket.Versioning),
-            NamedBefore = clock.Now() + options.PutDurationMax,
+            CommitDeadline = clock.Now() + options.PutDurationMax,
         };
 
     public static PutBlobOptions ToOptions(
@@ -43,7 +43,7 @@ internal sealed class PendingBlobs(
     /// <summary>Whether a blob's commit deadline has passed. If so, the caller discards it.</summary>
     public bool IsTooLate(ObjectBlobMetadata blobMetadata, BlobId blob)
     {
-        if (clock.Now() < blobMetadata.NamedBefore)
+        if (clock.Now() < blobMetadata.CommitDeadline)
         {
             return false;
         }
@@ -58,7 +58,8 @@ internal sealed class PendingBlobs(
     /// </summary>
     public async ValueTask RescueAsync(ObjectBlobMetadata blobMetadata, BlobId blob, MetadataError outcome)
     {
-        if (outcome is not (MetadataError.None or MetadataError.Unavailable) || clock.Now() < blobMetadata.NamedBefore)
+        if (outcome is not (MetadataError.None or MetadataError.Unavailable)
+            || clock.Now() < blobMetadata.CommitDeadline)
         {
             return;
         }

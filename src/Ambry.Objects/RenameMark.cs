@@ -27,9 +27,9 @@ internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
     }
 
     /// <summary>Null when the version was not renamed with a token.</summary>
-    public static RenameMark? Find(ObjectVersion? entry)
+    public static RenameMark? Find(ObjectVersion? version)
     {
-        foreach (var field in entry?.Fields ?? [])
+        foreach (var field in version?.Fields ?? [])
         {
             if (field.Number == FieldNumber && field.Value.Length == Length && field.Value.Span[0] == Version)
             {
@@ -44,7 +44,7 @@ internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
     }
 
     /// <summary>The fields of a version with this mark in place of an earlier one.</summary>
-    public static IReadOnlyList<EntryField> Replace(IReadOnlyList<EntryField> fields, RenameMark? mark)
+    public static IReadOnlyList<VersionField> Replace(IReadOnlyList<VersionField> fields, RenameMark? mark)
     {
         var others = fields.Where(field => field.Number != FieldNumber);
         return mark is null ? [.. others] : [.. others.Append(mark.ToField()).OrderBy(field => field.Number)];
@@ -52,13 +52,13 @@ internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
 
     private static Guid Digest(byte[] bytes) => new(SHA256.HashData(bytes).AsSpan(0, 16), bigEndian: true);
 
-    private EntryField ToField()
+    private VersionField ToField()
     {
         byte[] value = new byte[Length];
         value[0] = Version;
         Token.TryWriteBytes(value.AsSpan(1), bigEndian: true, out _);
         Parameters.TryWriteBytes(value.AsSpan(17), bigEndian: true, out _);
         Source.TryWriteBytes(value.AsSpan(33), bigEndian: true, out _);
-        return new EntryField(FieldNumber, value);
+        return new VersionField(FieldNumber, value);
     }
 }

@@ -1,3 +1,5 @@
+using Ambry.Metadata;
+
 namespace Ambry.Objects;
 
 public sealed record CreateBucketRequest(string Name, string Owner, string Region)
@@ -8,7 +10,7 @@ public sealed record CreateBucketRequest(string Name, string Owner, string Regio
 
 /// <summary>The digests of a body, available once its last byte has been read.</summary>
 /// <param name="ETag">MD5 in lower-case hex.</param>
-public sealed record ContentDigest(string ETag, IReadOnlyList<StoredChecksum> Checksums);
+public sealed record ContentDigest(string ETag, IReadOnlyList<ObjectChecksum> Checksums);
 
 /// <summary>
 /// An incoming body: a hashing stream and its digests. Reading to the end throws if the length, checksum or a chunk
@@ -17,27 +19,12 @@ public sealed record ContentDigest(string ETag, IReadOnlyList<StoredChecksum> Ch
 /// <param name="LengthBytes">The declared length, if any.</param>
 public sealed record ObjectContent(Stream Stream, long? LengthBytes, Func<ContentDigest> Digest);
 
-/// <summary>ETags without quotes; see the metadata store's WriteCondition.</summary>
-public readonly record struct ObjectCondition(
-    string? IfMatch = null,
-    string? IfNoneMatch = null,
-    DateTimeOffset? IfLastModified = null,
-    long? IfSizeBytes = null)
-{
-    /// <summary>Whether only an existing object can meet the condition.</summary>
-    public bool RequiresOne => VersionTranslation.ToRecord(this).RequiresOne;
-
-    /// <summary>The outcome of a commit against this version, or against none, by the shard's own rule.</summary>
-    public ObjectError Check(StoredObject? current) =>
-        ObjectErrorMap.From(VersionTranslation.ToRecord(this).Check(current?.Entry));
-}
-
 public sealed record PutObjectRequest(
     string Owner,
     ObjectContent Content,
     IReadOnlyList<KeyValuePair<string, string>> Headers,
     IReadOnlyList<KeyValuePair<string, string>> UserMetadata,
-    ObjectCondition Condition)
+    WriteCondition Condition)
 {
     /// <summary>Within the bounds of IObjectStore.SetTagsAsync.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
@@ -46,7 +33,7 @@ public sealed record PutObjectRequest(
 /// <param name="Owner">The owner of the delete marker, if one is created.</param>
 /// <param name="VersionId">Null to delete the key instead of a specific version.</param>
 /// <param name="Condition">Applies to the current or the specified version.</param>
-public sealed record DeleteObjectRequest(string Owner, string? VersionId, ObjectCondition Condition);
+public sealed record DeleteObjectRequest(string Owner, string? VersionId, WriteCondition Condition);
 
 /// <summary>The attributes of a copy.</summary>
 /// <param name="Checksum">The source's own, or another over the same bytes.</param>
@@ -54,8 +41,8 @@ public sealed record CopyObjectRequest(
     string Owner,
     IReadOnlyList<KeyValuePair<string, string>> Headers,
     IReadOnlyList<KeyValuePair<string, string>> UserMetadata,
-    StoredChecksum? Checksum,
-    ObjectCondition Condition)
+    ObjectChecksum? Checksum,
+    WriteCondition Condition)
 {
     /// <summary>The source's tags or their replacement.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
@@ -63,7 +50,7 @@ public sealed record CopyObjectRequest(
 
 /// <summary>The content to append to an object.</summary>
 /// <param name="Combine">Computes the whole object's digest from the new part and the new part count.</param>
-public sealed record AppendObjectRequest(ObjectContent Content, Func<StoredPart, int, ContentDigest> Combine);
+public sealed record AppendObjectRequest(ObjectContent Content, Func<PartRecord, int, ContentDigest> Combine);
 
 /// <summary>A rename.</summary>
 /// <param name="ClientToken">The idempotency token; null if the client sent none.</param>
@@ -86,27 +73,4 @@ public sealed record CreateUploadRequest(
 
 /// <param name="Parts">The parts to use, in order, as listed.</param>
 public sealed record CompleteUploadRequest(
-    string Owner, IReadOnlyList<StoredPart> Parts, string ETag, StoredChecksum? Checksum, ObjectCondition Condition);
-
-/// <summary>
-/// Requests a page of keys; see the metadata store's ListQuery for the rules of <paramref name="After"/>.
-/// </summary>
-public sealed record ListRequest(
-    ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> Delimiter, ReadOnlyMemory<byte> After, int MaxItems);
-
-/// <summary>
-/// Requests a page of versions; see the metadata store's VersionListQuery for the rules of the markers.
-/// </summary>
-public sealed record ListVersionsRequest(
-    ReadOnlyMemory<byte> Prefix,
-    ReadOnlyMemory<byte> Delimiter,
-    ReadOnlyMemory<byte> KeyMarker,
-    string? VersionIdMarker,
-    int MaxItems);
-
-public sealed record ListUploadsRequest(
-    ReadOnlyMemory<byte> Prefix,
-    ReadOnlyMemory<byte> Delimiter,
-    ReadOnlyMemory<byte> KeyMarker,
-    string? UploadIdMarker,
-    int MaxItems);
+    string Owner, IReadOnlyList<PartRecord> Parts, string ETag, ObjectChecksum? Checksum, WriteCondition Condition);

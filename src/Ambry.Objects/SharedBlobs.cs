@@ -16,7 +16,7 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
     public const int CopyAttempts = 8;
 
     /// <summary>Commits the key for a new reference, and releases the reference if the commit is refused.</summary>
-    public async ValueTask<ObjectResult> NameSharedAsync(Sharing sharing, Func<ValueTask<ObjectResult>> name)
+    public async ValueTask<ObjectResult> CommitSharedAsync(Sharing sharing, Func<ValueTask<ObjectResult>> name)
     {
         if (IsLate(sharing))
         {
@@ -31,7 +31,7 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
         }
         else if (IsLate(sharing))
         {
-            await HoldAgainAsync(sharing);
+            await AddAgainAsync(sharing);
         }
 
         return result;
@@ -42,18 +42,18 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
         var released = await metadata.ReleaseReferenceAsync(release, CancellationToken.None);
         if (released != MetadataError.None)
         {
-            Log.HolderLeaked(logger, release.Blob, released);
+            Log.ReferenceLeaked(logger, release.Blob, released);
         }
     }
 
     private bool IsLate(Sharing sharing) =>
-        SharingId.MadeAt(sharing.Release.ReferenceId) is { } madeAt && clock.Now() - madeAt > SharingId.NamedWithin;
+        SharingId.MadeAt(sharing.Release.ReferenceId) is { } madeAt && clock.Now() - madeAt > SharingId.CommitWithin;
 
     /// <summary>
     /// Adds the reference again. The process paused between the deadline check and the commit, so a scan may have
     /// released it.
     /// </summary>
-    private async ValueTask HoldAgainAsync(Sharing sharing)
+    private async ValueTask AddAgainAsync(Sharing sharing)
     {
         var error = await metadata.AddReferenceAsync(
             sharing.Bucket, sharing.Key, sharing.Source, sharing.Release.ReferenceId, CancellationToken.None);

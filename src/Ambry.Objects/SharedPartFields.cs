@@ -8,7 +8,7 @@ namespace Ambry.Objects;
 
 /// <summary>
 /// The blob metadata of a shared part: the source blob, its owning key and the reference id. Layout: docs/formats.md,
-/// "Blob annotation". Pure.
+/// "Object blob metadata". Pure.
 /// </summary>
 internal static class SharedPartFields
 {
@@ -23,12 +23,12 @@ internal static class SharedPartFields
         sharedPart.ReferenceId.TryWriteBytes(head, bigEndian: true, out _);
         sharedPart.OwningKey.FirstReference.TryWriteBytes(head[16..], bigEndian: true, out _);
         BinaryPrimitives.WriteUInt32LittleEndian(head[32..], bucket.Id.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(head[36..], bucket.Width);
+        BinaryPrimitives.WriteInt32LittleEndian(head[36..], bucket.ShardCount);
         BinaryPrimitives.WriteInt64LittleEndian(head[40..], bucket.CreatedAt.ToUnixTimeMilliseconds());
         output.Advance(FixedLength);
         WriteBytes(output, sharedPart.OwningKey.Key.Span);
         WriteText(output, bucket.Name);
-        WriteText(output, bucket.Owner);
+        WriteText(output, bucket.Creator);
         WriteText(output, bucket.Region);
     }
 
@@ -42,8 +42,8 @@ internal static class SharedPartFields
 
         var head = source.Span.Slice(at + BlobId.EncodedLength, 48);
         at += FixedLength;
-        int width = BinaryPrimitives.ReadInt32LittleEndian(head[36..]);
-        if (width < 1 || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(head[40..]), out var created)
+        int shardCount = BinaryPrimitives.ReadInt32LittleEndian(head[36..]);
+        if (shardCount < 1 || !TryToTime(BinaryPrimitives.ReadInt64LittleEndian(head[40..]), out var created)
             || !TryReadBytes(source, ref at, out var key) || !TryReadText(source, ref at, out string name)
             || !TryReadText(source, ref at, out string owner) || !TryReadText(source, ref at, out string region))
         {
@@ -51,7 +51,7 @@ internal static class SharedPartFields
         }
 
         var id = new BucketId(BinaryPrimitives.ReadUInt32LittleEndian(head[32..]));
-        var bucket = new BucketRecord(id, name, created, owner, region, width);
+        var bucket = new BucketRecord(id, name, created, owner, region, shardCount);
         var owningKey = new OwningKey(bucket, new ObjectKey(key), new Guid(head.Slice(16, 16), bigEndian: true));
         sharedPart = new ReferenceRelease(blob, owningKey, new Guid(head[..16], bigEndian: true));
         return true;

@@ -16,11 +16,11 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
     private const int InFlight = 16;
 
     /// <summary>Returns false if a reference could not be released. The blob must then stay.</summary>
-    public async ValueTask<bool> TryReturnAsync(BlobId blob, CancellationToken token)
+    public async ValueTask<bool> TryReleaseAsync(BlobId blob, CancellationToken token)
     {
         if (blob.Kind == BlobKind.Loan)
         {
-            return await TryReturnOneAsync(blob, token);
+            return await TryReleaseOneAsync(blob, token);
         }
 
         if (blob.Kind != BlobKind.Composite)
@@ -38,14 +38,14 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
         bool isDone = true;
         foreach (var batch in list.Parts.Where(part => part.Id.Kind == BlobKind.Loan).Chunk(InFlight))
         {
-            bool[] returned = await Task.WhenAll(batch.Select(part => TryReturnOneAsync(part.Id, token)));
+            bool[] returned = await Task.WhenAll(batch.Select(part => TryReleaseOneAsync(part.Id, token)));
             isDone &= returned.All(one => one);
         }
 
         return isDone;
     }
 
-    private async Task<bool> TryReturnOneAsync(BlobId sharedPart, CancellationToken token)
+    private async Task<bool> TryReleaseOneAsync(BlobId sharedPart, CancellationToken token)
     {
         var read = await router.GetPropertiesAsync(sharedPart, ReadScope.IncludeDeleted, token);
         if (read.Error == RouterError.NotFound)
@@ -55,7 +55,7 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
         }
 
         if (read.Error != RouterError.None || !ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata)
-            || blobMetadata?.Loan is not { } release)
+            || blobMetadata?.SharedPart is not { } release)
         {
             Log.CollectionDeferred(
                 logger, sharedPart, read.Error == RouterError.None ? RouterError.Corrupt : read.Error);
@@ -65,7 +65,7 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
         var error = await metadata.ReleaseReferenceAsync(release, token);
         if (error != MetadataError.None)
         {
-            Log.HolderLeaked(logger, release.Blob, error);
+            Log.ReferenceLeaked(logger, release.Blob, error);
         }
 
         return error == MetadataError.None;

@@ -12,7 +12,7 @@ namespace Ambry.Objects;
 internal static class SharingId
 {
     /// <summary>The commit deadline after an id's creation. By then a copy has only metadata operations left.</summary>
-    public static readonly TimeSpan NamedWithin = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan CommitWithin = TimeSpan.FromMinutes(10);
 
     private const int Bytes = 16;
     private const int CheckAt = 14;

@@ -5,7 +5,7 @@ using System.Buffers.Text;
 namespace Ambry.Objects;
 
 /// <summary>The text form of an upload id: 22 characters of base64url, which no URL and no XML has to escape.</summary>
-internal static class UploadIds
+public static class UploadIds
 {
     private const int TextLength = 22;
 
@@ -45,4 +45,11 @@ internal static class UploadIds
         id = new Guid(bytes, bigEndian: true);
         return Format(id) == text;
     }
+
+    /// <summary>
+    /// Parses the marker of a listing. An unknown marker sorts before every id, so the listing begins with the first
+    /// upload of the marker key.
+    /// </summary>
+    public static Guid? ParseMarker(string? text) =>
+        string.IsNullOrEmpty(text) ? null : TryParse(text, out var id) ? id : Guid.Empty;
 }

@@ -10,7 +10,7 @@ namespace Ambry.Objects;
 /// identifies the version, but a store restored from a backup reuses numbers. The reference id keeps a client's old id
 /// from matching, and deleting, a newer version.
 /// </summary>
-internal static class VersionIds
+public static class VersionIds
 {
     public const string Null = "null";
 
@@ -18,16 +18,19 @@ internal static class VersionIds
     private const int BytesLength = sizeof(ulong) + 16;
 
     /// <summary>Returns null if the bucket never had versioning.</summary>
-    public static string? Format(ObjectVersion entry, VersioningMode mode)
+    public static string? Format(ObjectVersion version, VersioningMode mode) =>
+        version.IsNull && mode == VersioningMode.Off ? null : Format(version);
+
+    public static string Format(ObjectVersion version)
     {
-        if (entry.IsNull)
+        if (version.IsNull)
         {
-            return mode == VersioningMode.Off ? null : Null;
+            return Null;
         }
 
         Span<byte> bytes = stackalloc byte[BytesLength];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes, entry.Version);
-        entry.ReferenceId.TryWriteBytes(bytes[sizeof(ulong)..], bigEndian: true, out _);
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, version.Number);
+        version.ReferenceId.TryWriteBytes(bytes[sizeof(ulong)..], bigEndian: true, out _);
         return Base64Url.EncodeToString(bytes);
     }
 
@@ -57,7 +60,7 @@ internal static class VersionIds
 
 /// <summary>A version as a client names it.</summary>
 /// <param name="ReferenceId">Unused for the null version.</param>
-internal readonly record struct VersionName(VersionRef Version, Guid ReferenceId)
+public readonly record struct VersionName(VersionRef Version, Guid ReferenceId)
 {
-    public bool Names(ObjectVersion entry) => Version.Number is null || entry.ReferenceId == ReferenceId;
+    public bool Names(ObjectVersion version) => Version.Number is null || version.ReferenceId == ReferenceId;
 }

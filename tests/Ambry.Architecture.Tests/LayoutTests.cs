@@ -1,4 +1,7 @@
 using System.Reflection;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+using Ambry.Metadata;
 using Shouldly;
 using Xunit;
 
@@ -91,6 +94,21 @@ public sealed class LayoutTests
         }
 
         faults.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void The_gateway_uses_the_metadata_records_but_not_the_store()
+    {
+        using var image = new PEReader(File.OpenRead(Assembly.Load("Ambry.Gateway").Location));
+        var reader = image.GetMetadataReader();
+        var used = reader.TypeReferences.Select(reader.GetTypeReference)
+            .Select(type => $"{reader.GetString(type.Namespace)}.{reader.GetString(type.Name)}")
+            .Select(typeof(IMetadataStore).Assembly.GetType)
+            .OfType<Type>()
+            .ToList();
+
+        used.ShouldContain(typeof(ObjectVersion));
+        used.Where(type => type.IsInterface || type.IsAssignableTo(typeof(IMetadataStore))).ShouldBeEmpty();
     }
 
     [Fact]

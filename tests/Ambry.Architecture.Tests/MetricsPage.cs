@@ -115,7 +115,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
     private static void Measure(ObjectsMetrics metrics)
     {
         metrics.Watch(() => [1]);
-        metrics.Reclaimed(isDone: true);
+        metrics.Collected(isDone: true);
         metrics.Scanned(GarbageScanResult.Held);
         metrics.GarbageDeleted(BlobKind.Simple, 1);
         metrics.Verified("sound");

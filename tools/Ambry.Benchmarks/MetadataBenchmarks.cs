@@ -29,7 +29,7 @@ public class MetadataBenchmarks
         _bucket = (await _store.CreateBucketAsync("bench", "bench", "us-east-1", 0, StoreSamples.Created, default))
             .Bucket;
         await Task.WhenAll(Enumerable.Range(0, Names).Select(async number => await _store.CommitObjectAsync(
-            _bucket!, MetadataKeys.Of(number), MetadataKeys.Entry(number), default, CancellationToken.None)));
+            _bucket!, MetadataKeys.Of(number), MetadataKeys.Version(number), default, CancellationToken.None)));
         foreach (var shard in _store.Shards)
         {
             await ((ShardEngine)shard.State).FlushAsync(CancellationToken.None);
@@ -52,7 +52,7 @@ public class MetadataBenchmarks
     public async ValueTask<int> FindObject()
     {
         var key = MetadataKeys.Of(_next = (_next + 7) % 100);
-        return (await _store!.FindObjectAsync(_bucket!, key, CancellationToken.None)).Entry!.ETag.Length;
+        return (await _store!.FindObjectAsync(_bucket!, key, CancellationToken.None)).Version!.ETag.Length;
     }
 
     [Benchmark]

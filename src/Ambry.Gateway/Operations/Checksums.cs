@@ -1,5 +1,5 @@
 using Ambry.Gateway.Pipeline;
-using Ambry.Objects;
+using Ambry.Metadata;
 using Ambry.S3.Checksums;
 using Ambry.S3.Errors;
 using Ambry.S3.Xml;
@@ -17,12 +17,12 @@ internal static class Checksums
 
     public static string TypeName(bool isComposite) => isComposite ? Composite : FullObject;
 
-    public static string? TypeName(StoredChecksum? checksum) =>
+    public static string? TypeName(ObjectChecksum? checksum) =>
         checksum is null ? null : TypeName(checksum.IsComposite);
 
-    public static XmlChecksum ToXml(StoredChecksum checksum) => new(checksum.Algorithm, checksum.Value);
+    public static XmlChecksum ToXml(ObjectChecksum checksum) => new(checksum.Algorithm, checksum.Value);
 
-    public static StoredChecksum ToStored(ChecksumValue value) =>
+    public static ObjectChecksum ToStored(ChecksumValue value) =>
         new(ChecksumAlgorithms.Name(value.Algorithm), value.Base64);
 
     public static ChecksumAlgorithm Parse(string name) => ChecksumAlgorithms.TryParse(name, out var algorithm)
@@ -36,7 +36,7 @@ internal static class Checksums
     /// The algorithm computed for every part, so that Complete can derive the object's checksum: the one named at
     /// Create, or AWS's default.
     /// </summary>
-    public static ChecksumAlgorithm OfParts(MultipartUpload upload) =>
+    public static ChecksumAlgorithm OfParts(UploadRecord upload) =>
         upload.ChecksumAlgorithm is { } name ? Parse(name) : ChecksumAlgorithm.Crc64Nvme;
 
     /// <summary>Whether COMPOSITE is requested instead of FULL_OBJECT; null when the header is absent.</summary>
@@ -88,7 +88,7 @@ internal static class Checksums
     }
 
     /// <summary>Sets the response headers for the checksum and its type, if any.</summary>
-    public static void Answer(S3Call call, StoredChecksum checksum, bool withType = true)
+    public static void Answer(S3Call call, ObjectChecksum checksum, bool withType = true)
     {
         var headers = call.Http.Response.Headers;
         headers[ChecksumAlgorithms.HeaderName(Parse(checksum.Algorithm))] = checksum.Value;

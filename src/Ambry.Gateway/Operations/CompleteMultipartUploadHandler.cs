@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
@@ -49,20 +50,20 @@ internal sealed class CompleteMultipartUploadHandler(IObjectStore store, Gateway
     {
         var http = call.Http.Request;
         VersionHeaders.ApplyWritten(call, stored);
-        XmlChecksum? checksum = stored.Checksum is { } known ? Checksums.ToXml(known) : null;
+        XmlChecksum? checksum = stored.Version.Checksum is { } known ? Checksums.ToXml(known) : null;
         return ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new CompleteMultipartUploadDocument(
             $"{http.Scheme}://{call.Request.Host}{call.Target.RawPath}",
             call.BucketName,
             call.Target.Key,
-            stored.ETag,
+            stored.Version.ETag,
             checksum,
-            Checksums.TypeName(stored.Checksum)));
+            Checksums.TypeName(stored.Version.Checksum)));
     }
 
     private async Task<StoredObject> CompleteAsync(
-        S3Call call, PartListing listing, CompleteMultipartUploadRequest document, WriteConditions conditions)
+        S3Call call, PartListPage listing, CompleteMultipartUploadRequest document, WriteConditions conditions)
     {
-        var uploadId = listing.Upload.UploadId;
+        var uploadId = UploadIds.Format(listing.Upload!.Id);
         var request = ToRequest(call, listing, document, conditions);
         var completed = await store.CompleteUploadAsync(call.Path, uploadId, request, call.Aborted);
         for (var attempt = 2; completed.Error == ObjectError.InvalidPart && attempt <= AttemptsMax; attempt++)
@@ -90,18 +91,18 @@ internal sealed class CompleteMultipartUploadHandler(IObjectStore store, Gateway
 
         // A concurrent Complete with different parts may have won.
         var stored = completed.Require(call);
-        return stored.ETag == request.ETag ? stored : RequireSame(call, uploadId, document, stored);
+        return stored.Version.ETag == request.ETag ? stored : RequireSame(call, uploadId, document, stored);
     }
 
     private static CompleteUploadRequest ToRequest(
-        S3Call call, PartListing listing, CompleteMultipartUploadRequest document, WriteConditions conditions)
+        S3Call call, PartListPage listing, CompleteMultipartUploadRequest document, WriteConditions conditions)
     {
         var parts = PartSelection.Select(call, document, listing).Parts;
         return new CompleteUploadRequest(
             call.BucketOwner,
             parts,
             MultipartETag.Compute(parts.Select(part => part.ETag).ToList()),
-            UploadChecksum.Of(call, listing.Upload, parts),
+            UploadChecksum.Of(call, listing.Upload!, parts),
             conditions.ToCondition());
     }
 

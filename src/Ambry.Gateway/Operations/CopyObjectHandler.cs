@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
@@ -53,7 +54,7 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
                         var checksum = Choose(current, source, computed);
                         return Decide(call, current, replacement, conditions, checksum) with
                         {
-                            Tags = tags ?? current.Tags,
+                            Tags = tags ?? current.Version.Tags,
                         };
                     },
                     call.Aborted);
@@ -100,21 +101,21 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
         StoredObject current,
         ObjectMetadata? replacement,
         WriteConditions conditions,
-        StoredChecksum? checksum) => new(
+        ObjectChecksum? checksum) => new(
         call.BucketOwner,
-        replacement?.Headers ?? StoredClass.Apply(call, current.Headers),
-        replacement?.UserMetadata ?? current.UserMetadata,
+        replacement?.Headers ?? StoredClass.Apply(call, current.Version.Headers),
+        replacement?.UserMetadata ?? current.Version.UserMetadata,
         checksum,
         conditions.ToCondition());
 
-    private static StoredChecksum? Choose(StoredObject current, StoredObject source, StoredChecksum? computed)
+    private static ObjectChecksum? Choose(StoredObject current, StoredObject source, ObjectChecksum? computed)
     {
         if (computed is null)
         {
-            return current.Checksum;
+            return current.Version.Checksum;
         }
 
-        return current.ETag == source.ETag && current.SizeBytes == source.SizeBytes
+        return current.Version.ETag == source.Version.ETag && current.Version.SizeBytes == source.Version.SizeBytes
             ? computed
             : throw new SourceChangedException();
     }
@@ -123,24 +124,24 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
     {
         VersionHeaders.ApplyWritten(call, copy);
         return ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new CopyResultDocument(
-            copy.ETag,
-            copy.LastModified,
-            copy.Checksum is { } checksum ? [Checksums.ToXml(checksum)] : [],
-            Checksums.TypeName(copy.Checksum),
+            copy.Version.ETag,
+            copy.Version.LastModified,
+            copy.Version.Checksum is { } checksum ? [Checksums.ToXml(checksum)] : [],
+            Checksums.TypeName(copy.Version.Checksum),
             IsPart: false));
     }
 
-    private async Task<StoredChecksum?> ComputeAsync(S3Call call, StoredObject source, ChecksumAlgorithm? algorithm)
+    private async Task<ObjectChecksum?> ComputeAsync(S3Call call, StoredObject source, ChecksumAlgorithm? algorithm)
     {
-        if (algorithm is not { } wanted || source.Checksum?.Algorithm == ChecksumAlgorithms.Name(wanted))
+        if (algorithm is not { } wanted || source.Version.Checksum?.Algorithm == ChecksumAlgorithms.Name(wanted))
         {
             return null;
         }
 
         using var hasher = new ChecksumHasher(wanted);
-        if (source.SizeBytes > 0)
+        if (source.Version.SizeBytes > 0)
         {
-            var opened = await store.OpenReadAsync(source, 0, source.SizeBytes, call.Aborted);
+            var opened = await store.OpenReadAsync(source, 0, source.Version.SizeBytes, call.Aborted);
             await using var reader = opened.Require(call);
             ReadOnlyMemory<byte> block;
             while (!(block = await reader.ReadAsync(call.Aborted)).IsEmpty)

@@ -38,7 +38,8 @@ internal static class CopySources
 
     public static void CheckConditions(S3Call call, StoredObject source)
     {
-        var outcome = ReadConditions.EvaluateCopySource(call.Request.Headers, source.ETag, source.LastModified);
+        var outcome = ReadConditions.EvaluateCopySource(
+            call.Request.Headers, source.Version.ETag, source.Version.LastModified);
         if (outcome != ConditionOutcome.Proceed)
         {
             throw new S3Exception(S3Errors.PreconditionFailed)

@@ -33,7 +33,7 @@ internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOp
         await ResponseDocuments.WriteAsync(
             call,
             StatusCodes.Status200OK,
-            new InitiateMultipartUploadDocument(call.BucketName, call.Target.Key, upload.UploadId));
+            new InitiateMultipartUploadDocument(call.BucketName, call.Target.Key, UploadIds.Format(upload.Id)));
     }
 
     private static (ChecksumAlgorithm? Algorithm, bool IsComposite) ReadChecksum(S3Call call)

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Operations;
@@ -15,7 +16,7 @@ internal sealed class DeleteBucketHandler(IObjectStore store) : IOperationHandle
     {
         var error = await store.DeleteBucketAsync(call.Bucket, call.Aborted);
         if (error == ObjectError.BucketNotEmpty
-            && (await store.FindBucketAsync(call.Bucket, call.Aborted)).Value is { KeepsVersions: not null })
+            && (await store.FindBucketAsync(call.Bucket, call.Aborted)).Value is { Versioning: not VersioningMode.Off })
         {
             // It may look empty to a client that lists no versions.
             throw new S3Exception(

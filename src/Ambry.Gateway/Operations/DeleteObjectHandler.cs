@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
 using Ambry.S3.Operations;
@@ -18,7 +19,7 @@ internal sealed class DeleteObjectHandler(IObjectStore store) : IOperationHandle
     {
         // If-None-Match has no meaning for a delete and was already rejected as an unsupported header.
         var conditions = DeleteConditions.Parse(call.Request.Headers);
-        var condition = new ObjectCondition(
+        var condition = new WriteCondition(
             conditions.IfMatch, IfNoneMatch: null, conditions.IfLastModified, conditions.IfSizeBytes);
         var deleted = await store.DeleteObjectAsync(
             call.Path, new DeleteObjectRequest(call.BucketOwner, call.VersionId, condition), call.Aborted);

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Operations;
@@ -48,7 +49,7 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         }
 
         var match = string.IsNullOrWhiteSpace(item.ETag) ? null : item.ETag.Trim().Trim('"');
-        var condition = new ObjectCondition(match, IfNoneMatch: null, item.LastModified, item.SizeBytes);
+        var condition = new WriteCondition(match, IfNoneMatch: null, item.LastModified, item.SizeBytes);
         if (call.Ask(Right.ActionFor(item.VersionId), item.Key) is not { } path)
         {
             return Failed(item, S3Errors.AccessDenied);
@@ -64,7 +65,7 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
             deleted.Require(call);
         }
 
-        var marker = deleted.Value is { IsDeleteMarker: true } made ? made.VersionId : null;
+        var marker = deleted.Value is { Version.IsDeleteMarker: true } made ? made.VersionId : null;
         return deleted.Error == ObjectError.None || deleted.WasAbsent(condition)
             ? new XmlDeleted(item.Key, item.VersionId, marker, Code: null, Message: null)
             : Failed(item, ToError(deleted.Error));

@@ -1,3 +1,4 @@
+using Ambry.Metadata;
 using Ambry.Objects;
 
 namespace Ambry.Gateway.Operations;
@@ -6,6 +7,6 @@ namespace Ambry.Gateway.Operations;
 internal static class Deletions
 {
     /// <summary>Whether the object was absent and no condition required it to exist.</summary>
-    public static bool WasAbsent(this Outcome<StoredObject> deleted, ObjectCondition condition) =>
+    public static bool WasAbsent(this Outcome<StoredObject> deleted, WriteCondition condition) =>
         deleted.Error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion && !condition.RequiresOne;
 }

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Operations;
 using Ambry.S3.Xml;
@@ -14,7 +15,7 @@ internal sealed class GetBucketVersioningHandler(IObjectStore store) : IOperatio
     public async Task HandleAsync(S3Call call)
     {
         var bucket = (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
-        await ResponseDocuments.WriteAsync(
-            call, StatusCodes.Status200OK, new VersioningConfiguration(bucket.KeepsVersions));
+        bool? isEnabled = bucket.Versioning == VersioningMode.Off ? null : bucket.Versioning == VersioningMode.Enabled;
+        await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new VersioningConfiguration(isEnabled));
     }
 }

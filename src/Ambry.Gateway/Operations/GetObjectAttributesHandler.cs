@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Listing;
 using Ambry.S3.Names;
@@ -18,37 +19,39 @@ internal sealed class GetObjectAttributesHandler(IObjectStore store) : IOperatio
         var query = ObjectAttributesQuery.Parse(call.Request.Headers);
         var found = (await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)).Require(call);
         VersionHeaders.Apply(call, found);
-        call.Http.Response.Headers.LastModified = S3Dates.FormatHttp(found.LastModified);
+        call.Http.Response.Headers.LastModified = S3Dates.FormatHttp(found.Version.LastModified);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, Show(found, query));
     }
 
     private static ObjectAttributesDocument Show(StoredObject found, ObjectAttributesQuery query)
     {
-        var checksum = Has(ObjectAttributes.Checksum) ? found.Checksum : null;
-        var hasParts = Has(ObjectAttributes.ObjectParts) && found.Parts.Count > 0;
+        var checksum = Has(ObjectAttributes.Checksum) ? found.Version.Checksum : null;
+        var hasParts = Has(ObjectAttributes.ObjectParts) && found.Version.Parts.Count > 0;
         return new ObjectAttributesDocument(
-            Has(ObjectAttributes.ETag) ? found.ETag : null,
+            Has(ObjectAttributes.ETag) ? found.Version.ETag : null,
             checksum is null ? null : WithoutCount(checksum),
             Checksums.TypeName(checksum),
-            hasParts ? found.Parts.Count : null,
-            hasParts && found.Checksum is { IsComposite: true } composite ? PageOf(found, composite, query) : null,
-            Has(ObjectAttributes.StorageClass) ? StoredClass.Of(found.Headers) : null,
-            Has(ObjectAttributes.ObjectSize) ? found.SizeBytes : null);
+            hasParts ? found.Version.Parts.Count : null,
+            hasParts && found.Version.Checksum is { IsComposite: true } composite
+                ? PageOf(found, composite, query)
+                : null,
+            Has(ObjectAttributes.StorageClass) ? StoredClass.Of(found.Version.Headers) : null,
+            Has(ObjectAttributes.ObjectSize) ? found.Version.SizeBytes : null);
 
         bool Has(ObjectAttributes attribute) => query.Attributes.HasFlag(attribute);
     }
 
     // Only in this document, a composite checksum has no part count suffix.
-    private static XmlChecksum WithoutCount(StoredChecksum checksum)
+    private static XmlChecksum WithoutCount(ObjectChecksum checksum)
     {
         var end = checksum.Value.IndexOf('-', StringComparison.Ordinal);
         return new XmlChecksum(checksum.Algorithm, end < 0 ? checksum.Value : checksum.Value[..end]);
     }
 
     /// <summary>AWS lists parts only for objects with a composite checksum.</summary>
-    private static XmlPartPage PageOf(StoredObject found, StoredChecksum checksum, ObjectAttributesQuery query)
+    private static XmlPartPage PageOf(StoredObject found, ObjectChecksum checksum, ObjectAttributesQuery query)
     {
-        var rest = found.Parts.Where(part => part.Number > query.PartNumberMarker).ToList();
+        var rest = found.Version.Parts.Where(part => part.Number > query.PartNumberMarker).ToList();
         var page = rest.Take(query.MaxParts).Select(part => new XmlObjectPart(
             part.Number, part.SizeBytes, new XmlChecksum(checksum.Algorithm, part.Checksum ?? ""))).ToList();
         return new XmlPartPage(

@@ -15,6 +15,6 @@ internal sealed class GetObjectTaggingHandler(IObjectStore store) : IOperationHa
     {
         var found = (await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)).Require(call);
         VersionHeaders.Apply(call, found);
-        await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new Tagging(found.Tags));
+        await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new Tagging(found.Version.Tags));
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Listing;
 using Ambry.S3.Operations;
@@ -47,7 +48,7 @@ internal sealed class ListBucketsHandler(IObjectStore store, GatewayOptions opti
             new ListBucketsDocument(call.Owners.Show(call.Owner), page, prefix, token));
     }
 
-    private static bool IsWanted(Bucket bucket, ListBucketsQuery query) =>
+    private static bool IsWanted(BucketRecord bucket, ListBucketsQuery query) =>
         bucket.Name.StartsWith(query.Prefix, StringComparison.Ordinal)
         && (query.Region is null || bucket.Region == query.Region)
         && (query.After is null || string.CompareOrdinal(bucket.Name, query.After) > 0);

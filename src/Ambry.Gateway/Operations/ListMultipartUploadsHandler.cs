@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Listing;
 using Ambry.S3.Operations;
@@ -15,13 +16,17 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
     public async Task HandleAsync(S3Call call)
     {
         var query = ListUploadsQuery.Parse(call.Target.Query);
-        var request = new ListUploadsRequest(
-            query.Prefix, query.Delimiter, query.KeyMarker, query.UploadIdMarker, query.MaxUploads);
+        var request = new UploadListQuery(
+            query.Prefix,
+            query.Delimiter,
+            query.KeyMarker,
+            UploadIds.ParseMarker(query.UploadIdMarker),
+            query.MaxUploads);
         var listing = (await store.ListUploadsAsync(call.Bucket, request, call.Aborted)).Require(call);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, Show(call, query, listing));
     }
 
-    private static ListMultipartUploadsDocument Show(S3Call call, ListUploadsQuery query, UploadListing listing)
+    private static ListMultipartUploadsDocument Show(S3Call call, ListUploadsQuery query, UploadListPage listing)
     {
         var uploads = new List<XmlUpload>(listing.Items.Count);
         var prefixes = new List<ReadOnlyMemory<byte>>();
@@ -45,7 +50,7 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
             query.KeyMarker,
             query.UploadIdMarker,
             isTruncated ? listing.Items[^1].Key : default(ReadOnlyMemory<byte>?),
-            isTruncated ? listing.Items[^1].Upload?.UploadId : null,
+            isTruncated && listing.Items[^1].Upload is { } last ? UploadIds.Format(last.Id) : null,
             query.MaxUploads,
             isTruncated,
             query.IsUrlEncoded,
@@ -53,9 +58,9 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
             prefixes);
     }
 
-    private static XmlUpload Show(S3Call call, MultipartUpload upload) => new(
-        upload.Path.Key,
-        upload.UploadId,
+    private static XmlUpload Show(S3Call call, UploadRecord upload) => new(
+        upload.Key.Bytes,
+        UploadIds.Format(upload.Id),
         call.Owners.Show(upload.Owner),
         call.Owners.Show(call.BucketOwner),
         upload.InitiatedAt,

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Listing;
 using Ambry.S3.Operations;
@@ -18,20 +19,19 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
     public async Task HandleAsync(S3Call call)
     {
         var query = ListVersionsQuery.Parse(call.Target.Query);
-        var request = new ListVersionsRequest(
-            query.Prefix, query.Delimiter, query.KeyMarker, query.VersionIdMarker, query.MaxKeys);
-        var found = await store.ListVersionsAsync(call.Bucket, request, call.Aborted);
-        var listing = found.Error == ObjectError.InvalidVersionId
-            ? throw VersionHeaders.Invalid(ListVersionsQuery.VersionIdMarkerName, query.VersionIdMarker)
-            : found.Require(call);
+        VersionRef? marker = query.VersionIdMarker is not { } text ? null
+            : VersionIds.TryParse(text, out var name) ? name.Version
+            : throw VersionHeaders.Invalid(ListVersionsQuery.VersionIdMarkerName, text);
+        var request = new VersionListQuery(query.Prefix, query.Delimiter, query.KeyMarker, marker, query.MaxKeys);
+        var listing = (await store.ListVersionsAsync(call.Bucket, request, call.Aborted)).Require(call);
         query.CheckKeyMarker();
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, ToDocument(call, query, listing));
     }
 
-    private static ListVersionsDocument ToDocument(S3Call call, ListVersionsQuery query, VersionListing listing)
+    private static ListVersionsDocument ToDocument(S3Call call, ListVersionsQuery query, VersionListPage listing)
     {
         // An empty page has no next marker: the client would loop forever.
-        var next = listing.IsTruncated && listing.Items.Count > 0 ? listing.Items[^1] : default(ObjectVersionListItem?);
+        var next = listing.IsTruncated && listing.Items.Count > 0 ? listing.Items[^1] : default(VersionListItem?);
         var owner = call.Owners.Show(call.BucketOwner);
         return new ListVersionsDocument(
             call.BucketName,
@@ -40,7 +40,7 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
             query.KeyMarker,
             query.VersionIdMarker,
             next?.Key,
-            next?.Version is { } last ? last.VersionId ?? VersionHeaders.NullVersion : null,
+            next?.Version is { } last ? VersionIds.Format(last) : null,
             query.MaxKeys,
             next is not null,
             query.IsUrlEncoded,
@@ -48,9 +48,9 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
             [.. listing.Items.Where(item => item.Version is null).Select(item => item.Key)]);
     }
 
-    private static XmlVersion Show(ObjectVersionListItem item, StoredObject version, XmlOwner owner) => new(
+    private static XmlVersion Show(VersionListItem item, ObjectVersion version, XmlOwner owner) => new(
         item.Key,
-        version.VersionId ?? VersionHeaders.NullVersion,
+        VersionIds.Format(version),
         item.IsLatest,
         version.LastModified,
         version.IsDeleteMarker ? null : version.ETag,

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Listing;
 using Ambry.S3.Operations;
@@ -18,7 +19,7 @@ internal sealed class ListPartsHandler(IObjectStore store) : IOperationHandler
         var listed = await store.ListPartsAsync(
             call.Path, query.UploadId, query.PartNumberMarker, query.MaxParts, call.Aborted);
         var listing = listed.Require(call);
-        var upload = listing.Upload;
+        var upload = listing.Upload!;
         var isNamed = upload.ChecksumAlgorithm is not null;
         var document = new ListPartsDocument(
             call.BucketName,
@@ -41,7 +42,7 @@ internal sealed class ListPartsHandler(IObjectStore store) : IOperationHandler
     }
 
     // The first checksum is the client's; the others are internal.
-    private static XmlPart Show(StoredPart part) => new(
+    private static XmlPart Show(PartRecord part) => new(
         part.Number,
         part.LastModified,
         part.ETag,

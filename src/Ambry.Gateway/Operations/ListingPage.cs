@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Listing;
 using Ambry.S3.Xml;
@@ -16,14 +17,14 @@ internal sealed record ListingPage(
     public static async Task<ListingPage> ReadAsync(
         IObjectStore store, S3Call call, ListObjectsQuery query)
     {
-        var request = new ListRequest(query.Prefix, query.Delimiter, query.After, query.MaxKeys);
+        var request = new ListQuery(query.Prefix, query.Delimiter, query.After, query.MaxKeys);
         var listing = (await store.ListObjectsAsync(call.Bucket, request, call.Aborted)).Require(call);
         var owner = query.FetchOwner ? call.Owners.Show(call.BucketOwner) : null;
         var contents = new List<XmlObject>(listing.Items.Count);
         var prefixes = new List<ReadOnlyMemory<byte>>();
         foreach (var item in listing.Items)
         {
-            if (item.Object is { } found)
+            if (item.Version is { } found)
             {
                 contents.Add(Show(item.Key, found, owner));
             }
@@ -39,7 +40,7 @@ internal sealed record ListingPage(
         return new ListingPage(contents, prefixes, last, listing.IsTruncated && listing.Items.Count > 0);
     }
 
-    private static XmlObject Show(ReadOnlyMemory<byte> key, StoredObject found, XmlOwner? owner) => new(
+    private static XmlObject Show(ReadOnlyMemory<byte> key, ObjectVersion found, XmlOwner? owner) => new(
         key,
         found.LastModified,
         found.ETag,

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
 
@@ -25,9 +26,9 @@ internal static class LookAhead
             found.Require(call);
         }
 
-        conditions.ToCondition().Check(found.Value).Require(call);
+        conditions.ToCondition().Preview(found.Value).Require(call);
     }
 
-    public static ObjectCondition ToCondition(this WriteConditions conditions) =>
+    public static WriteCondition ToCondition(this WriteConditions conditions) =>
         new(conditions.IfMatch, conditions.IfNoneMatch);
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
@@ -27,8 +28,8 @@ internal sealed class ObjectAppender(IObjectStore store)
         await Unversioned.CheckAsync(store, call);
         var found = await store.FindObjectAsync(call.Path, call.Aborted);
         var current = found.Error == ObjectError.NoSuchKey ? null : found.Require(call);
-        conditions.ToCondition().Check(current).Require(call);
-        if (offset != (current?.SizeBytes ?? 0))
+        conditions.ToCondition().Preview(current).Require(call);
+        if (offset != (current?.Version.SizeBytes ?? 0))
         {
             throw WrongOffset(current);
         }
@@ -45,7 +46,7 @@ internal sealed class ObjectAppender(IObjectStore store)
             RequestBody.ToContent(body), (part, count) => Combine(current, part, count));
         var appended = await store.AppendObjectAsync(current, request, call.Aborted);
         var stored = appended.Error == ObjectError.Conflict ? throw WrongOffset(null) : appended.Require(call);
-        call.Http.Response.Headers[SizeHeader] = stored.SizeBytes.ToString(CultureInfo.InvariantCulture);
+        call.Http.Response.Headers[SizeHeader] = stored.Version.SizeBytes.ToString(CultureInfo.InvariantCulture);
         return stored;
     }
 
@@ -65,13 +66,13 @@ internal sealed class ObjectAppender(IObjectStore store)
     {
         Extras = current is null
             ? []
-            : [new("ActualObjectSize", current.SizeBytes.ToString(CultureInfo.InvariantCulture))],
+            : [new("ActualObjectSize", current.Version.SizeBytes.ToString(CultureInfo.InvariantCulture))],
     };
 
     /// <summary>An append cannot change the object's metadata, so metadata that would be ignored is rejected.</summary>
     private static void CheckMetadata(S3Call call, StoredObject current)
     {
-        if (call.Header(StorageClasses.HeaderName) is { } asked && asked != StoredClass.Of(current.Headers))
+        if (call.Header(StorageClasses.HeaderName) is { } asked && asked != StoredClass.Of(current.Version.Headers))
         {
             throw new S3Exception(S3Errors.InvalidRequest, "The storage class cannot be changed by appending.")
             {
@@ -97,15 +98,15 @@ internal sealed class ObjectAppender(IObjectStore store)
     /// The object's checksum algorithm, if the checksum can be extended without reading the old bytes.
     /// </summary>
     private static ChecksumAlgorithm? Combinable(StoredObject current) =>
-        current.Checksum is { IsComposite: false } checksum
+        current.Version.Checksum is { IsComposite: false } checksum
         && ChecksumAlgorithms.TryParse(checksum.Algorithm, out var algorithm)
         && ChecksumAlgorithms.CanCombine(algorithm)
             ? algorithm
             : null;
 
-    private static ContentDigest Combine(StoredObject current, StoredPart added, int partCount)
+    private static ContentDigest Combine(StoredObject current, PartRecord added, int partCount)
     {
-        var etag = MultipartETag.Append(current.ETag, added.ETag, partCount);
+        var etag = MultipartETag.Append(current.Version.ETag, added.ETag, partCount);
         if (Combinable(current) is not { } algorithm)
         {
             return new ContentDigest(etag, []);
@@ -115,9 +116,9 @@ internal sealed class ObjectAppender(IObjectStore store)
         var value = ChecksumCombiner.FullObject(
             algorithm,
             [
-                new ChecksumPart(current.Checksum!.Value, current.SizeBytes),
+                new ChecksumPart(current.Version.Checksum!.Value, current.Version.SizeBytes),
                 new ChecksumPart(added.Checksums.First(sum => sum.Algorithm == name).Value, added.SizeBytes),
             ]);
-        return new ContentDigest(etag, [new StoredChecksum(name, value)]);
+        return new ContentDigest(etag, [new ObjectChecksum(name, value)]);
     }
 }

@@ -51,7 +51,7 @@ internal static class ObjectHeaders
     /// <summary>The request's override of a header, else the stored value; null when neither exists.</summary>
     public static string? Find(S3Call call, StoredObject source, string name) =>
         call.Parameter($"response-{name.ToLowerInvariant()}")
-        ?? source.Headers.Where(header => header.Key == name).Select(header => header.Value).FirstOrDefault();
+        ?? source.Version.Headers.Where(header => header.Key == name).Select(header => header.Value).FirstOrDefault();
 
     public static void Apply(S3Call call, StoredObject source, ObjectSelection selection)
     {
@@ -60,33 +60,33 @@ internal static class ObjectHeaders
         response.StatusCode = selection.Status;
         response.ContentLength = selection.Length;
         headers.AcceptRanges = "bytes";
-        headers.ETag = $"\"{source.ETag}\"";
-        headers.LastModified = S3Dates.FormatHttp(source.LastModified);
+        headers.ETag = $"\"{source.Version.ETag}\"";
+        headers.LastModified = S3Dates.FormatHttp(source.Version.LastModified);
         VersionHeaders.Apply(call, source);
         if (selection.Status == StatusCodes.Status206PartialContent)
         {
             var last = selection.Offset + selection.Length - 1;
-            headers.ContentRange = $"bytes {selection.Offset}-{last}/{source.SizeBytes}";
+            headers.ContentRange = $"bytes {selection.Offset}-{last}/{source.Version.SizeBytes}";
         }
 
-        foreach (var header in source.Headers)
+        foreach (var header in source.Version.Headers)
         {
             headers[header.Key] = header.Value;
         }
 
-        foreach (var item in source.UserMetadata)
+        foreach (var item in source.Version.UserMetadata)
         {
             headers[ObjectMetadata.UserPrefix + item.Key] = HeaderValues.ToMailSafe(item.Value);
         }
 
-        if (source.Tags.Count > 0)
+        if (source.Version.Tags.Count > 0)
         {
-            headers[ObjectTags.CountHeader] = source.Tags.Count.ToString();
+            headers[ObjectTags.CountHeader] = source.Version.Tags.Count.ToString();
         }
 
         if (selection.Part is not null)
         {
-            headers["x-amz-mp-parts-count"] = source.Parts.Count.ToString();
+            headers["x-amz-mp-parts-count"] = source.Version.Parts.Count.ToString();
         }
 
         ApplyOverrides(call);
@@ -108,7 +108,7 @@ internal static class ObjectHeaders
     private static void ApplyChecksum(S3Call call, StoredObject source, ObjectSelection selection)
     {
         var isAskedFor = "ENABLED".Equals(call.Header("x-amz-checksum-mode"), StringComparison.OrdinalIgnoreCase);
-        if (!isAskedFor || source.Checksum is not { } checksum)
+        if (!isAskedFor || source.Version.Checksum is not { } checksum)
         {
             return;
         }
@@ -116,12 +116,12 @@ internal static class ObjectHeaders
         if (selection.Part is { } part)
         {
             // AWS returns a part's checksum if the object's is composite; a single part equals the whole object.
-            if (part.Checksum is { } ofPart && (checksum.IsComposite || source.Parts.Count == 1))
+            if (part.Checksum is { } ofPart && (checksum.IsComposite || source.Version.Parts.Count == 1))
             {
                 Checksums.Answer(call, checksum with { Value = ofPart });
             }
         }
-        else if (selection.Length == source.SizeBytes)
+        else if (selection.Length == source.Version.SizeBytes)
         {
             Checksums.Answer(call, checksum);
         }

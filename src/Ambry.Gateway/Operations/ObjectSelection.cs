@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
@@ -9,7 +10,7 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>The byte range and response status of a GET or HEAD.</summary>
 /// <param name="Part">The part of a multipart object that was requested by number.</param>
-internal readonly record struct ObjectSelection(int Status, long Offset, long Length, StoredPartSummary? Part)
+internal readonly record struct ObjectSelection(int Status, long Offset, long Length, PartSummary? Part)
 {
     private static readonly string[] Refreshed = ["Cache-Control", "Expires"];
 
@@ -31,7 +32,7 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
 
     private static void CheckConditions(S3Call call, StoredObject source)
     {
-        switch (ReadConditions.Evaluate(call.Request.Headers, source.ETag, source.LastModified))
+        switch (ReadConditions.Evaluate(call.Request.Headers, source.Version.ETag, source.Version.LastModified))
         {
             case ConditionOutcome.NotModified:
                 throw new S3Exception(S3Errors.NotModified) { Headers = [.. Validators(call, source)] };
@@ -46,8 +47,8 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
     // The headers that RFC 9110, section 15.4.5, requires in a 304. Caches refresh their copy with them.
     private static IEnumerable<KeyValuePair<string, string>> Validators(S3Call call, StoredObject source)
     {
-        yield return new("ETag", $"\"{source.ETag}\"");
-        yield return new("Last-Modified", S3Dates.FormatHttp(source.LastModified));
+        yield return new("ETag", $"\"{source.Version.ETag}\"");
+        yield return new("Last-Modified", S3Dates.FormatHttp(source.Version.LastModified));
         foreach (var name in Refreshed)
         {
             if (ObjectHeaders.Find(call, source, name) is { } value)
@@ -59,46 +60,46 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
 
     private static ObjectSelection OfRange(S3Call call, StoredObject source, string? range)
     {
-        if (!IfRange.Permits(call.Header("If-Range"), source.ETag, source.LastModified))
+        if (!IfRange.Permits(call.Header("If-Range"), source.Version.ETag, source.Version.LastModified))
         {
             range = null;
         }
 
-        var selected = RangeHeader.Parse(range, source.SizeBytes);
+        var selected = RangeHeader.Parse(range, source.Version.SizeBytes);
         return selected.Kind switch
         {
             ByteRangeKind.Single =>
                 new(StatusCodes.Status206PartialContent, selected.Offset, selected.Length, null),
             ByteRangeKind.Unsatisfiable => throw Unsatisfiable(range, source),
-            _ => new(StatusCodes.Status200OK, 0, source.SizeBytes, null),
+            _ => new(StatusCodes.Status200OK, 0, source.Version.SizeBytes, null),
         };
     }
 
     private static ObjectSelection OfPart(StoredObject source, int number)
     {
-        if (source.Parts.Count == 0 && number == 1)
+        if (source.Version.Parts.Count == 0 && number == 1)
         {
             // An empty range cannot be written into Content-Range.
-            var status = source.SizeBytes == 0 ? StatusCodes.Status200OK : StatusCodes.Status206PartialContent;
-            return new(status, 0, source.SizeBytes, null);
+            var status = source.Version.SizeBytes == 0 ? StatusCodes.Status200OK : StatusCodes.Status206PartialContent;
+            return new(status, 0, source.Version.SizeBytes, null);
         }
 
         // Parts are counted in their order in the object, whatever numbers they were uploaded under.
-        if (number > source.Parts.Count)
+        if (number > source.Version.Parts.Count)
         {
             throw new S3Exception(S3Errors.InvalidPartNumber)
             {
                 Extras =
                 [
-                    new("ActualPartCount", Math.Max(source.Parts.Count, 1).ToString()),
+                    new("ActualPartCount", Math.Max(source.Version.Parts.Count, 1).ToString()),
                     new("PartNumberRequested", number.ToString()),
                 ],
-                Headers = [new("Content-Range", $"bytes */{source.SizeBytes}")],
+                Headers = [new("Content-Range", $"bytes */{source.Version.SizeBytes}")],
             };
         }
 
-        var offset = source.Parts.Take(number - 1).Sum(part => part.SizeBytes);
-        var part = source.Parts[number - 1];
+        var offset = source.Version.Parts.Take(number - 1).Sum(part => part.SizeBytes);
+        var part = source.Version.Parts[number - 1];
         return part.SizeBytes == 0
             ? new(StatusCodes.Status200OK, offset, 0, part)
             : new(StatusCodes.Status206PartialContent, offset, part.SizeBytes, part);
@@ -106,7 +107,8 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
 
     private static S3Exception Unsatisfiable(string? range, StoredObject source) => new(S3Errors.InvalidRange)
     {
-        Extras = [new("RangeRequested", range ?? string.Empty), new("ActualObjectSize", source.SizeBytes.ToString())],
-        Headers = [new("Content-Range", $"bytes */{source.SizeBytes}")],
+        Extras = [new("RangeRequested", range ?? string.Empty), new(
+            "ActualObjectSize", source.Version.SizeBytes.ToString())],
+        Headers = [new("Content-Range", $"bytes */{source.Version.SizeBytes}")],
     };
 }

@@ -41,7 +41,7 @@ internal static class ObjectTags
         IObjectStore store, S3Call call, IReadOnlyList<KeyValuePair<string, string>> tags)
     {
         var tagged = await store.SetTagsAsync(call.Path, call.VersionId, tags, call.Aborted);
-        return tagged is { Error: ObjectError.NoSuchKey, Value: { IsDeleteMarker: true } marker }
+        return tagged is { Error: ObjectError.NoSuchKey, Value: { Version.IsDeleteMarker: true } marker }
             ? throw ObjectErrorMap.ToException(ObjectError.DeleteMarker, call, marker)
             : tagged.Require(call);
     }

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Errors;
@@ -7,24 +8,24 @@ using Ambry.S3.Xml;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>The parts that a Complete names, compared with those that were uploaded.</summary>
-internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
+internal sealed record PartSelection(IReadOnlyList<PartRecord> Parts)
 {
     /// <summary>AWS's minimum size of every part but the last.</summary>
     public const long PartBytesMin = 5 * 1024 * 1024;
 
     private const string ObjectSizeHeader = "x-amz-mp-object-size";
 
-    public static PartSelection Select(S3Call call, CompleteMultipartUploadRequest request, PartListing listing)
+    public static PartSelection Select(S3Call call, CompleteMultipartUploadRequest request, PartListPage listing)
     {
         var known = listing.Parts.ToDictionary(part => part.Number);
-        var parts = new List<StoredPart>(request.Parts.Count);
-        CheckOrder(request, listing.Upload.UploadId);
+        var parts = new List<PartRecord>(request.Parts.Count);
+        CheckOrder(request, UploadIds.Format(listing.Upload!.Id));
         CheckComposite(request, listing.Upload);
         foreach (var named in request.Parts)
         {
             parts.Add(known.TryGetValue(named.Number, out var part) && IsSame(named, part)
                 ? part
-                : throw Invalid(named, listing.Upload.UploadId));
+                : throw Invalid(named, UploadIds.Format(listing.Upload.Id)));
         }
 
         CheckSizes(parts);
@@ -42,18 +43,19 @@ internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
         for (var i = 0; i < request.Parts.Count; i++)
         {
             var named = request.Parts[i];
-            if (i >= stored.Parts.Count || stored.Parts[i].Number != named.Number || !MultipartETag.IsPart(named.ETag))
+            if (i >= stored.Version.Parts.Count || stored.Version.Parts[i].Number != named.Number
+                || !MultipartETag.IsPart(named.ETag))
             {
                 throw Gone(uploadId);
             }
         }
 
-        if (MultipartETag.Compute(request.Parts.Select(part => part.ETag).ToList()) != stored.ETag)
+        if (MultipartETag.Compute(request.Parts.Select(part => part.ETag).ToList()) != stored.Version.ETag)
         {
             throw Gone(uploadId);
         }
 
-        CheckObjectSize(call, stored.SizeBytes);
+        CheckObjectSize(call, stored.Version.SizeBytes);
     }
 
     private static void CheckOrder(CompleteMultipartUploadRequest request, string uploadId)
@@ -71,7 +73,7 @@ internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
     /// A composite checksum requires the client to list every part's checksum, and the parts to be numbered
     /// consecutively from 1.
     /// </summary>
-    private static void CheckComposite(CompleteMultipartUploadRequest request, MultipartUpload upload)
+    private static void CheckComposite(CompleteMultipartUploadRequest request, UploadRecord upload)
     {
         if (!upload.ChecksumIsComposite || upload.ChecksumAlgorithm is not { } algorithm)
         {
@@ -83,7 +85,8 @@ internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
             var named = request.Parts[i];
             if (named.Number != i + 1)
             {
-                throw new S3Exception(S3Errors.InvalidPartOrder) { Extras = [new("UploadId", upload.UploadId)] };
+                throw new S3Exception(
+                    S3Errors.InvalidPartOrder) { Extras = [new("UploadId", UploadIds.Format(upload.Id))] };
             }
 
             if (!named.Checksums.Any(checksum => checksum.Algorithm == algorithm))
@@ -93,12 +96,12 @@ internal sealed record PartSelection(IReadOnlyList<StoredPart> Parts)
         }
     }
 
-    private static bool IsSame(CompletedPart named, StoredPart part) =>
+    private static bool IsSame(CompletedPart named, PartRecord part) =>
         string.Equals(named.ETag.Trim('"'), part.ETag, StringComparison.OrdinalIgnoreCase)
         && named.Checksums.All(sent => part.Checksums.Any(
             stored => stored.Algorithm == sent.Algorithm && stored.Value == sent.Value));
 
-    private static void CheckSizes(List<StoredPart> parts)
+    private static void CheckSizes(List<PartRecord> parts)
     {
         foreach (var part in parts.SkipLast(1))
         {

@@ -48,10 +48,10 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
     private static Task AnswerAsync(S3Call call, PostForm form, StoredObject stored)
     {
         var headers = call.Http.Response.Headers;
-        var etag = $"\"{stored.ETag}\"";
+        var etag = $"\"{stored.Version.ETag}\"";
         headers.ETag = etag;
         VersionHeaders.ApplyWritten(call, stored);
-        if (stored.Checksum is { } checksum)
+        if (stored.Version.Checksum is { } checksum)
         {
             Checksums.Answer(call, checksum);
         }
@@ -70,7 +70,7 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
             "201" => ResponseDocuments.WriteAsync(
                 call,
                 StatusCodes.Status201Created,
-                new PostResponseDocument(location, call.BucketName, call.Target.Key, stored.ETag)),
+                new PostResponseDocument(location, call.BucketName, call.Target.Key, stored.Version.ETag)),
             _ => ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent),
         };
     }
@@ -96,11 +96,11 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
 
         var fragment = page.IndexOf('#', StringComparison.Ordinal);
         var before = fragment < 0 ? page : page[..fragment];
-        var told = new StringBuilder(before)
+        var url = new StringBuilder(before)
             .Append(before.Contains('?', StringComparison.Ordinal) ? '&' : '?')
             .Append("bucket=").Append(Uri.EscapeDataString(call.BucketName))
             .Append("&key=").Append(Uri.EscapeDataString(call.Target.KeyText))
             .Append("&etag=").Append(Uri.EscapeDataString(etag));
-        return told.Append(fragment < 0 ? "" : page[fragment..]).ToString();
+        return url.Append(fragment < 0 ? "" : page[fragment..]).ToString();
     }
 }

@@ -27,9 +27,9 @@ internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions option
         }
 
         stored ??= await PutAsync(call, conditions);
-        call.Http.Response.Headers.ETag = $"\"{stored.ETag}\"";
+        call.Http.Response.Headers.ETag = $"\"{stored.Version.ETag}\"";
         VersionHeaders.ApplyWritten(call, stored);
-        if (stored.Checksum is { } checksum)
+        if (stored.Version.Checksum is { } checksum)
         {
             Checksums.Answer(call, checksum);
         }

@@ -49,7 +49,7 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
     private static void Check(S3Call call, StoredObject source, StoredObject? displaced)
     {
         var headers = call.Request.Headers;
-        if (!RenameConditions.HoldOfSource(headers, source.ETag, source.LastModified))
+        if (!RenameConditions.HoldOfSource(headers, source.Version.ETag, source.Version.LastModified))
         {
             throw new S3Exception(S3Errors.PreconditionFailed)
             {
@@ -57,7 +57,8 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
             };
         }
 
-        if (!RenameConditions.HoldOfTarget(headers, displaced?.ETag, displaced?.LastModified ?? default))
+        if (!RenameConditions.HoldOfTarget(
+            headers, displaced?.Version.ETag, displaced?.Version.LastModified ?? default))
         {
             throw new S3Exception(S3Errors.PreconditionFailed) { Extras = [new("Condition", "If-*")] };
         }

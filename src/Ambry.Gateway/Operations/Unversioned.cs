@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
 
@@ -13,7 +14,7 @@ internal static class Unversioned
     public static async ValueTask CheckAsync(IObjectStore store, S3Call call)
     {
         var bucket = (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
-        if (bucket.KeepsVersions is not null)
+        if (bucket.Versioning != VersioningMode.Off)
         {
             throw new S3Exception(
                 S3Errors.InvalidRequest,

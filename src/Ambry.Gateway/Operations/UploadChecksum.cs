@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Errors;
@@ -15,7 +16,7 @@ internal static class UploadChecksum
         [ChecksumAlgorithm.Crc64Nvme, ChecksumAlgorithm.Crc32C, ChecksumAlgorithm.Crc32];
 
     /// <summary>Null when no checksum was requested and the parts share no algorithm.</summary>
-    public static StoredChecksum? Of(S3Call call, MultipartUpload upload, IReadOnlyList<StoredPart> parts)
+    public static ObjectChecksum? Of(S3Call call, UploadRecord upload, IReadOnlyList<PartRecord> parts)
     {
         CheckType(call, upload);
         var expected = Expected(call);
@@ -27,15 +28,15 @@ internal static class UploadChecksum
     }
 
     /// <summary>Checks that a retried Complete expects the object's checksum.</summary>
-    public static void CheckSame(S3Call call, StoredObject stored) => Compare(Expected(call), stored.Checksum);
+    public static void CheckSame(S3Call call, StoredObject stored) => Compare(Expected(call), stored.Version.Checksum);
 
     public static S3Exception Missing(string algorithm, int partNumber) => new(
         S3Errors.InvalidRequest,
         $"The upload was created using a {algorithm.ToLowerInvariant()} checksum. The complete request must include "
         + $"the checksum for each part. It was missing for part {partNumber} in the request.");
 
-    private static StoredChecksum OfNamed(
-        ChecksumAlgorithm algorithm, bool isComposite, ChecksumValue? expected, IReadOnlyList<StoredPart> parts) =>
+    private static ObjectChecksum OfNamed(
+        ChecksumAlgorithm algorithm, bool isComposite, ChecksumValue? expected, IReadOnlyList<PartRecord> parts) =>
         expected is not { } sent || sent.Algorithm == algorithm
             ? Compute(algorithm, isComposite, parts)
             : throw new S3Exception(
@@ -47,7 +48,7 @@ internal static class UploadChecksum
     /// The client's value for an upload without an algorithm, if the parts confirm it. AWS ignores that value, so it
     /// can be anything, such as the checksum of the request's document.
     /// </summary>
-    private static StoredChecksum? Confirmed(ChecksumValue? expected, IReadOnlyList<StoredPart> parts)
+    private static ObjectChecksum? Confirmed(ChecksumValue? expected, IReadOnlyList<PartRecord> parts)
     {
         if (expected is not { } sent || !AllHave(parts, sent.Algorithm))
         {
@@ -66,7 +67,7 @@ internal static class UploadChecksum
     }
 
     /// <summary>Refuses a value that has the algorithm of the object's checksum and differs from it.</summary>
-    private static void Compare(ChecksumValue? expected, StoredChecksum? actual)
+    private static void Compare(ChecksumValue? expected, ObjectChecksum? actual)
     {
         if (expected is { } sent && actual is not null && actual.Algorithm == ChecksumAlgorithms.Name(sent.Algorithm)
             && !IsSame(sent.Base64, actual.Value, actual.IsComposite))
@@ -75,11 +76,11 @@ internal static class UploadChecksum
         }
     }
 
-    private static bool AllHave(IReadOnlyList<StoredPart> parts, ChecksumAlgorithm algorithm) =>
+    private static bool AllHave(IReadOnlyList<PartRecord> parts, ChecksumAlgorithm algorithm) =>
         parts.All(part => part.Checksums.Any(checksum => checksum.Algorithm == ChecksumAlgorithms.Name(algorithm)));
 
     /// <summary>A combinable algorithm that all parts have: the default, or that of the copied objects.</summary>
-    private static ChecksumAlgorithm? Common(IReadOnlyList<StoredPart> parts)
+    private static ChecksumAlgorithm? Common(IReadOnlyList<PartRecord> parts)
     {
         foreach (var algorithm in Defaults)
         {
@@ -95,7 +96,7 @@ internal static class UploadChecksum
     private static S3Exception Mismatch(string name) => new(
         S3Errors.BadDigest, $"The {name.ToLowerInvariant()} you specified did not match the calculated checksum.");
 
-    private static void CheckType(S3Call call, MultipartUpload upload)
+    private static void CheckType(S3Call call, UploadRecord upload)
     {
         if (upload.ChecksumAlgorithm is not null && Checksums.IsCompositeAskedFor(call) is { } asked
             && asked != upload.ChecksumIsComposite)
@@ -128,8 +129,8 @@ internal static class UploadChecksum
         return found;
     }
 
-    private static StoredChecksum Compute(
-        ChecksumAlgorithm algorithm, bool isComposite, IReadOnlyList<StoredPart> parts)
+    private static ObjectChecksum Compute(
+        ChecksumAlgorithm algorithm, bool isComposite, IReadOnlyList<PartRecord> parts)
     {
         var name = ChecksumAlgorithms.Name(algorithm);
         var values = new List<ChecksumPart>(parts.Count);
@@ -143,7 +144,7 @@ internal static class UploadChecksum
         var combined = isComposite
             ? ChecksumCombiner.Composite(algorithm, values.ConvertAll(value => value.Base64))
             : ChecksumCombiner.FullObject(algorithm, values);
-        return new StoredChecksum(name, combined, isComposite);
+        return new ObjectChecksum(name, combined, isComposite);
     }
 
     // Some SDKs leave the number of parts out of a composite value.

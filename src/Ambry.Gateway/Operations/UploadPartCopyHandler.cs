@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
@@ -27,7 +28,7 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
         var upload = (await store.FindUploadAsync(call.Path, uploadId, call.Aborted)).Require(call);
         var source = await CopySources.FindAsync(store, call, named);
         CopySources.CheckConditions(call, source);
-        var (offset, length) = CopySourceRange.Parse(call.Header(CopySourceRange.HeaderName), source.SizeBytes);
+        var (offset, length) = CopySourceRange.Parse(call.Header(CopySourceRange.HeaderName), source.Version.SizeBytes);
         if (length > CopySources.PartBytesMax)
         {
             throw new S3Exception(
@@ -36,7 +37,7 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
                 + CopySources.PartBytesMax);
         }
 
-        var part = length == source.SizeBytes ? await LendAsync(call, upload, number, source) : null;
+        var part = length == source.Version.SizeBytes ? await ShareAsync(call, upload, number, source) : null;
         part ??= await KeepAlive.WaitAsync(call, time, CopyAsync(call, upload, number, source, (offset, length)));
         var shown = upload.ChecksumAlgorithm is null ? [] : part.Checksums.Take(1).Select(Checksums.ToXml).ToList();
         VersionHeaders.ApplySource(call, source.VersionId ?? named.VersionId);
@@ -47,19 +48,19 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
     }
 
     /// <summary>Null when the bytes have to be read.</summary>
-    private async Task<StoredPart?> LendAsync(S3Call call, MultipartUpload upload, int number, StoredObject source)
+    private async Task<PartRecord?> ShareAsync(S3Call call, UploadRecord upload, int number, StoredObject source)
     {
         // A composite checksum does not give the checksum of the whole content.
-        var known = source.Checksum is { IsComposite: false } checksum ? checksum : null;
+        var known = source.Version.Checksum is { IsComposite: false } checksum ? checksum : null;
         if (upload.ChecksumAlgorithm is { } wanted && known?.Algorithm != wanted)
         {
             return null;
         }
 
         var digest = new ContentDigest(ETagOf(source), known is null ? [] : [known]);
-        var lent = await store.SharePartAsync(
-            source, call.Path, upload.UploadId, number, digest, call.Aborted);
-        return lent.Error == ObjectError.Conflict ? null : lent.Require(call);
+        var shared = await store.SharePartAsync(
+            source, call.Path, UploadIds.Format(upload.Id), number, digest, call.Aborted);
+        return shared.Error == ObjectError.Conflict ? null : shared.Require(call);
     }
 
     /// <summary>
@@ -68,25 +69,25 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
     /// </summary>
     private static string ETagOf(StoredObject source)
     {
-        if (MultipartETag.IsPart(source.ETag))
+        if (MultipartETag.IsPart(source.Version.ETag))
         {
-            return source.ETag;
+            return source.Version.ETag;
         }
 
 #pragma warning disable CA5351 // The ETag of the protocol is MD5; nothing is secured by it.
-        return Convert.ToHexStringLower(MD5.HashData(Encoding.UTF8.GetBytes(source.ETag)));
+        return Convert.ToHexStringLower(MD5.HashData(Encoding.UTF8.GetBytes(source.Version.ETag)));
 #pragma warning restore CA5351 // As above.
     }
 
-    private async Task<StoredPart> CopyAsync(
-        S3Call call, MultipartUpload upload, int number, StoredObject source, (long Offset, long Length) range)
+    private async Task<PartRecord> CopyAsync(
+        S3Call call, UploadRecord upload, int number, StoredObject source, (long Offset, long Length) range)
     {
         using var hashes = new ObjectHashes(Checksums.OfParts(upload));
         var opened = await store.OpenReadAsync(source, range.Offset, range.Length, call.Aborted);
         await using var stream = new ObjectReaderStream(opened.Require(call), range.Length, hashes);
         await stream.OfferFirstBlockAsync(call.Aborted);
         var content = new ObjectContent(stream, range.Length, hashes.Digest);
-        var stored = await store.PutPartAsync(call.Path, upload.UploadId, number, content, call.Aborted);
+        var stored = await store.PutPartAsync(call.Path, UploadIds.Format(upload.Id), number, content, call.Aborted);
         return stored.Require(call);
     }
 }

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Errors;
@@ -38,7 +39,7 @@ internal sealed class UploadPartHandler(IObjectStore store) : IOperationHandler
     }
 
     // An algorithm named at Create applies to every part. Otherwise a part may use any, as newer SDKs do by default.
-    private static void CheckAlgorithm(S3Call call, MultipartUpload upload)
+    private static void CheckAlgorithm(S3Call call, UploadRecord upload)
     {
         if (upload.ChecksumAlgorithm is not { } expected)
         {

@@ -8,9 +8,6 @@ namespace Ambry.Gateway.Operations;
 /// <summary>Sets the version headers of responses.</summary>
 internal static class VersionHeaders
 {
-    /// <summary>The version id of objects written without versioning.</summary>
-    public const string NullVersion = "null";
-
     private const string VersionId = "x-amz-version-id";
     private const string DeleteMarker = "x-amz-delete-marker";
     private const string CopySourceVersionId = "x-amz-copy-source-version-id";
@@ -19,12 +16,12 @@ internal static class VersionHeaders
     public static void Apply(S3Call call, StoredObject version)
     {
         Set(call, VersionId, version.VersionId);
-        Set(call, DeleteMarker, version.IsDeleteMarker ? "true" : null);
+        Set(call, DeleteMarker, version.Version.IsDeleteMarker ? "true" : null);
     }
 
     /// <summary>For write responses, which omit the null version's id. Only reads report it.</summary>
     public static void ApplyWritten(S3Call call, StoredObject version) =>
-        Set(call, VersionId, version.VersionId == NullVersion ? null : version.VersionId);
+        Set(call, VersionId, version.VersionId == VersionIds.Null ? null : version.VersionId);
 
     /// <summary>For a version that was requested by id and no longer exists.</summary>
     public static void Apply(S3Call call, string versionId) => Set(call, VersionId, versionId);
@@ -34,7 +31,7 @@ internal static class VersionHeaders
     /// <summary>The headers for the delete marker that caused an error, if any.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> OfError(ObjectError error, StoredObject? marker)
     {
-        if (marker is not { IsDeleteMarker: true, VersionId: { } versionId })
+        if (marker is not { Version.IsDeleteMarker: true, VersionId: { } versionId })
         {
             return [];
         }
@@ -42,7 +39,7 @@ internal static class VersionHeaders
         var headers = new List<KeyValuePair<string, string>> { new(VersionId, versionId), new(DeleteMarker, "true") };
         if (error == ObjectError.DeleteMarker)
         {
-            headers.Add(new("Last-Modified", S3Dates.FormatHttp(marker.LastModified)));
+            headers.Add(new("Last-Modified", S3Dates.FormatHttp(marker.Version.LastModified)));
             headers.Add(new("Allow", "DELETE"));
         }
 

@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Gateway.Operations;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
@@ -68,8 +69,8 @@ internal sealed class Authorizer(IObjectStore store, RefusedProofs refusals)
         (await store.FindBucketAsync(approved.Name, call.Aborted)).Value is { } present && present.Ref != approved;
 
     /// <summary>Authorizes first, so that a denied caller does not learn that the bucket is missing.</summary>
-    private (Bucket Bucket, Grant Grant) Require(
-        S3Call call, Outcome<Bucket> found, Resource resource, string? versionId, bool ofSource)
+    private (BucketRecord Bucket, Grant Grant) Require(
+        S3Call call, Outcome<BucketRecord> found, Resource resource, string? versionId, bool ofSource)
     {
         var grant = Require(call, resource, found.Value?.Owner, versionId, ofSource);
         return found.Error == ObjectError.NoSuchBucket
@@ -105,7 +106,7 @@ internal sealed class Authorizer(IObjectStore store, RefusedProofs refusals)
         return new S3Exception(S3Errors.AccessDenied);
     }
 
-    private static void CheckExpected(S3Call call, Bucket bucket, string expectation)
+    private static void CheckExpected(S3Call call, BucketRecord bucket, string expectation)
     {
         if (call.Header(expectation) is { } expected && !call.Owners.IsNamed(bucket.Owner, expected))
         {

@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Gateway.Operations;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Auth;
 using Ambry.S3.CrossOrigin;
@@ -18,7 +19,7 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     private S3Target? _target;
     private S3Operation? _operation;
     private S3Authentication? _authentication;
-    private Bucket? _approved;
+    private BucketRecord? _approved;
     private ObjectPath? _path;
     private NamedSource? _source;
     private FormUpload? _upload;
@@ -84,7 +85,7 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     public string Owner => Authentication.Principal.Account;
 
     /// <summary>The authorized bucket, as of the time of authorization.</summary>
-    public Bucket Approved
+    public BucketRecord Approved
     {
         get => _approved ?? throw NotYet(nameof(Approved));
         set => _approved = value;

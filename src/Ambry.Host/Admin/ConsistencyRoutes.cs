@@ -60,7 +60,7 @@ internal static class ConsistencyRoutes
             givenUp.Add(generation);
         }
 
-        options.GivenUp = givenUp;
+        options.ForcedGenerations = givenUp;
         return (open.Orphans(options), "");
     }
 

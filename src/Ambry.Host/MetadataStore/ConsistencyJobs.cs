@@ -77,7 +77,7 @@ internal sealed class ConsistencyJobs(
         {
             job.Find(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{blob.Id}: {blob.Verdict}, {blob.SizeBytes} bytes of {blob.CreatedAt:yyyy-MM-dd'T'HH:mm:ss'Z'}"
+                $"{blob.Id}: {blob.Result}, {blob.SizeBytes} bytes of {blob.CreatedAt:yyyy-MM-dd'T'HH:mm:ss'Z'}"
                     + $"{(blob.Bucket.Length > 0 ? ", bucket " + blob.Bucket : "")}"));
         }
 
@@ -157,7 +157,7 @@ internal sealed class ConsistencyJobs(
             job.Count("holders released", references.Released);
         }
 
-        foreach ((GarbageScanResult verdict, BlobTally tally) in report.Verdicts)
+        foreach ((GarbageScanResult verdict, BlobTally tally) in report.Results)
         {
             job.Count($"blobs, {verdict}", tally.Blobs);
         }

@@ -176,7 +176,7 @@ internal sealed class ProcessMetadata
         Durability = _setup.Durability,
         LogSegmentBytes = SegmentBytes,
         ShardCount = _settings.Shards,
-        DefaultBucketWidth = _settings.BucketWidth,
+        BucketShardCount = _settings.BucketWidth,
         CacheBytes = _settings.CacheBytes,
         Limits = _settings.Limits,
         Metrics = _metrics,

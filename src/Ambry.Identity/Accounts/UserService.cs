@@ -56,7 +56,7 @@ internal sealed class UserService(
     public async ValueTask<IReadOnlyList<UserHoldings>> ListAsync(CancellationToken token)
     {
         ILookup<string, string> buckets = (await metadataStore.ListBucketsAsync(token))
-            .ToLookup(bucket => bucket.CurrentOwner, bucket => bucket.Name, StringComparer.Ordinal);
+            .ToLookup(bucket => bucket.Owner, bucket => bucket.Name, StringComparer.Ordinal);
         ILookup<string?, string> keys = (await _credentials.ListAsync(token))
             .ToLookup(key => key.UserId, key => key.AccessKey, StringComparer.Ordinal);
         return [.. (await ReadAsync(token)).Select(
@@ -156,7 +156,7 @@ internal sealed class UserService(
     private async ValueTask<ServiceResult> BequeathAsync(string id, string? heir, CancellationToken token)
     {
         List<BucketRecord> buckets =
-            [.. (await metadataStore.ListBucketsAsync(token)).Where(bucket => bucket.CurrentOwner == id)];
+            [.. (await metadataStore.ListBucketsAsync(token)).Where(bucket => bucket.Owner == id)];
         if (heir is null)
         {
             return buckets.Count == 0 ? ServiceResult.Done : HasBuckets(id, [.. buckets.Select(bucket => bucket.Name)]);

@@ -18,10 +18,10 @@ internal static class ReplyCodec
     {
         var writer = new RecordWriter();
         writer.Byte((byte)outcome.Error);
-        writer.Bool(outcome.Entry is not null);
-        if (outcome.Entry is { } entry)
+        writer.Bool(outcome.Version is not null);
+        if (outcome.Version is { } version)
         {
-            VersionCodec.Write(writer, entry);
+            VersionCodec.Write(writer, version);
         }
 
         writer.Bool(outcome.Bucket is not null);
@@ -30,7 +30,7 @@ internal static class ReplyCodec
             BucketCodec.WriteFull(writer, bucket);
         }
 
-        writer.Number(outcome.Version);
+        writer.Number(outcome.Number);
         return writer;
     }
 
@@ -38,10 +38,10 @@ internal static class ReplyCodec
     {
         var reader = new RecordReader(source.Span);
         var error = ReadError(ref reader);
-        var entry = reader.Bool() ? VersionCodec.Read(ref reader) : null;
+        var version = reader.Bool() ? VersionCodec.Read(ref reader) : null;
         var bucket = reader.Bool() ? BucketCodec.ReadFull(ref reader) : null;
-        ulong version = reader.Number();
-        return reader.AtEnd ? new CommandOutcome(error, entry, bucket, version) : null;
+        ulong number = reader.Number();
+        return reader.AtEnd ? new CommandOutcome(error, version, bucket, number) : null;
     }
 
     public static RecordWriter Write(ShardPage page)

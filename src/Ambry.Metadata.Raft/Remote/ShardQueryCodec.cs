@@ -16,7 +16,7 @@ internal static class ShardQueryCodec
     private const byte Scan = 2;
     private const byte Names = 3;
     private const byte Version = 4;
-    private const byte Holds = 5;
+    private const byte BlobUses = 5;
 
     public static void Write(RecordWriter writer, ShardQuery query)
     {
@@ -51,17 +51,17 @@ internal static class ShardQueryCodec
                 writer.Key(version.Key);
                 writer.OptionalNumber(version.Version);
                 break;
-            case HoldsQuery holds:
-                writer.Byte(Holds);
-                writer.Number((long)holds.Owner.Value);
-                writer.Key(holds.Key);
-                writer.Bool(holds.Blob is not null);
-                if (holds.Blob is { } blob)
+            case BlobUseQuery uses:
+                writer.Byte(BlobUses);
+                writer.Number((long)uses.Owner.Value);
+                writer.Key(uses.Key);
+                writer.Bool(uses.Blob is not null);
+                if (uses.Blob is { } blob)
                 {
                     writer.Blob(blob);
                 }
 
-                writer.Bytes(holds.From.Span, MaxKeyBytes);
+                writer.Bytes(uses.From.Span, MaxKeyBytes);
                 break;
             default:
                 throw new UnreachableException();
@@ -82,8 +82,8 @@ internal static class ShardQueryCodec
                 return ReadNames(ref reader);
             case Version:
                 return ReadVersion(ref reader);
-            case Holds:
-                return ReadHolds(ref reader);
+            case BlobUses:
+                return ReadUses(ref reader);
             default:
                 reader.Fail();
                 return null;
@@ -112,12 +112,12 @@ internal static class ShardQueryCodec
         return new VersionQuery(owner, key, reader.OptionalNumber());
     }
 
-    private static HoldsQuery ReadHolds(ref RecordReader reader)
+    private static BlobUseQuery ReadUses(ref RecordReader reader)
     {
         var owner = BucketCodec.ReadId(ref reader);
         var key = reader.Key();
         BlobId? blob = reader.Bool() ? reader.Blob() : null;
-        return new HoldsQuery(owner, key, blob, ReadKey(ref reader));
+        return new BlobUseQuery(owner, key, blob, ReadKey(ref reader));
     }
 
     /// <summary>Requires at least one row: a scan with empty pages would never end.</summary>

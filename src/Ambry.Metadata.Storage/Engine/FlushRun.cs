@@ -67,7 +67,7 @@ internal sealed class FlushRun(
                 return true;
             }
 
-            store.DropHeldLeaf(id.Value);
+            store.DropPinnedLeaf(id.Value);
             _dropped++;
         }
 
@@ -183,7 +183,7 @@ internal sealed class FlushRun(
         /// </summary>
         public List<LeafRef> WriteParts(LeafRef leaf, List<List<ShardItem>> parts)
         {
-            int firstId = TryHold(leaf) ? store.TakeLeafId() : leaf.Id;
+            int firstId = TryPin(leaf) ? store.TakeLeafId() : leaf.Id;
             var leaves = new List<LeafRef>(parts.Count);
             for (var i = 0; i < parts.Count; i++)
             {
@@ -196,7 +196,7 @@ internal sealed class FlushRun(
                 var items = CollectionsMarshal.AsSpan(parts[i]);
                 var payload = SortedBlockWriter.Encode(BlockKind.Leaf, part.Id, items);
                 part.Filter = LeafFilter.Of(parts[i]);
-                part.Steps = FenceKeys.Of(parts[i]);
+                part.Fences = FenceKeys.Of(parts[i]);
                 store.WriteLeaf(part.Id, payload);
                 Bytes += payload.Length;
                 Written.Add(new NewLeaf(part, payload, i == 0 ? leaf : null));
@@ -209,7 +209,7 @@ internal sealed class FlushRun(
 
         public void Delete(LeafRef leaf)
         {
-            if (!TryHold(leaf))
+            if (!TryPin(leaf))
             {
                 store.DeleteLeaf(leaf.Id);
             }
@@ -217,15 +217,15 @@ internal sealed class FlushRun(
             Replaced.Add(leaf);
         }
 
-        private bool TryHold(LeafRef leaf)
+        private bool TryPin(LeafRef leaf)
         {
             if (!pins.Needs(leaf))
             {
                 return false;
             }
 
-            store.HoldLeaf(leaf.Id);
-            pins.Hold(leaf, index);
+            store.PinLeaf(leaf.Id);
+            pins.Retain(leaf, index);
             return true;
         }
     }

@@ -9,7 +9,7 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
 {
     private SortedBlock? _cached;
     private LeafFilter? _filter;
-    private FenceKeys? _steps;
+    private FenceKeys? _fences;
     private LeafSummary? _summary;
 
     public int Id { get; } = id;
@@ -50,10 +50,10 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
     }
 
     /// <summary>As <see cref="Filter"/>.</summary>
-    public FenceKeys? Steps
+    public FenceKeys? Fences
     {
-        get => Volatile.Read(ref _steps);
-        set => Volatile.Write(ref _steps, value);
+        get => Volatile.Read(ref _fences);
+        set => Volatile.Write(ref _fences, value);
     }
 
     /// <summary>Set by scans on any thread; outlives the cached block.</summary>

@@ -17,7 +17,7 @@ internal sealed class LeafStore : IDisposable
     private const string Leaves = "leaf";
     private const string Directory = "directory";
     private const string Root = "root";
-    private const string HeldLeaves = "held";
+    private const string PinnedLeaves = "held";
     private const string Payload = "p";
     private const int RootId = 1;
     private const int RootBytes = 16;
@@ -49,7 +49,7 @@ internal sealed class LeafStore : IDisposable
     public int NextDirectoryId { get; private set; } = 1;
 
     /// <summary>The leaves that the last commit before opening listed as pinned.</summary>
-    public IReadOnlyList<int> HeldAtOpening { get; private set; } = [];
+    public IReadOnlyList<int> PinnedAtOpening { get; private set; } = [];
 
     /// <summary>Leaves fetched from LiteDB since opening; tests bound the cost of a listing by it.</summary>
     public long LeavesRead { get; private set; }
@@ -91,13 +91,13 @@ internal sealed class LeafStore : IDisposable
     public void DeleteLeaf(int id) => _lite.Delete(Leaves, [new BsonValue(id)]);
 
     /// <summary>Records a replaced leaf that a snapshot pins, so that it cannot leak.</summary>
-    public void HoldLeaf(int id) => _lite.Upsert(HeldLeaves, [new BsonDocument { ["_id"] = id }], BsonAutoId.Int32);
+    public void PinLeaf(int id) => _lite.Upsert(PinnedLeaves, [new BsonDocument { ["_id"] = id }], BsonAutoId.Int32);
 
     /// <summary>Deletes a leaf that was pinned.</summary>
-    public void DropHeldLeaf(int id)
+    public void DropPinnedLeaf(int id)
     {
         DeleteLeaf(id);
-        _lite.Delete(HeldLeaves, [new BsonValue(id)]);
+        _lite.Delete(PinnedLeaves, [new BsonValue(id)]);
     }
 
     public void DeleteDirectoryPage(int id) => _lite.Delete(Directory, [new BsonValue(id)]);
@@ -174,22 +174,22 @@ internal sealed class LeafStore : IDisposable
             }
         }
 
-        HeldAtOpening = LoadHeld();
+        PinnedAtOpening = LoadPinned();
         pages.Sort((left, right) => ByteOrder.Compare(left.LowerBound, right.LowerBound));
         RequireWhole(pages);
         return new LeafDirectory([.. pages]);
     }
 
-    private List<int> LoadHeld()
+    private List<int> LoadPinned()
     {
-        var held = new List<int>();
-        using var reader = _lite.Query(HeldLeaves, new Query());
+        var pinned = new List<int>();
+        using var reader = _lite.Query(PinnedLeaves, new Query());
         while (reader.Read())
         {
-            held.Add(reader.Current.AsDocument["_id"].AsInt32);
+            pinned.Add(reader.Current.AsDocument["_id"].AsInt32);
         }
 
-        return held;
+        return pinned;
     }
 
     private static DirectoryPage DecodeDirectoryPage(BsonDocument document)

@@ -15,7 +15,7 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
     /// <summary>The open store. <see cref="Reopen"/> replaces it.</summary>
     public LeafStore Store { get; private set; } = store;
 
-    public SnapshotPins Pins { get; } = new(store.HeldAtOpening);
+    public SnapshotPins Pins { get; } = new(store.PinnedAtOpening);
 
     public long CacheBytes => _cache.Bytes;
 
@@ -29,7 +29,7 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
         options.Metrics.LeafRead();
         var run = Store.LoadLeaf(leaf.Id);
         leaf.Filter ??= LeafFilter.Of(run);
-        leaf.Steps ??= FenceKeys.Of(run);
+        leaf.Fences ??= FenceKeys.Of(run);
         _cache.Add(leaf, run);
         return run;
     }
@@ -60,7 +60,7 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
         _cache.Clear();
         Pages.Discard();
         Store = LeafStore.Open(Pages, out var directory);
-        Pins.Reset(Store.HeldAtOpening);
+        Pins.Reset(Store.PinnedAtOpening);
         return directory;
     }
 

@@ -83,7 +83,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     /// <summary>
     /// Counts the leaves pinned by snapshots and those awaiting deletion. For tests, between flushes.
     /// </summary>
-    internal (int Held, int Garbage) KeptLeaves => (_leaves.Pins.HeldCount, _leaves.Pins.GarbageCount);
+    internal (int Pinned, int Garbage) KeptLeaves => (_leaves.Pins.PinnedCount, _leaves.Pins.GarbageCount);
 
     /// <exception cref="MetadataLostException">Entries between the files and the log are missing.</exception>
     public static async ValueTask<ShardEngine> OpenAsync(

@@ -126,7 +126,7 @@ internal static class ShardReader
         item = null;
         if (leaf.Cached is not { } run)
         {
-            return leaf.Steps is { } steps && steps.TryFind(from, out item);
+            return leaf.Fences is { } fences && fences.TryFind(from, out item);
         }
 
         var found = run.Find(from);

@@ -10,7 +10,7 @@ namespace Ambry.Metadata.Storage.Engine;
 internal sealed class SnapshotPins
 {
     private readonly List<long> _snapshots = [];
-    private readonly Dictionary<int, Lifetime> _held = [];
+    private readonly Dictionary<int, Lifetime> _retained = [];
     private readonly Queue<int> _garbage;
 
     /// <param name="left">Leaves pinned by an earlier run, which are now garbage.</param>
@@ -19,7 +19,7 @@ internal sealed class SnapshotPins
     public bool HasSnapshots => _snapshots.Count > 0;
 
     /// <summary>The number of replaced leaves that are pinned.</summary>
-    public int HeldCount => _held.Count;
+    public int PinnedCount => _retained.Count;
 
     /// <summary>Leaves to be dropped by the next flushes.</summary>
     public int GarbageCount => _garbage.Count;
@@ -43,18 +43,18 @@ internal sealed class SnapshotPins
     public void Remove(long snapshotIndex)
     {
         _snapshots.Remove(snapshotIndex);
-        foreach (var (id, life) in _held)
+        foreach (var (id, life) in _retained)
         {
             if (!_snapshots.Exists(index => index >= life.WrittenAt && index < life.ReplacedAt))
             {
                 _garbage.Enqueue(id);
-                _held.Remove(id);
+                _retained.Remove(id);
             }
         }
     }
 
     /// <summary>Pins a leaf that the flush to the given index replaced.</summary>
-    public void Hold(LeafRef leaf, long replacedAt) => _held[leaf.Id] = new Lifetime(leaf.WrittenAt, replacedAt);
+    public void Retain(LeafRef leaf, long replacedAt) => _retained[leaf.Id] = new Lifetime(leaf.WrittenAt, replacedAt);
 
     public bool TryTakeGarbage([NotNullWhen(true)] out int? id)
     {
@@ -64,21 +64,21 @@ internal sealed class SnapshotPins
     }
 
     /// <summary>Rolls back to the last commit, undoing later pins and deletions.</summary>
-    public void Reset(IReadOnlyCollection<int> heldInFile)
+    public void Reset(IReadOnlyCollection<int> pinnedInFile)
     {
-        HashSet<int> inFile = [.. heldInFile];
-        foreach (int id in _held.Keys)
+        HashSet<int> inFile = [.. pinnedInFile];
+        foreach (int id in _retained.Keys)
         {
             if (!inFile.Contains(id))
             {
-                _held.Remove(id);
+                _retained.Remove(id);
             }
         }
 
         _garbage.Clear();
         foreach (int id in inFile)
         {
-            if (!_held.ContainsKey(id))
+            if (!_retained.ContainsKey(id))
             {
                 _garbage.Enqueue(id);
             }

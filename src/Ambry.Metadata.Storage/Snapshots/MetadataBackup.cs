@@ -65,10 +65,10 @@ internal static class MetadataBackup
     {
         // No key lies between this one and the level's, because UTF-8 has no byte 0xFF.
         byte[] before = [.. LevelKey[..^1], (byte)(LevelKey[^1] - 1), 0xFF];
-        return (await system.ReadAsync(before, BackupFormat.PageBytes, token).ConfigureAwait(false)).Any(IsInSync);
+        return (await system.ReadAsync(before, BackupFormat.PageBytes, token).ConfigureAwait(false)).Any(IsLevel);
     }
 
-    private static bool IsInSync(ShardItem item) => item.Key.Span.SequenceEqual(LevelKey);
+    private static bool IsLevel(ShardItem item) => item.Key.Span.SequenceEqual(LevelKey);
 
     /// <summary>Takes and reads a snapshot; restarts if the snapshot is lost.</summary>
     private static async ValueTask<T> ReadAsync<T>(
@@ -108,7 +108,7 @@ internal static class MetadataBackup
         while (await snapshot.ReadAsync(after, BackupFormat.PageBytes, token).ConfigureAwait(false)
             is { Count: > 0 } page)
         {
-            if (shard == 0 && !header.HasManySettings && page.Any(IsInSync))
+            if (shard == 0 && !header.HasManySettings && page.Any(IsLevel))
             {
                 throw new IOException("The number of settings passed 10,000 during the backup. Run the backup again.");
             }

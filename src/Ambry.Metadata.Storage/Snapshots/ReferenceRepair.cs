@@ -90,7 +90,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     /// <exception cref="IOException">The store has no room for the mark.</exception>
     public async ValueTask MarkIncompleteAsync(CancellationToken token)
     {
-        var context = new ApplyContext(new WriteSet(shards[0])) { Version = (ulong)(Index + 1) << 16 };
+        var context = new ApplyContext(new WriteSet(shards[0])) { Number = (ulong)(Index + 1) << 16 };
         var put = new PutSettingCommand(MetadataIdentityRecord.Rebuilt, Present, Expected: null);
         var outcome = await SettingCommands.ApplyAsync(context, put, token).ConfigureAwait(false);
         if (outcome.Error != MetadataError.None)
@@ -103,17 +103,17 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
 
     private async ValueTask AddCopiesAsync(IReadOnlyList<ShardItem> versions, CancellationToken token)
     {
-        var copies = versions.Select(Read).Where(held => held.Handle?.OwningKey is not null);
-        foreach (var group in copies.GroupBy(copy => ShardOf(copy.Handle!.OwningKey!)))
+        var copies = versions.Select(Read).Where(used => used.Blob?.OwningKey is not null);
+        foreach (var group in copies.GroupBy(copy => ShardOf(copy.Blob!.OwningKey!)))
         {
             var context = new ApplyContext(new WriteSet(shards[group.Key]));
-            foreach (var (referenceId, handle) in group)
+            foreach (var (referenceId, blob) in group)
             {
-                byte[] added = StateKeys.ReferenceId(handle!.Id, referenceId);
+                byte[] added = StateKeys.ReferenceId(blob!.Id, referenceId);
                 if (await context.Writes.GetAsync(added, token).ConfigureAwait(false) is null)
                 {
-                    var owningKey = handle.OwningKey!;
-                    await BeginSetAsync(context, handle.Id, owningKey.Bucket.Id, owningKey.Key, token)
+                    var owningKey = blob.OwningKey!;
+                    await BeginSetAsync(context, blob.Id, owningKey.Bucket.Id, owningKey.Key, token)
                         .ConfigureAwait(false);
                     context.Writes.Set(added, Present);
                     Added++;
@@ -172,8 +172,8 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         var versions = WalkAsync(writes, StateKeys.Object(bucket, key), StateKeys.OlderEnd(bucket, key), token);
         await foreach (var version in versions.ConfigureAwait(false))
         {
-            var (referenceId, handle) = Read(version);
-            if (handle is { OwningKey: null } && handle.Id == blob)
+            var (referenceId, used) = Read(version);
+            if (used is { OwningKey: null } && used.Id == blob)
             {
                 return referenceId;
             }
@@ -193,7 +193,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         ApplyContext context, BlobId composite, BucketId bucket, ObjectKey key, CancellationToken token)
     {
         var found = await VersionChain.FindAsync(context, bucket, key, VersionRef.Null, token).ConfigureAwait(false);
-        if (found?.Entry is { Kind: EntryKind.Object, Handle: { OwningKey: null } old } version
+        if (found?.Version is { Kind: VersionKind.Object, Blob: { OwningKey: null } old } version
             && (_pieces.Contains(old.Id)
                 || !await context.IsAnyAsync(StateKeys.ReferencePrefix(old.Id), token).ConfigureAwait(false)))
         {
@@ -240,8 +240,8 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
 
     private int ShardOf(OwningKey owningKey) => SlotMap.ShardOf(owningKey.Bucket, owningKey.Key, shards.Count);
 
-    private static (Guid ReferenceId, BlobReference? Handle) Read(ShardItem version) =>
-        VersionCodec.TryReadBlobReference(version.Value.Span, out var referenceId, out var handle)
-            ? (referenceId, handle)
+    private static (Guid ReferenceId, BlobReference? Blob) Read(ShardItem version) =>
+        VersionCodec.TryReadBlobReference(version.Value.Span, out var referenceId, out var blob)
+            ? (referenceId, blob)
             : throw new CorruptRecordException("A version of an object does not decode.");
 }

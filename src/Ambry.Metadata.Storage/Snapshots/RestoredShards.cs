@@ -47,7 +47,7 @@ internal sealed class RestoredShards : IAsyncDisposable
     /// Advances all shards to the newest index, because the log starts after it and must continue each shard without a
     /// gap. Durable on return.
     /// </summary>
-    public async ValueTask LevelAsync(CancellationToken token)
+    public async ValueTask AlignAsync(CancellationToken token)
     {
         await ReferenceIds.AddCopiesAsync(token).ConfigureAwait(false);
         foreach (var state in _states)

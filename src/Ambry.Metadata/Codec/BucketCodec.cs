@@ -19,7 +19,7 @@ internal sealed record StoredBucket(BucketRecord Record, bool IsDeleting)
 /// <summary>Bucket records; docs/formats.md, "Metadata: keys and values of a shard".</summary>
 internal static class BucketCodec
 {
-    public const int MaxWidth = 1024;
+    public const int MaxShardCount = 1024;
 
     /// <summary>Bucket names are also state keys. S3 allows 63 bytes, formerly 255.</summary>
     public const int MaxNameBytes = 255;
@@ -30,13 +30,13 @@ internal static class BucketCodec
     /// <summary>Writes a bucket record without its settings.</summary>
     public static void Write(RecordWriter writer, BucketRecord bucket)
     {
-        ArgumentOutOfRangeException.ThrowIfZero(bucket.Width, nameof(bucket));
+        ArgumentOutOfRangeException.ThrowIfZero(bucket.ShardCount, nameof(bucket));
         writer.Number((long)bucket.Id.Value);
         WriteName(writer, bucket.Name);
         writer.Time(bucket.CreatedAt);
-        writer.Text(bucket.Owner);
+        writer.Text(bucket.Creator);
         writer.Text(bucket.Region);
-        writer.Count(bucket.Width, MaxWidth);
+        writer.Count(bucket.ShardCount, MaxShardCount);
     }
 
     public static BucketRecord Read(ref RecordReader reader)
@@ -46,7 +46,7 @@ internal static class BucketCodec
         var created = reader.Time();
         string owner = reader.Text();
         string region = reader.Text();
-        return new BucketRecord(id, name, created, owner, region, ReadWidth(ref reader));
+        return new BucketRecord(id, name, created, owner, region, ReadShardCount(ref reader));
     }
 
     /// <summary>Writes a bucket record with its settings.</summary>
@@ -82,15 +82,15 @@ internal static class BucketCodec
         return name;
     }
 
-    public static int ReadWidth(ref RecordReader reader)
+    public static int ReadShardCount(ref RecordReader reader)
     {
-        int width = reader.Count(MaxWidth);
-        if (width == 0)
+        int shardCount = reader.Count(MaxShardCount);
+        if (shardCount == 0)
         {
             reader.Fail();
         }
 
-        return width;
+        return shardCount;
     }
 
     public static byte[] Encode(StoredBucket bucket)

@@ -3,17 +3,17 @@ namespace Ambry.Metadata.Codec;
 /// <summary>Fields that several records share: pairs, checksums, blob references, conditions.</summary>
 internal static class FieldCodec
 {
-    public static void WritePairs(RecordWriter writer, IReadOnlyList<NameValue> pairs)
+    public static void WritePairs(RecordWriter writer, IReadOnlyList<KeyValuePair<string, string>> pairs)
     {
         writer.Count(pairs.Count, RecordLimits.Pairs);
         foreach (var pair in pairs)
         {
-            writer.Text(pair.Name);
+            writer.Text(pair.Key);
             writer.Text(pair.Value);
         }
     }
 
-    public static IReadOnlyList<NameValue> ReadPairs(ref RecordReader reader)
+    public static IReadOnlyList<KeyValuePair<string, string>> ReadPairs(ref RecordReader reader)
     {
         int count = reader.Count(RecordLimits.Pairs);
         if (count == 0)
@@ -21,10 +21,10 @@ internal static class FieldCodec
             return [];
         }
 
-        var pairs = new List<NameValue>(Math.Min(count, 16));
+        var pairs = new List<KeyValuePair<string, string>>(Math.Min(count, 16));
         while (pairs.Count < count && !reader.Failed)
         {
-            pairs.Add(new NameValue(reader.Text(), reader.Text()));
+            pairs.Add(KeyValuePair.Create(reader.Text(), reader.Text()));
         }
 
         return pairs;
@@ -40,7 +40,7 @@ internal static class FieldCodec
     }
 
     /// <exception cref="ArgumentException">The field numbers are not ascending.</exception>
-    public static void WriteFields(RecordWriter writer, IReadOnlyList<EntryField> fields)
+    public static void WriteFields(RecordWriter writer, IReadOnlyList<VersionField> fields)
     {
         writer.Count(fields.Count, RecordLimits.Fields);
         int last = 0;
@@ -54,7 +54,7 @@ internal static class FieldCodec
         }
     }
 
-    public static IReadOnlyList<EntryField> ReadFields(ref RecordReader reader)
+    public static IReadOnlyList<VersionField> ReadFields(ref RecordReader reader)
     {
         int count = reader.Count(RecordLimits.Fields);
         if (count == 0)
@@ -62,7 +62,7 @@ internal static class FieldCodec
             return [];
         }
 
-        var fields = new List<EntryField>(count);
+        var fields = new List<VersionField>(count);
         int last = 0;
         while (fields.Count < count && !reader.Failed)
         {
@@ -73,7 +73,7 @@ internal static class FieldCodec
             }
 
             last = number;
-            fields.Add(new EntryField(number, reader.Bytes(RecordLimits.FieldBytes).ToArray()));
+            fields.Add(new VersionField(number, reader.Bytes(RecordLimits.FieldBytes).ToArray()));
         }
 
         return fields;
@@ -89,13 +89,13 @@ internal static class FieldCodec
     public static ObjectChecksum ReadChecksum(ref RecordReader reader) =>
         new(reader.Text(), reader.Text(), reader.Bool());
 
-    public static void WriteBlobReference(RecordWriter writer, BlobReference handle)
+    public static void WriteBlobReference(RecordWriter writer, BlobReference blob)
     {
-        writer.Blob(handle.Id);
-        writer.Bool(handle.OwningKey is not null);
-        if (handle.OwningKey is not null)
+        writer.Blob(blob.Id);
+        writer.Bool(blob.OwningKey is not null);
+        if (blob.OwningKey is not null)
         {
-            WriteOwningKey(writer, handle.OwningKey);
+            WriteOwningKey(writer, blob.OwningKey);
         }
     }
 

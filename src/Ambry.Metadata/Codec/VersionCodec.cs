@@ -8,36 +8,36 @@ internal static class VersionCodec
     // Version 1 is reserved: data older than format 1 has it.
     private const byte Version = 2;
 
-    public static byte[] Encode(ObjectVersion entry)
+    public static byte[] Encode(ObjectVersion version)
     {
         var writer = new RecordWriter();
         writer.Byte(Version);
-        Write(writer, entry);
+        Write(writer, version);
         return writer.ToArray();
     }
 
-    public static bool TryDecode(ReadOnlySpan<byte> source, out ObjectVersion entry)
+    public static bool TryDecode(ReadOnlySpan<byte> source, out ObjectVersion version)
     {
         var reader = new RecordReader(source);
         reader.Version(Version);
-        entry = Read(ref reader);
+        version = Read(ref reader);
         return reader.AtEnd;
     }
 
     /// <summary>
     /// Decodes without copying or decoding the parts. The result refers to the bytes, which must not change.
     /// </summary>
-    public static bool TryDecodeInPlace(ReadOnlyMemory<byte> stored, out ObjectVersion entry)
+    public static bool TryDecodeInPlace(ReadOnlyMemory<byte> stored, out ObjectVersion version)
     {
         var reader = new RecordReader(stored.Span);
         reader.Version(Version);
-        entry = Read(ref reader, ReadKind(ref reader), stored);
+        version = Read(ref reader, ReadKind(ref reader), stored);
         return reader.AtEnd;
     }
 
     /// <summary>Decodes only whether a stored version is a delete marker.</summary>
     public static bool IsDeleteMarker(ReadOnlySpan<byte> stored) =>
-        stored.Length > 1 && stored[1] == (byte)EntryKind.DeleteMarker;
+        stored.Length > 1 && stored[1] == (byte)VersionKind.DeleteMarker;
 
     /// <summary>Decodes only the version number.</summary>
     public static bool TryReadVersion(ReadOnlySpan<byte> stored, out ulong version)
@@ -54,7 +54,7 @@ internal static class VersionCodec
     {
         var reader = new RecordReader(stored);
         reader.Version(Version);
-        bool isMarker = ReadKind(ref reader) == EntryKind.DeleteMarker;
+        bool isMarker = ReadKind(ref reader) == VersionKind.DeleteMarker;
         reader.Number();
         reader.Id();
         blob = isMarker || reader.Failed ? null : reader.Blob();
@@ -62,14 +62,14 @@ internal static class VersionCodec
     }
 
     /// <summary>Decodes only the reference id and the blob reference. A delete marker has no blob reference.</summary>
-    public static bool TryReadBlobReference(ReadOnlySpan<byte> stored, out Guid referenceId, out BlobReference? handle)
+    public static bool TryReadBlobReference(ReadOnlySpan<byte> stored, out Guid referenceId, out BlobReference? blob)
     {
         var reader = new RecordReader(stored);
         reader.Version(Version);
-        bool isMarker = ReadKind(ref reader) == EntryKind.DeleteMarker;
+        bool isMarker = ReadKind(ref reader) == VersionKind.DeleteMarker;
         reader.Number();
         referenceId = reader.Id();
-        handle = isMarker || reader.Failed ? null : FieldCodec.ReadBlobReference(ref reader);
+        blob = isMarker || reader.Failed ? null : FieldCodec.ReadBlobReference(ref reader);
         return !reader.Failed;
     }
 
@@ -85,7 +85,7 @@ internal static class VersionCodec
         var kind = ReadKind(ref reader);
         reader.Number();
         reader.Id();
-        if (kind == EntryKind.Object)
+        if (kind == VersionKind.Object)
         {
             FieldCodec.SkipBlobReference(ref reader);
         }
@@ -118,33 +118,33 @@ internal static class VersionCodec
     }
 
     /// <exception cref="ArgumentException">A field is out of its bounds.</exception>
-    public static void Write(RecordWriter writer, ObjectVersion entry)
+    public static void Write(RecordWriter writer, ObjectVersion version)
     {
-        writer.Byte((byte)entry.Kind);
-        writer.Number(entry.Version);
-        writer.Id(entry.ReferenceId);
-        if (entry.Kind == EntryKind.Object)
+        writer.Byte((byte)version.Kind);
+        writer.Number(version.Number);
+        writer.Id(version.ReferenceId);
+        if (version.Kind == VersionKind.Object)
         {
-            FieldCodec.WriteBlobReference(writer, entry.Handle);
+            FieldCodec.WriteBlobReference(writer, version.Blob);
         }
 
-        writer.Number(entry.SizeBytes);
-        writer.Text(entry.ETag);
-        writer.Time(entry.LastModified);
-        writer.Text(entry.Owner);
-        FieldCodec.WritePairs(writer, entry.Headers);
-        FieldCodec.WritePairs(writer, entry.UserMetadata);
-        writer.Bool(entry.Checksum is not null);
-        if (entry.Checksum is not null)
+        writer.Number(version.SizeBytes);
+        writer.Text(version.ETag);
+        writer.Time(version.LastModified);
+        writer.Text(version.Owner);
+        FieldCodec.WritePairs(writer, version.Headers);
+        FieldCodec.WritePairs(writer, version.UserMetadata);
+        writer.Bool(version.Checksum is not null);
+        if (version.Checksum is not null)
         {
-            FieldCodec.WriteChecksum(writer, entry.Checksum);
+            FieldCodec.WriteChecksum(writer, version.Checksum);
         }
 
-        WriteParts(writer, entry.Parts);
-        writer.OptionalId(entry.UploadId);
-        writer.Bool(entry.IsNull);
-        FieldCodec.WritePairs(writer, entry.Tags);
-        FieldCodec.WriteFields(writer, entry.Fields);
+        WriteParts(writer, version.Parts);
+        writer.OptionalId(version.UploadId);
+        writer.Bool(version.IsNull);
+        FieldCodec.WritePairs(writer, version.Tags);
+        FieldCodec.WriteFields(writer, version.Fields);
     }
 
     public static ObjectVersion Read(ref RecordReader reader) =>
@@ -152,12 +152,12 @@ internal static class VersionCodec
 
     // Reads the fields in order and builds the result once: every look-up and listing row runs this.
     private static ObjectVersion Read(
-        ref RecordReader reader, EntryKind kind, ReadOnlyMemory<byte> stored) => new()
+        ref RecordReader reader, VersionKind kind, ReadOnlyMemory<byte> stored) => new()
         {
             Kind = kind,
-            Version = reader.Number(),
+            Number = reader.Number(),
             ReferenceId = reader.Id(),
-            Handle = kind == EntryKind.Object ? FieldCodec.ReadBlobReference(ref reader) : ObjectVersion.NoBlob,
+            Blob = kind == VersionKind.Object ? FieldCodec.ReadBlobReference(ref reader) : ObjectVersion.NoBlob,
             SizeBytes = reader.NumberUpTo(long.MaxValue),
             ETag = reader.Text(),
             LastModified = reader.Time(),
@@ -172,15 +172,15 @@ internal static class VersionCodec
             Fields = FieldCodec.ReadFields(ref reader),
         };
 
-    private static EntryKind ReadKind(ref RecordReader reader)
+    private static VersionKind ReadKind(ref RecordReader reader)
     {
         byte kind = reader.Byte();
-        if (kind is not ((byte)EntryKind.Object or (byte)EntryKind.DeleteMarker))
+        if (kind is not ((byte)VersionKind.Object or (byte)VersionKind.DeleteMarker))
         {
             reader.Fail();
         }
 
-        return (EntryKind)kind;
+        return (VersionKind)kind;
     }
 
     private static void WriteParts(RecordWriter writer, IReadOnlyList<PartSummary> parts)

@@ -14,8 +14,8 @@ internal static class BucketCommandCodec
                 BucketCodec.WriteName(writer, create.Name);
                 writer.Text(create.Owner);
                 writer.Text(create.Region);
-                ArgumentOutOfRangeException.ThrowIfZero(create.Width, nameof(command));
-                writer.Count(create.Width, BucketCodec.MaxWidth);
+                ArgumentOutOfRangeException.ThrowIfZero(create.ShardCount, nameof(command));
+                writer.Count(create.ShardCount, BucketCodec.MaxShardCount);
                 writer.Time(create.Now);
                 if (create is { Kind: CommandKind.CreateBucketWithSettings, Settings: { } settings })
                 {
@@ -52,7 +52,7 @@ internal static class BucketCommandCodec
         string name = BucketCodec.ReadName(ref reader);
         string owner = reader.Text();
         string region = reader.Text();
-        int width = BucketCodec.ReadWidth(ref reader);
+        int shardCount = BucketCodec.ReadShardCount(ref reader);
         var now = reader.Time();
         var settings = kind == CommandKind.CreateBucket ? null : BucketCodec.ReadSettings(ref reader);
         if (settings is { IsEmpty: true })
@@ -61,7 +61,7 @@ internal static class BucketCommandCodec
             reader.Fail();
         }
 
-        return new CreateBucketCommand(name, owner, region, width, now, settings);
+        return new CreateBucketCommand(name, owner, region, shardCount, now, settings);
     }
 
     private static ReadOnlyMemory<byte>? ReadValue(ref RecordReader reader) =>

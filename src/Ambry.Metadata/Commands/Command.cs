@@ -51,7 +51,7 @@ internal sealed record CreateBucketCommand(
     string Name,
     string Owner,
     string Region,
-    int Width,
+    int ShardCount,
     DateTimeOffset Now,
     ImmutableSortedDictionary<string, ReadOnlyMemory<byte>>? Settings = null)
     : Command(Settings is null or { IsEmpty: true }
@@ -60,7 +60,7 @@ internal sealed record CreateBucketCommand(
 
 /// <summary>
 /// Marks a bucket as being deleted in the system shard. Starts a new attempt, which fences off older ones; its number
-/// is the outcome's version.
+/// is the outcome's number.
 /// </summary>
 /// <param name="OnlyIfBegun">Only takes over a deletion that another attempt began.</param>
 internal sealed record BeginDeletionCommand(BucketId Bucket, string Name, bool OnlyIfBegun)
@@ -86,7 +86,7 @@ internal sealed record SetBucketSettingCommand(
 internal sealed record CommitObjectCommand(
     BucketId Bucket,
     ObjectKey Key,
-    ObjectVersion Entry,
+    ObjectVersion Version,
     WriteCondition Condition,
     VersioningMode Mode = VersioningMode.Off) : Command(CommandKind.CommitVersion);
 
@@ -103,18 +103,18 @@ internal sealed record DeleteVersionCommand(
 
 /// <param name="Version">Null for the current one.</param>
 internal sealed record SetTagsCommand(
-    BucketId Bucket, ObjectKey Key, VersionRef? Version, IReadOnlyList<NameValue> Tags)
+    BucketId Bucket, ObjectKey Key, VersionRef? Version, IReadOnlyList<KeyValuePair<string, string>> Tags)
     : Command(CommandKind.SetTags);
 
 /// <summary>Replaces or removes a specific version in an unversioned bucket.</summary>
 /// <param name="Present">The reference id of the version that must be current.</param>
-/// <param name="Entry">The replacement; null to remove the version.</param>
+/// <param name="Version">The replacement; null to remove the version.</param>
 /// <param name="Absorbs">The new blob has taken over the old blob's content, which is therefore not deleted.</param>
 internal sealed record ExchangeCommand(
     BucketId Bucket,
     ObjectKey Key,
     Guid Present,
-    ObjectVersion? Entry,
+    ObjectVersion? Version,
     bool Absorbs,
     CommandKind Kind = CommandKind.ExchangeVersion) : Command(Kind);
 
@@ -132,21 +132,21 @@ internal sealed record CompleteUploadCommand(
     ObjectKey Key,
     Guid Upload,
     IReadOnlyList<UsedPart> UsedParts,
-    ObjectVersion Entry,
+    ObjectVersion Version,
     WriteCondition Condition,
     VersioningMode Mode = VersioningMode.Off) : Command(CommandKind.CompleteVersion);
 
 /// <summary>A part used by a Complete. The blob id distinguishes it from a re-upload of that part.</summary>
 internal readonly record struct UsedPart(int Number, BlobId Blob);
 
-/// <param name="Version">The source's version if the source is the owning key; 0 for the current version.</param>
+/// <param name="Number">The source's version if the source is the owning key; 0 for the current version.</param>
 internal sealed record AddReferenceCommand(
     BlobId Blob,
     BucketId OwningBucket,
     ObjectKey OwningObjectKey,
     Guid Source,
     Guid NewReference,
-    ulong Version = 0) : Command(CommandKind.AddVersionReference);
+    ulong Number = 0) : Command(CommandKind.AddVersionReference);
 
 internal sealed record ReleaseReferenceCommand(BlobId Blob, Guid ReferenceId) : Command(CommandKind.ReleaseReference);
 
@@ -162,9 +162,9 @@ internal sealed record PutSettingCommand(
 internal sealed record DeleteSettingCommand(string Name, ulong? Expected) : Command(CommandKind.DeleteSetting);
 
 /// <summary>The result of a command. A command that fails changes nothing.</summary>
-/// <param name="Version">The setting's version after the command; 0 if it is absent.</param>
+/// <param name="Number">The setting's version after the command; 0 if it is absent.</param>
 internal readonly record struct CommandOutcome(
-    MetadataError Error, ObjectVersion? Entry = null, BucketRecord? Bucket = null, ulong Version = 0)
+    MetadataError Error, ObjectVersion? Version = null, BucketRecord? Bucket = null, ulong Number = 0)
 {
     public static CommandOutcome Done => default;
 }

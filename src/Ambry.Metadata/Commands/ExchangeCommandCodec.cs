@@ -10,10 +10,10 @@ internal static class ExchangeCommandCodec
         ObjectCommandCodec.WriteName(writer, exchange.Bucket, exchange.Key);
         writer.Id(exchange.Present);
         writer.Bool(exchange.Absorbs);
-        writer.Bool(exchange.Entry is not null);
-        if (exchange.Entry is { } entry)
+        writer.Bool(exchange.Version is not null);
+        if (exchange.Version is { } version)
         {
-            VersionCodec.Write(writer, entry);
+            VersionCodec.Write(writer, version);
         }
     }
 
@@ -23,7 +23,7 @@ internal static class ExchangeCommandCodec
         var key = reader.Key();
         var present = reader.Id();
         bool absorbs = reader.Bool();
-        var entry = reader.Bool() ? VersionCodec.Read(ref reader) : null;
-        return new ExchangeCommand(bucket, key, present, entry, absorbs, kind);
+        var version = reader.Bool() ? VersionCodec.Read(ref reader) : null;
+        return new ExchangeCommand(bucket, key, present, version, absorbs, kind);
     }
 }

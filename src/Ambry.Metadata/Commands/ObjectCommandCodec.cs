@@ -70,7 +70,7 @@ internal static class ObjectCommandCodec
         WriteName(writer, commit.Bucket, commit.Key);
         FieldCodec.WriteCondition(writer, commit.Condition);
         FieldCodec.WriteMode(writer, commit.Mode);
-        VersionCodec.Write(writer, commit.Entry);
+        VersionCodec.Write(writer, commit.Version);
     }
 
     private static void WriteDelete(RecordWriter writer, DeleteObjectCommand delete)

@@ -15,7 +15,7 @@ internal static class ReferenceCommandCodec
                 ObjectCommandCodec.WriteName(writer, add.OwningBucket, add.OwningObjectKey);
                 writer.Id(add.Source);
                 writer.Id(add.NewReference);
-                writer.Number(add.Version);
+                writer.Number(add.Number);
                 break;
             case ReleaseReferenceCommand release:
                 writer.Blob(release.Blob);

@@ -67,7 +67,7 @@ internal static class UploadCommandCodec
             writer.Blob(part.Blob);
         }
 
-        VersionCodec.Write(writer, complete.Entry);
+        VersionCodec.Write(writer, complete.Version);
         FieldCodec.WriteCondition(writer, complete.Condition);
         FieldCodec.WriteMode(writer, complete.Mode);
     }

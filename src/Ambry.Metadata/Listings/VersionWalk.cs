@@ -52,9 +52,9 @@ internal static class VersionWalk
         place.SequenceCompareTo(from) < 0 || (page.Count > 0 && page[0].Key.Span.SequenceEqual(place));
 
     private static ulong? NumberOf(ReadOnlyMemory<byte>? version) =>
-        version is { } value ? StoredValues.Version(value) : null;
+        version is { } value ? StoredValues.VersionNumber(value) : null;
 
     /// <summary>The state key that a version has, or would have, as an older version.</summary>
     private static ReadOnlyMemory<byte> PlaceOf(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
-        StateKeys.CurrentOf(key.Span) is null ? StateKeys.OlderOf(key.Span, StoredValues.Version(value)) : key;
+        StateKeys.CurrentOf(key.Span) is null ? StateKeys.OlderOf(key.Span, StoredValues.VersionNumber(value)) : key;
 }

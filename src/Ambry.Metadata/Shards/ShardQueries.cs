@@ -28,8 +28,8 @@ internal static class ShardQueries
                 return await ScanAsync(state, scan, token);
             case VersionQuery version:
                 return await VersionQueries.FindAsync(state, version, token);
-            case HoldsQuery holds:
-                return await HoldQueries.ListAsync(state, holds, token);
+            case BlobUseQuery uses:
+                return await BlobUseQueries.ListAsync(state, uses, token);
             case KeysQuery names:
                 return await KeyLister.ListAsync(state, names, AnswerBytesMax, token);
             default:

@@ -39,11 +39,11 @@ internal sealed record VersionQuery(BucketId Owner, ObjectKey Key, ulong? Versio
 
 /// <summary>
 /// Finds the blobs referenced at a key, even in a closed bucket. Each row has the state key of the reference and, as
-/// its value, a <see cref="HoldKind"/> byte and a blob id. With <paramref name="Blob"/>, returns at most the first
+/// its value, a <see cref="BlobUse"/> byte and a blob id. With <paramref name="Blob"/>, returns at most the first
 /// reference to that blob.
 /// </summary>
 /// <param name="From">The cursor; empty at the start.</param>
-internal sealed record HoldsQuery(BucketId Owner, ObjectKey Key, BlobId? Blob, ReadOnlyMemory<byte> From)
+internal sealed record BlobUseQuery(BucketId Owner, ObjectKey Key, BlobId? Blob, ReadOnlyMemory<byte> From)
     : ShardQuery((BucketId?)null);
 
 /// <summary>A key of the state with its value; null for a common prefix.</summary>

@@ -23,8 +23,8 @@ internal static class VersionQueries
                 return Missing;
             }
 
-            var current = StoredValues.Entry(bytes);
-            if (current.Version == missedUnder)
+            var current = StoredValues.Version(bytes);
+            if (current.Number == missedUnder)
             {
                 return Missing;
             }
@@ -39,7 +39,7 @@ internal static class VersionQueries
                 return older;
             }
 
-            missedUnder = current.Version;
+            missedUnder = current.Number;
         }
 
         return ShardPage.Refused(MetadataError.Busy);
@@ -66,7 +66,7 @@ internal static class VersionQueries
 
         byte[] at = StateKeys.Older(query.Owner, query.Key, version);
         return await state.GetAsync(at, token) is { } bytes
-            && new VersionRef(query.Version).Matches(StoredValues.Entry(bytes))
+            && new VersionRef(query.Version).Matches(StoredValues.Version(bytes))
             ? Found(at, bytes)
             : null;
     }

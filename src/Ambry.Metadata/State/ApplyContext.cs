@@ -14,7 +14,7 @@ internal sealed class ApplyContext(WriteSet writes)
     private readonly List<SettingChange> _settingChanges = [];
 
     /// <summary>The commit order of the command being applied: log index and position in the batch.</summary>
-    public ulong Version { get; set; }
+    public ulong Number { get; set; }
 
     public WriteSet Writes => writes;
 
@@ -25,13 +25,13 @@ internal sealed class ApplyContext(WriteSet writes)
     public async ValueTask<bool> IsClosedAsync(BucketId bucket, CancellationToken token) =>
         await writes.GetAsync(StateKeys.Closed(bucket), token) is not null;
 
-    public async ValueTask<ObjectVersion?> FindEntryAsync(BucketId bucket, ObjectKey key, CancellationToken token) =>
-        await writes.GetAsync(StateKeys.Object(bucket, key), token) is { } bytes ? StoredValues.Entry(bytes) : null;
+    public async ValueTask<ObjectVersion?> FindCurrentAsync(BucketId bucket, ObjectKey key, CancellationToken token) =>
+        await writes.GetAsync(StateKeys.Object(bucket, key), token) is { } bytes ? StoredValues.Version(bytes) : null;
 
     public async ValueTask<ObjectVersion?> FindOlderAsync(
         BucketId bucket, ObjectKey key, ulong version, CancellationToken token) =>
         await writes.GetAsync(StateKeys.Older(bucket, key, version), token) is { } bytes
-            ? StoredValues.Entry(bytes)
+            ? StoredValues.Version(bytes)
             : null;
 
     public async ValueTask<bool> IsAnyAsync(ReadOnlyMemory<byte> prefix, CancellationToken token)
@@ -44,25 +44,25 @@ internal sealed class ApplyContext(WriteSet writes)
     /// Releases a removed version's reference, here or through the owning shard. A blob without references is queued
     /// for deletion.
     /// </summary>
-    public async ValueTask ReleaseAsync(ObjectVersion entry, CancellationToken token)
+    public async ValueTask ReleaseAsync(ObjectVersion version, CancellationToken token)
     {
-        if (entry.Kind == EntryKind.DeleteMarker)
+        if (version.Kind == VersionKind.DeleteMarker)
         {
             return;
         }
 
-        if (entry.Handle.OwningKey is { } owningKey)
+        if (version.Blob.OwningKey is { } owningKey)
         {
-            var release = new ReferenceRelease(entry.Handle.Id, owningKey, entry.ReferenceId);
+            var release = new ReferenceRelease(version.Blob.Id, owningKey, version.ReferenceId);
             await EnqueueAsync(GarbageCodec.Encode(release), token);
         }
-        else if (await IsAnyAsync(StateKeys.ReferencePrefix(entry.Handle.Id), token))
+        else if (await IsAnyAsync(StateKeys.ReferencePrefix(version.Blob.Id), token))
         {
-            await RemoveReferenceAsync(entry.Handle.Id, entry.ReferenceId, token);
+            await RemoveReferenceAsync(version.Blob.Id, version.ReferenceId, token);
         }
         else
         {
-            await QueueDeletionAsync(entry.Handle.Id, token);
+            await QueueDeletionAsync(version.Blob.Id, token);
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed class BucketCache
             if (next.TryGetValue(change.Name, out var former))
             {
                 byId.Remove(former.Record.Id);
-                Count(totals, former.Record.CurrentOwner, default(OwnerTotals) - OwnerTotals.Of(former));
+                Count(totals, former.Record.Owner, default(OwnerTotals) - OwnerTotals.Of(former));
             }
 
             if (change.Bucket is null)
@@ -75,7 +75,7 @@ internal sealed class BucketCache
                 var bucket = change.Bucket.WithoutDocuments();
                 next[change.Name] = bucket;
                 byId[bucket.Record.Id] = bucket.Record;
-                Count(totals, bucket.Record.CurrentOwner, OwnerTotals.Of(bucket));
+                Count(totals, bucket.Record.Owner, OwnerTotals.Of(bucket));
             }
         }
 

@@ -34,7 +34,7 @@ internal static class BucketCommands
             command.Now,
             command.Owner,
             command.Region,
-            command.Width)
+            command.ShardCount)
         {
             Settings = command.Settings ?? BucketSettings.None,
         };

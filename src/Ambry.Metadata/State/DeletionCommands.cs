@@ -35,8 +35,8 @@ internal static class DeletionCommands
         }
 
         context.SetBucket(present with { IsDeleting = true });
-        SetNewest(context, command.Bucket, context.Version);
-        return new CommandOutcome(MetadataError.None, Version: context.Version);
+        SetNewest(context, command.Bucket, context.Number);
+        return new CommandOutcome(MetadataError.None, Number: context.Number);
     }
 
     private static async ValueTask<CommandOutcome> EndAsync(

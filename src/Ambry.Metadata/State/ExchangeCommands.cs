@@ -14,8 +14,8 @@ internal static class ExchangeCommands
             return new CommandOutcome(MetadataError.NoSuchBucket);
         }
 
-        var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
-        if (command.Entry is { } same && current?.ReferenceId == same.ReferenceId)
+        var current = await context.FindCurrentAsync(command.Bucket, command.Key, token);
+        if (command.Version is { } same && current?.ReferenceId == same.ReferenceId)
         {
             // A retry of the same exchange.
             return new CommandOutcome(MetadataError.None, current);
@@ -27,7 +27,7 @@ internal static class ExchangeCommands
             return new CommandOutcome(error);
         }
 
-        var installed = command.Entry is { } entry ? entry with { Version = context.Version, IsNull = true } : null;
+        var installed = command.Version is { } version ? version with { Number = context.Number, IsNull = true } : null;
         if (installed is not null && command.Kind == CommandKind.ExtendVersion)
         {
             installed = installed with { Tags = current.Tags };
@@ -54,7 +54,7 @@ internal static class ExchangeCommands
     private static async ValueTask<MetadataError> CheckAsync(
         ApplyContext context, ExchangeCommand command, ObjectVersion? current, CancellationToken token)
     {
-        if (current is null or { Kind: EntryKind.DeleteMarker })
+        if (current is null or { Kind: VersionKind.DeleteMarker })
         {
             return MetadataError.NoSuchKey;
         }
@@ -67,16 +67,16 @@ internal static class ExchangeCommands
         // The bucket now has versions, which an exchange must neither remove nor expose.
         if (!current.IsNull
             || await VersionChain.FindNewestOlderAsync(
-                context, command.Bucket, command.Key, current.Version, token) is not null)
+                context, command.Bucket, command.Key, current.Number, token) is not null)
         {
             return MetadataError.Busy;
         }
 
         bool isShared = command.Absorbs
-            && (current.Handle.OwningKey is not null
-                || await context.IsAnyAsync(StateKeys.ReferencePrefix(current.Handle.Id), token));
+            && (current.Blob.OwningKey is not null
+                || await context.IsAnyAsync(StateKeys.ReferencePrefix(current.Blob.Id), token));
         return isShared ? MetadataError.Shared
-            : command.Entry is { } entry && !ObjectTags.AreInBounds(entry.Tags) ? MetadataError.TooLarge
+            : command.Version is { } version && !TagLimits.AreInBounds(version.Tags) ? MetadataError.TooLarge
             : MetadataError.None;
     }
 }

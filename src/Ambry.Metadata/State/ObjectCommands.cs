@@ -35,14 +35,14 @@ internal static class ObjectCommands
     private static async ValueTask<CommandOutcome> CommitAsync(
         ApplyContext context, CommitObjectCommand command, CancellationToken token)
     {
-        var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
-        if (current is not null && current.ReferenceId == command.Entry.ReferenceId)
+        var current = await context.FindCurrentAsync(command.Bucket, command.Key, token);
+        if (current is not null && current.ReferenceId == command.Version.ReferenceId)
         {
             // A retry of the same commit. Replacing the version with itself would delete its blob.
             return new CommandOutcome(MetadataError.None, current);
         }
 
-        var error = ObjectTags.AreInBounds(command.Entry.Tags)
+        var error = TagLimits.AreInBounds(command.Version.Tags)
             ? command.Condition.Check(current)
             : MetadataError.TooLarge;
         if (error != MetadataError.None)
@@ -51,14 +51,14 @@ internal static class ObjectCommands
         }
 
         var installed = await VersionChain.InstallAsync(
-            context, command.Bucket, command.Key, command.Entry, current, command.Mode, token);
+            context, command.Bucket, command.Key, command.Version, current, command.Mode, token);
         return new CommandOutcome(MetadataError.None, installed);
     }
 
     private static async ValueTask<CommandOutcome> DeleteAsync(
         ApplyContext context, DeleteObjectCommand command, CancellationToken token)
     {
-        var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
+        var current = await context.FindCurrentAsync(command.Bucket, command.Key, token);
         if (command.Mode == VersioningMode.Off && !await HasHistoryAsync(context, command, current, token))
         {
             return await RemoveAsync(context, command, current, token);
@@ -94,9 +94,9 @@ internal static class ObjectCommands
         ApplyContext context, DeleteObjectCommand command, ObjectVersion? current, CancellationToken token) =>
         current is not null
         && (!current.IsNull
-            || current.Kind == EntryKind.DeleteMarker
+            || current.Kind == VersionKind.DeleteMarker
             || await VersionChain.FindNewestOlderAsync(
-                context, command.Bucket, command.Key, current.Version, token) is not null);
+                context, command.Bucket, command.Key, current.Number, token) is not null);
 
     private static async ValueTask<CommandOutcome> RemoveAsync(
         ApplyContext context, DeleteObjectCommand command, ObjectVersion? current, CancellationToken token)
@@ -116,39 +116,41 @@ internal static class ObjectCommands
         ApplyContext context, DeleteVersionCommand command, CancellationToken token)
     {
         var found = await VersionChain.FindAsync(context, command.Bucket, command.Key, command.Version, token);
-        var error = command.Condition.Check(found?.Entry, MetadataError.NoSuchVersion);
-        if (error != MetadataError.None || found is not var (entry, isCurrent))
+        var error = command.Condition.Check(found?.Version, MetadataError.NoSuchVersion);
+        if (error != MetadataError.None || found is not var (version, isCurrent))
         {
             return new CommandOutcome(error);
         }
 
-        await VersionChain.RemoveAsync(context, command.Bucket, command.Key, entry, isCurrent, token);
-        return new CommandOutcome(MetadataError.None, entry);
+        await VersionChain.RemoveAsync(context, command.Bucket, command.Key, version, isCurrent, token);
+        return new CommandOutcome(MetadataError.None, version);
     }
 
     private static async ValueTask<CommandOutcome> SetTagsAsync(
         ApplyContext context, SetTagsCommand command, CancellationToken token)
     {
-        if (!ObjectTags.AreInBounds(command.Tags))
+        if (!TagLimits.AreInBounds(command.Tags))
         {
             return new CommandOutcome(MetadataError.TooLarge);
         }
 
-        var found = command.Version is { } version
-            ? await VersionChain.FindAsync(context, command.Bucket, command.Key, version, token)
-            : await context.FindEntryAsync(command.Bucket, command.Key, token) is { } current ? (current, true) : null;
-        if (found is not var (entry, isCurrent))
+        var found = command.Version is { } selector
+            ? await VersionChain.FindAsync(context, command.Bucket, command.Key, selector, token)
+            : await context.FindCurrentAsync(command.Bucket, command.Key, token) is { } current
+                ? (current, true)
+                : null;
+        if (found is not var (version, isCurrent))
         {
             return new CommandOutcome(
                 command.Version is null ? MetadataError.NoSuchKey : MetadataError.NoSuchVersion);
         }
 
-        if (entry.Kind == EntryKind.DeleteMarker)
+        if (version.Kind == VersionKind.DeleteMarker)
         {
-            return new CommandOutcome(MetadataError.NoSuchKey, entry);
+            return new CommandOutcome(MetadataError.NoSuchKey, version);
         }
 
-        var tagged = entry with { Tags = command.Tags };
+        var tagged = version with { Tags = command.Tags };
         VersionChain.Update(context, command.Bucket, command.Key, tagged, isCurrent);
         return new CommandOutcome(MetadataError.None, tagged);
     }

@@ -72,14 +72,14 @@ internal static class ReferenceCommands
             return false;
         }
 
-        return IsSource(await context.FindEntryAsync(command.OwningBucket, command.OwningObjectKey, token))
-            || (command.Version != 0
+        return IsSource(await context.FindCurrentAsync(command.OwningBucket, command.OwningObjectKey, token))
+            || (command.Number != 0
                 && IsSource(await context.FindOlderAsync(
-                    command.OwningBucket, command.OwningObjectKey, command.Version, token)));
+                    command.OwningBucket, command.OwningObjectKey, command.Number, token)));
 
         bool IsSource(ObjectVersion? owningKey) =>
-            owningKey is { Kind: EntryKind.Object, Handle.OwningKey: null }
+            owningKey is { Kind: VersionKind.Object, Blob.OwningKey: null }
             && owningKey.ReferenceId == command.Source
-            && owningKey.Handle.Id == command.Blob;
+            && owningKey.Blob.Id == command.Blob;
     }
 }

@@ -41,19 +41,19 @@ internal static class SettingCommands
         ulong present = await VersionAsync(context, command.Name, token);
         if (command.Expected is { } expected && expected != present)
         {
-            return new CommandOutcome(MetadataError.PreconditionFailed, Version: present);
+            return new CommandOutcome(MetadataError.PreconditionFailed, Number: present);
         }
 
         int max = command.Kind == CommandKind.PutSetting ? FirstMax : ISystemSettings.MaxSettings;
         if (present == 0 && !await CountAsync(context, by: 1, max, token))
         {
-            return new CommandOutcome(MetadataError.TooLarge, Version: present);
+            return new CommandOutcome(MetadataError.TooLarge, Number: present);
         }
 
-        var setting = new Setting(command.Name, context.Version, command.Value);
+        var setting = new Setting(command.Name, context.Number, command.Value);
         context.Writes.Set(StateKeys.Setting(command.Name), SettingCodec.Encode(setting));
-        context.ChangeSetting(new SettingChange(command.Name, context.Version));
-        return new CommandOutcome(MetadataError.None, Version: context.Version);
+        context.ChangeSetting(new SettingChange(command.Name, context.Number));
+        return new CommandOutcome(MetadataError.None, Number: context.Number);
     }
 
     private static async ValueTask<CommandOutcome> DeleteAsync(
@@ -62,7 +62,7 @@ internal static class SettingCommands
         ulong present = await VersionAsync(context, command.Name, token);
         if (command.Expected is { } expected && expected != present)
         {
-            return new CommandOutcome(MetadataError.PreconditionFailed, Version: present);
+            return new CommandOutcome(MetadataError.PreconditionFailed, Number: present);
         }
 
         if (present == 0)

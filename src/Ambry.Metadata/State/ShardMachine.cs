@@ -23,7 +23,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         var context = new ApplyContext(new WriteSet(state));
         for (int i = 0; i < outcomes.Length; i++)
         {
-            context.Version = ((ulong)index << VersionBits) | (uint)i;
+            context.Number = ((ulong)index << VersionBits) | (uint)i;
             outcomes[i] = await ApplyAsync(context, commands[i], token);
         }
 

@@ -11,23 +11,23 @@ internal static class SlotMap
     public static int SlotOf(BucketId bucket, ObjectKey key) => (int)(StableHash.Of(bucket, key) % Slots);
 
     public static int ShardOf(BucketRecord bucket, ObjectKey key, int shardCount) =>
-        ShardAt(bucket, SlotOf(bucket.Id, key) * Width(bucket, shardCount) / Slots, shardCount);
+        ShardAt(bucket, SlotOf(bucket.Id, key) * ShardCount(bucket, shardCount) / Slots, shardCount);
 
     /// <summary>All shards that may hold keys of the bucket.</summary>
     public static IEnumerable<int> ShardsOf(BucketRecord bucket, int shardCount) =>
-        Enumerable.Range(0, Width(bucket, shardCount)).Select(i => ShardAt(bucket, i, shardCount));
+        Enumerable.Range(0, ShardCount(bucket, shardCount)).Select(i => ShardAt(bucket, i, shardCount));
 
     /// <summary>The shard of a key for a bucket's shard count, or for every possible count if it is unknown.</summary>
-    public static IEnumerable<int> OwningShardsOf(BucketId bucket, ObjectKey key, int? width, int shardCount)
+    public static IEnumerable<int> OwningShardsOf(BucketId bucket, ObjectKey key, int? bucketShards, int shardCount)
     {
         int slot = SlotOf(bucket, key);
-        var widths = width is { } known ? [Math.Clamp(known, 1, shardCount)] : Enumerable.Range(1, shardCount);
-        return widths
-            .Select(wide => (int)((bucket.Value + (uint)(slot * wide / Slots)) % (uint)shardCount))
+        var counts = bucketShards is { } known ? [Math.Clamp(known, 1, shardCount)] : Enumerable.Range(1, shardCount);
+        return counts
+            .Select(count => (int)((bucket.Value + (uint)(slot * count / Slots)) % (uint)shardCount))
             .Distinct();
     }
 
-    private static int Width(BucketRecord bucket, int shardCount) => Math.Clamp(bucket.Width, 1, shardCount);
+    private static int ShardCount(BucketRecord bucket, int shardCount) => Math.Clamp(bucket.ShardCount, 1, shardCount);
 
     private static int ShardAt(BucketRecord bucket, int index, int shardCount) =>
         (int)((bucket.Id.Value + (uint)index) % (uint)shardCount);

@@ -8,11 +8,11 @@ namespace Ambry.Metadata.State;
 /// <summary>Decodes state values. Their checksums have passed, so a value that does not decode is corrupt.</summary>
 internal static class StoredValues
 {
-    public static ObjectVersion Entry(ReadOnlyMemory<byte> bytes) =>
-        VersionCodec.TryDecodeInPlace(bytes, out var entry) ? entry : throw Corrupt("version of an object");
+    public static ObjectVersion Version(ReadOnlyMemory<byte> bytes) =>
+        VersionCodec.TryDecodeInPlace(bytes, out var version) ? version : throw Corrupt("version of an object");
 
     /// <summary>Decodes only the version number.</summary>
-    public static ulong Version(ReadOnlyMemory<byte> bytes) =>
+    public static ulong VersionNumber(ReadOnlyMemory<byte> bytes) =>
         VersionCodec.TryReadVersion(bytes.Span, out ulong version) ? version : throw Corrupt("version of an object");
 
     public static StoredBucket Bucket(ReadOnlyMemory<byte> bytes) =>
@@ -36,7 +36,7 @@ internal static class StoredValues
         SettingCodec.TryDecode(name, bytes.Span, out var setting) ? setting : throw Corrupt("setting");
 
     public static (BucketId Bucket, ObjectKey Key) OwningKey(ReadOnlyMemory<byte> bytes) =>
-        OwningKeyCodec.TryDecode(bytes.Span, out var bucket, out var key) ? (bucket, key) : throw Corrupt("home");
+        OwningKeyCodec.TryDecode(bytes.Span, out var bucket, out var key) ? (bucket, key) : throw Corrupt("owning key");
 
     private static CorruptRecordException Corrupt(string what) =>
         new($"A stored {what} does not decode: it is damaged, older than format 1, or from a newer release.");

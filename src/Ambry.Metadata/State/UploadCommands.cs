@@ -34,7 +34,7 @@ internal static class UploadCommands
             return new CommandOutcome(MetadataError.NoSuchBucket);
         }
 
-        if (!ObjectTags.AreInBounds(command.Upload.Tags))
+        if (!TagLimits.AreInBounds(command.Upload.Tags))
         {
             return new CommandOutcome(MetadataError.TooLarge);
         }
@@ -90,7 +90,7 @@ internal static class UploadCommands
             return new CommandOutcome(error);
         }
 
-        var current = await context.FindEntryAsync(command.Bucket, command.Key, token);
+        var current = await context.FindCurrentAsync(command.Bucket, command.Key, token);
         if (error == MetadataError.NoSuchUpload)
         {
             return current?.UploadId == command.Upload
@@ -103,16 +103,16 @@ internal static class UploadCommands
         bool areCurrent = command.UsedParts.All(
             used => blobs.TryGetValue(used.Number, out var blob) && blob == used.Blob);
         error = !areCurrent ? MetadataError.InvalidPart
-            : !ObjectTags.AreInBounds(command.Entry.Tags) ? MetadataError.TooLarge
+            : !TagLimits.AreInBounds(command.Version.Tags) ? MetadataError.TooLarge
             : command.Condition.Check(current);
         if (error != MetadataError.None)
         {
             return new CommandOutcome(error);
         }
 
-        var entry = command.Entry with { UploadId = command.Upload };
+        var version = command.Version with { UploadId = command.Upload };
         var installed = await VersionChain.InstallAsync(
-            context, command.Bucket, command.Key, entry, current, command.Mode, token);
+            context, command.Bucket, command.Key, version, current, command.Mode, token);
         var kept = command.UsedParts.Select(p => p.Blob).ToHashSet();
         await EndAsync(context, command.Bucket, command.Key, command.Upload, parts, kept, token);
         return new CommandOutcome(MetadataError.None, installed);

@@ -11,24 +11,24 @@ namespace Ambry.Metadata.State;
 internal static class VersionChain
 {
     /// <summary>The version and whether it is the current one; null when there is none.</summary>
-    public static async ValueTask<(ObjectVersion Entry, bool IsCurrent)?> FindAsync(
-        ApplyContext context, BucketId bucket, ObjectKey key, VersionRef version, CancellationToken token)
+    public static async ValueTask<(ObjectVersion Version, bool IsCurrent)?> FindAsync(
+        ApplyContext context, BucketId bucket, ObjectKey key, VersionRef selector, CancellationToken token)
     {
-        if (await context.FindEntryAsync(bucket, key, token) is not { } current)
+        if (await context.FindCurrentAsync(bucket, key, token) is not { } current)
         {
             return null;
         }
 
-        if (version.Matches(current))
+        if (selector.Matches(current))
         {
             return (current, true);
         }
 
-        var number = version.Number ?? await FindNullAsync(context, bucket, key, token);
+        var number = selector.Number ?? await FindNullAsync(context, bucket, key, token);
         return number is { } older
-            && await context.FindOlderAsync(bucket, key, older, token) is { } entry
-            && version.Matches(entry)
-            ? (entry, false)
+            && await context.FindOlderAsync(bucket, key, older, token) is { } version
+            && selector.Matches(version)
+            ? (version, false)
             : null;
     }
 
@@ -40,12 +40,12 @@ internal static class VersionChain
         ApplyContext context,
         BucketId bucket,
         ObjectKey key,
-        ObjectVersion entry,
+        ObjectVersion version,
         ObjectVersion? current,
         VersioningMode mode,
         CancellationToken token)
     {
-        var installed = entry with { Version = context.Version, IsNull = mode != VersioningMode.Enabled };
+        var installed = version with { Number = context.Number, IsNull = mode != VersioningMode.Enabled };
         var displaced = current;
         if (current is not null && !(installed.IsNull && current.IsNull))
         {
@@ -67,14 +67,14 @@ internal static class VersionChain
         ApplyContext context,
         BucketId bucket,
         ObjectKey key,
-        ObjectVersion entry,
+        ObjectVersion version,
         bool isCurrent,
         CancellationToken token)
     {
         if (isCurrent)
         {
             context.Writes.Remove(StateKeys.Object(bucket, key));
-            if (await FindNewestOlderAsync(context, bucket, key, entry.Version, token) is { } next)
+            if (await FindNewestOlderAsync(context, bucket, key, version.Number, token) is { } next)
             {
                 RemoveOlder(context, bucket, key, next);
                 context.Writes.Set(StateKeys.Object(bucket, key), VersionCodec.Encode(next));
@@ -82,46 +82,48 @@ internal static class VersionChain
         }
         else
         {
-            RemoveOlder(context, bucket, key, entry);
+            RemoveOlder(context, bucket, key, version);
         }
 
-        await context.ReleaseAsync(entry, token);
+        await context.ReleaseAsync(version, token);
     }
 
     /// <summary>Rewrites a version in place.</summary>
-    public static void Update(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion entry, bool isCurrent)
+    public static void Update(
+        ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version, bool isCurrent)
     {
         byte[] at = isCurrent
             ? StateKeys.Object(bucket, key)
-            : StateKeys.Older(bucket, key, entry.Version);
-        context.Writes.Set(at, VersionCodec.Encode(entry));
+            : StateKeys.Older(bucket, key, version.Number);
+        context.Writes.Set(at, VersionCodec.Encode(version));
     }
 
-    /// <param name="current">The current version's number, which exceeds all others. The scan starts there and so skips
+    /// <param name="current">The current selector's number, which exceeds all others. The scan starts there and so
+    /// skips
     /// the range of newer, deleted versions.</param>
     public static async ValueTask<ObjectVersion?> FindNewestOlderAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, ulong current, CancellationToken token)
     {
         var found = await context.Writes.ScanAsync(
             StateKeys.Older(bucket, key, current), StateKeys.OlderEnd(bucket, key), limit: 1, token);
-        return found.Count == 0 ? null : StoredValues.Entry(found[0].Value);
+        return found.Count == 0 ? null : StoredValues.Version(found[0].Value);
     }
 
     private static void Keep(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion current)
     {
-        context.Writes.Set(StateKeys.Older(bucket, key, current.Version), VersionCodec.Encode(current));
+        context.Writes.Set(StateKeys.Older(bucket, key, current.Number), VersionCodec.Encode(current));
         if (current.IsNull)
         {
             byte[] pointer = new byte[sizeof(ulong)];
-            BinaryPrimitives.WriteUInt64LittleEndian(pointer, current.Version);
+            BinaryPrimitives.WriteUInt64LittleEndian(pointer, current.Number);
             context.Writes.Set(StateKeys.OlderNull(bucket, key), pointer);
         }
     }
 
-    private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion entry)
+    private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)
     {
-        context.Writes.Remove(StateKeys.Older(bucket, key, entry.Version));
-        if (entry.IsNull)
+        context.Writes.Remove(StateKeys.Older(bucket, key, version.Number));
+        if (version.IsNull)
         {
             context.Writes.Remove(StateKeys.OlderNull(bucket, key));
         }
@@ -130,14 +132,14 @@ internal static class VersionChain
     private static async ValueTask<ObjectVersion?> RemoveOlderNullAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, CancellationToken token)
     {
-        if (await FindNullAsync(context, bucket, key, token) is not { } version
-            || await context.FindOlderAsync(bucket, key, version, token) is not { } entry)
+        if (await FindNullAsync(context, bucket, key, token) is not { } number
+            || await context.FindOlderAsync(bucket, key, number, token) is not { } version)
         {
             return null;
         }
 
-        RemoveOlder(context, bucket, key, entry);
-        return entry;
+        RemoveOlder(context, bucket, key, version);
+        return version;
     }
 
     private static async ValueTask<ulong?> FindNullAsync(

@@ -13,7 +13,7 @@ internal readonly record struct CheckedBlob(MetadataFaultKind? Fault, BlobId Blo
 /// Checks a blob against the size that its object version or list records, and checks all blobs that a composite lists.
 /// One task at a time.
 /// </summary>
-internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, Pace blobs, Pace bytes)
+internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateLimit blobs, RateLimit bytes)
 {
     private const int ReadBytes = 4 * 1024 * 1024;
 

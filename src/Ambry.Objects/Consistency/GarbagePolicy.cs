@@ -27,38 +27,38 @@ internal sealed class GarbagePolicy(
     {
         if (blob.Id.Account != ObjectStore.Account || blob.Id.Container != ObjectStore.Container)
         {
-            return Verdict(blob, GarbageScanResult.Foreign);
+            return Result(blob, GarbageScanResult.Foreign);
         }
 
         if (!IsOld(blob.CreatedAt))
         {
-            return Verdict(blob, GarbageScanResult.Young);
+            return Result(blob, GarbageScanResult.Young);
         }
 
         var read = await router.GetPropertiesAsync(blob.Id, token);
         if (read.Properties is not { } properties)
         {
-            return Verdict(
+            return Result(
                 blob, read.Error == RouterError.NotFound ? GarbageScanResult.Gone : GarbageScanResult.BlobUnreadable);
         }
 
         if (!ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) || blobMetadata is null)
         {
-            return Verdict(blob, GarbageScanResult.Unannotated);
+            return Result(blob, GarbageScanResult.Unannotated);
         }
 
-        var verdict = WithoutAsking(blobMetadata, properties.CreatedAt)
+        var result = WithoutAsking(blobMetadata, properties.CreatedAt)
             ?? await AskAsync(blob.Id, blobMetadata, isFinal, token);
-        if (isFinal && verdict == GarbageScanResult.Orphan)
+        if (isFinal && result == GarbageScanResult.Orphan)
         {
-            verdict = await ConfirmAsync(blobMetadata.StoreId, token);
+            result = await ConfirmAsync(blobMetadata.StoreId, token);
         }
 
-        return Verdict(blob, verdict, blobMetadata.BucketName) with { Generation = blobMetadata.StoreId };
+        return Result(blob, result, blobMetadata.BucketName) with { Generation = blobMetadata.StoreId };
     }
 
-    private static ScannedBlob Verdict(in BlobListItem blob, GarbageScanResult verdict, string bucket = "") =>
-        new(blob.Id, blob.CreatedAt, blob.SizeBytes, verdict, bucket, Guid.Empty);
+    private static ScannedBlob Result(in BlobListItem blob, GarbageScanResult result, string bucket = "") =>
+        new(blob.Id, blob.CreatedAt, blob.SizeBytes, result, bucket, Guid.Empty);
 
     private bool IsOld(DateTimeOffset createdAt) => time.GetUtcNow() - createdAt >= options.MinAge;
 
@@ -70,10 +70,11 @@ internal sealed class GarbagePolicy(
         }
 
         bool isOwn = identity.Covers(blobMetadata.StoreId);
-        bool isGivenUp = !isOwn && createdAt < identity.BornAt && options.GivenUp.Contains(blobMetadata.StoreId);
-        return !isOwn && !isGivenUp ? GarbageScanResult.OtherMapping
+        bool isForced = !isOwn && createdAt < identity.BornAt
+            && options.ForcedGenerations.Contains(blobMetadata.StoreId);
+        return !isOwn && !isForced ? GarbageScanResult.OtherMapping
             : isOwn && createdAt < identity.BornAt ? GarbageScanResult.BeforeMapping
-            : !IsOld(createdAt) || !IsGivenUp(blobMetadata, time.GetUtcNow()) ? GarbageScanResult.Young
+            : !IsOld(createdAt) || !IsPastDeadline(blobMetadata, time.GetUtcNow()) ? GarbageScanResult.Young
             : null;
     }
 
@@ -83,7 +84,7 @@ internal sealed class GarbagePolicy(
         try
         {
             var now = await metadataStore.GetIdentityAsync(token);
-            return now.Covers(id) || (now.BornAt == identity.BornAt && options.GivenUp.Contains(id))
+            return now.Covers(id) || (now.BornAt == identity.BornAt && options.ForcedGenerations.Contains(id))
                 ? GarbageScanResult.Orphan
                 : GarbageScanResult.OtherMapping;
         }
@@ -93,8 +94,8 @@ internal sealed class GarbagePolicy(
         }
     }
 
-    private bool IsGivenUp(ObjectBlobMetadata blobMetadata, DateTimeOffset now) =>
-        blobMetadata.NamedBefore + options.ClockSkewMax <= now;
+    private bool IsPastDeadline(ObjectBlobMetadata blobMetadata, DateTimeOffset now) =>
+        blobMetadata.CommitDeadline + options.ClockSkewMax <= now;
 
     private async ValueTask<GarbageScanResult> AskAsync(
         BlobId blob, ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
@@ -105,11 +106,11 @@ internal sealed class GarbagePolicy(
         // Check direct references first: a blob moves from an upload or a key into a composite, never back.
         if (!blobMetadata.IsChunk)
         {
-            var hold = await metadataStore.FindHoldsAsync(bucket, key, blob, token);
-            if (hold.Error != MetadataError.None || hold.Kind != HoldKind.Free)
+            var use = await metadataStore.FindUseAsync(bucket, key, blob, token);
+            if (use.Error != MetadataError.None || use.Kind != BlobUse.Free)
             {
-                return hold.Error != MetadataError.None ? GarbageScanResult.MappingUnavailable
-                    : hold.Kind == HoldKind.Queued ? GarbageScanResult.Queued : GarbageScanResult.Held;
+                return use.Error != MetadataError.None ? GarbageScanResult.MappingUnavailable
+                    : use.Kind == BlobUse.Queued ? GarbageScanResult.Queued : GarbageScanResult.Held;
             }
         }
 
@@ -150,7 +151,7 @@ internal sealed class GarbagePolicy(
         ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
     {
         var at = (blobMetadata.BucketId, new ObjectKey(blobMetadata.Key));
-        if (!isFinal && _owningKeys.TryGetValue(at, out var known) && IsGivenUp(blobMetadata, known.AskedAt))
+        if (!isFinal && _owningKeys.TryGetValue(at, out var known) && IsPastDeadline(blobMetadata, known.AskedAt))
         {
             return known;
         }

@@ -54,17 +54,17 @@ public sealed class GarbageScan
     {
         options.Validate();
         var identity = await _metadataStore.GetIdentityAsync(token);
-        if (options.GivenUp.Count > 0)
+        if (options.ForcedGenerations.Count > 0)
         {
-            await CheckGivenUpAsync(options, identity, token);
+            await CheckForcedDeleteAsync(options, identity, token);
         }
 
         var run = new Run(
             options,
             progress,
             new GarbagePolicy(_metadataStore, _router, _time, options, identity),
-            new Pace(_time, options.BlobsPerSecond),
-            new Pace(_time, options.BytesPerSecond));
+            new RateLimit(_time, options.BlobsPerSecond),
+            new RateLimit(_time, options.BytesPerSecond));
         progress.Begin(options.IsDryRun);
         foreach (var partition in _listing.Partitions)
         {
@@ -93,10 +93,10 @@ public sealed class GarbageScan
     /// <summary>
     /// Runs a full dry run first: a generation that still writes is not a former generation of this store.
     /// </summary>
-    private async ValueTask CheckGivenUpAsync(
+    private async ValueTask CheckForcedDeleteAsync(
         GarbageScanOptions options, MetadataIdentity identity, CancellationToken token)
     {
-        var rule = new GivingUp(options, identity, _time.GetUtcNow());
+        var rule = new ForcedDelete(options, identity, _time.GetUtcNow());
         rule.Check(await _metadataStore.IsRebuiltAsync(token));
         rule.Check(await RunAsync(rule.Rehearsal, new GarbageScanProgress(), token));
     }
@@ -155,34 +155,34 @@ public sealed class GarbageScan
     private async ValueTask ExamineAsync(Run run, BlobListItem blob, CancellationToken token)
     {
         await run.Blobs.SpendAsync(1, token);
-        var scanned = await run.Judge.DecideAsync(blob, isFinal: false, token);
-        if (scanned.Verdict == GarbageScanResult.Orphan && !run.Options.IsDryRun)
+        var scanned = await run.Policy.DecideAsync(blob, isFinal: false, token);
+        if (scanned.Result == GarbageScanResult.Orphan && !run.Options.IsDryRun)
         {
             scanned = await DeleteAsync(run, blob, token);
         }
 
-        _metrics.Scanned(scanned.Verdict);
+        _metrics.Scanned(scanned.Result);
         run.Progress.Count(scanned, run.Options.ListMax);
     }
 
     /// <summary>Rechecks a blob and deletes it if it is still unreferenced.</summary>
     private async ValueTask<ScannedBlob> DeleteAsync(Run run, BlobListItem blob, CancellationToken token)
     {
-        var scanned = await run.Judge.DecideAsync(blob, isFinal: true, token);
-        if (scanned.Verdict != GarbageScanResult.Orphan)
+        var scanned = await run.Policy.DecideAsync(blob, isFinal: true, token);
+        if (scanned.Result != GarbageScanResult.Orphan)
         {
             return scanned;
         }
 
         // A composite's shared parts are blobs that are checked separately.
-        bool isReturned = blob.Id.Kind != BlobKind.Loan || await _sharedParts.TryReturnAsync(blob.Id, token);
-        var error = isReturned
+        bool isReleased = blob.Id.Kind != BlobKind.Loan || await _sharedParts.TryReleaseAsync(blob.Id, token);
+        var error = isReleased
             ? await _router.DeleteAsync(blob.Id, DeleteScope.MetadataBlobOnly, token)
             : RouterError.Unavailable;
         if (error is not (RouterError.None or RouterError.NotFound))
         {
             Log.GarbageNotDeleted(_logger, blob.Id, error);
-            return scanned with { Verdict = GarbageScanResult.DeleteFailed };
+            return scanned with { Result = GarbageScanResult.DeleteFailed };
         }
 
         Log.GarbageDeleted(_logger, blob.Id, blob.CreatedAt);
@@ -193,5 +193,9 @@ public sealed class GarbageScan
     }
 
     private sealed record Run(
-        GarbageScanOptions Options, GarbageScanProgress Progress, GarbagePolicy Judge, Pace Blobs, Pace Bytes);
+        GarbageScanOptions Options,
+        GarbageScanProgress Progress,
+        GarbagePolicy Policy,
+        RateLimit Blobs,
+        RateLimit Bytes);
 }

@@ -21,7 +21,7 @@ public sealed class GarbageScanOptions
     /// Generations from before a restore, as listed in <see cref="GarbageScanReport.Former"/>, whose unreferenced blobs
     /// are deleted too. These blobs may be all that is left of objects newer than the backup.
     /// </summary>
-    public IReadOnlySet<Guid> GivenUp { get; set; } = new HashSet<Guid>();
+    public IReadOnlySet<Guid> ForcedGenerations { get; set; } = new HashSet<Guid>();
 
     /// <summary>Blobs examined per second; 0 for no limit.</summary>
     public double BlobsPerSecond { get; set; } = 500;

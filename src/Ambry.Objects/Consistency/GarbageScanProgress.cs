@@ -10,7 +10,7 @@ namespace Ambry.Objects.Consistency;
 public sealed class GarbageScanProgress
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<GarbageScanResult, BlobTally> _verdicts = [];
+    private readonly Dictionary<GarbageScanResult, BlobTally> _results = [];
     private readonly Dictionary<GarbageScanResult, int> _listedOf = [];
     private readonly List<ScannedBlob> _listed = [];
     private readonly Dictionary<Guid, FormerGeneration> _former = [];
@@ -43,7 +43,7 @@ public sealed class GarbageScanProgress
             return new GarbageScanReport(
                 _isDryRun,
                 _examined,
-                new Dictionary<GarbageScanResult, BlobTally>(_verdicts),
+                new Dictionary<GarbageScanResult, BlobTally>(_results),
                 _deleted,
                 [.. _listed],
                 [.. _former.Values.OrderBy(generation => generation.FirstAt)],
@@ -88,23 +88,23 @@ public sealed class GarbageScanProgress
         lock (_gate)
         {
             _examined++;
-            _verdicts[blob.Verdict] = _verdicts.GetValueOrDefault(blob.Verdict).Add(blob.SizeBytes);
-            if (blob.Verdict == GarbageScanResult.OtherMapping)
+            _results[blob.Result] = _results.GetValueOrDefault(blob.Result).Add(blob.SizeBytes);
+            if (blob.Result == GarbageScanResult.OtherMapping)
             {
                 CountFormerLocked(blob);
             }
 
-            if (blob.Verdict is GarbageScanResult.Gone or GarbageScanResult.Young or GarbageScanResult.Held
+            if (blob.Result is GarbageScanResult.Gone or GarbageScanResult.Young or GarbageScanResult.Held
                 or GarbageScanResult.Queued
                 or GarbageScanResult.Foreign)
             {
                 return;
             }
 
-            int listed = _listedOf.GetValueOrDefault(blob.Verdict);
+            int listed = _listedOf.GetValueOrDefault(blob.Result);
             if (listed < listMax)
             {
-                _listedOf[blob.Verdict] = listed + 1;
+                _listedOf[blob.Result] = listed + 1;
                 _listed.Add(blob);
             }
         }

@@ -51,7 +51,7 @@ public enum GarbageScanResult
 /// <param name="SizeBytes">The size of the blob's own content.</param>
 /// <param name="Generation">The metadata store id that the blob was written with; empty if it was not read.</param>
 public readonly record struct ScannedBlob(
-    BlobId Id, DateTimeOffset CreatedAt, long SizeBytes, GarbageScanResult Verdict, string Bucket, Guid Generation);
+    BlobId Id, DateTimeOffset CreatedAt, long SizeBytes, GarbageScanResult Result, string Bucket, Guid Generation);
 
 /// <summary>Blobs and their bytes.</summary>
 public readonly record struct BlobTally(long Blobs, long Bytes)
@@ -64,7 +64,7 @@ public readonly record struct FormerGeneration(
     Guid Id, BlobTally Written, DateTimeOffset FirstAt, DateTimeOffset LastAt);
 
 /// <summary>A snapshot of a garbage scan. Immutable.</summary>
-/// <param name="Verdicts">The examined blobs by result.</param>
+/// <param name="Results">The examined blobs by result.</param>
 /// <param name="Deleted">The deleted blobs; none in a dry run.</param>
 /// <param name="Listed">The first unreferenced blobs, and the first undecided ones of each kind.</param>
 /// <param name="Former">The generations that wrote the <see cref="GarbageScanResult.OtherMapping"/> blobs, oldest
@@ -75,7 +75,7 @@ public readonly record struct FormerGeneration(
 public sealed record GarbageScanReport(
     bool IsDryRun,
     long Examined,
-    IReadOnlyDictionary<GarbageScanResult, BlobTally> Verdicts,
+    IReadOnlyDictionary<GarbageScanResult, BlobTally> Results,
     BlobTally Deleted,
     IReadOnlyList<ScannedBlob> Listed,
     IReadOnlyList<FormerGeneration> Former,
@@ -89,7 +89,7 @@ public sealed record GarbageScanReport(
     public ReferenceTally? References { get; init; }
 
     /// <summary>The unreferenced blobs found, whether or not they were deleted.</summary>
-    public BlobTally Orphans => Verdicts.GetValueOrDefault(GarbageScanResult.Orphan);
+    public BlobTally Orphans => Results.GetValueOrDefault(GarbageScanResult.Orphan);
 
-    public BlobTally Of(GarbageScanResult verdict) => Verdicts.GetValueOrDefault(verdict);
+    public BlobTally Of(GarbageScanResult result) => Results.GetValueOrDefault(result);
 }

@@ -44,7 +44,7 @@ public sealed class MetadataRebuilder
             return RebuildReport.Refused(RebuildError.NotEmpty, options.IsDryRun);
         }
 
-        var run = new RebuildRun(options, new Pace(_time, options.BlobsPerSecond));
+        var run = new RebuildRun(options, new RateLimit(_time, options.BlobsPerSecond));
         await WalkAsync(run, CountInStatistics, token);
         var error = options.IsDryRun || await _metadata.MarkRebuiltAsync(token) == MetadataError.None
             ? await CreateBucketsAsync(run, token)
@@ -113,10 +113,10 @@ public sealed class MetadataRebuilder
                 continue;
             }
 
-            var lender = await _metadata.FindObjectAsync(bucket, sharedPart.OwningKey.Key, token);
-            var error = lender.Entry?.Handle.Id == sharedPart.Blob
+            var source = await _metadata.FindObjectAsync(bucket, sharedPart.OwningKey.Key, token);
+            var error = source.Version?.Blob.Id == sharedPart.Blob
                 ? await _metadata.AddReferenceAsync(
-                    bucket, sharedPart.OwningKey.Key, lender.Entry, sharedPart.ReferenceId, token)
+                    bucket, sharedPart.OwningKey.Key, source.Version, sharedPart.ReferenceId, token)
                 : MetadataError.None;
             if (error != MetadataError.None)
             {
@@ -169,7 +169,7 @@ public sealed class MetadataRebuilder
             return;
         }
 
-        await run.Pace.SpendAsync(1, token);
+        await run.RateLimit.SpendAsync(1, token);
         var read = await _router.GetPropertiesAsync(blob.Id, token);
         if (read.Error != RouterError.None)
         {
@@ -187,7 +187,7 @@ public sealed class MetadataRebuilder
             return;
         }
 
-        if (blobMetadata.Loan is { } sharedPart)
+        if (blobMetadata.SharedPart is { } sharedPart)
         {
             run.AddSharedPart(sharedPart);
         }
@@ -216,7 +216,7 @@ public sealed class MetadataRebuilder
             }
 
             var created = await _metadata.CreateBucketAsync(
-                facts.Name, facts.Owner, facts.Region, width: 0, facts.CreatedAt, token);
+                facts.Name, facts.Owner, facts.Region, shardCount: 0, facts.CreatedAt, token);
             if (created.Error != MetadataError.None || created.Bucket is null)
             {
                 return RebuildError.MappingUnavailable;
@@ -230,17 +230,19 @@ public sealed class MetadataRebuilder
 
     private async ValueTask<RebuildError> InstallAsync(RebuildRun run, RebuildWinners winners, CancellationToken token)
     {
-        var maker = new RebuildEntry(_router, run.Options.ETagBytesMax);
+        var maker = new VersionRebuilder(_router, run.Options.ETagBytesMax);
         foreach (var blob in winners.Blobs)
         {
-            await run.Pace.SpendAsync(1, token);
+            await run.RateLimit.SpendAsync(1, token);
             var read = await _router.GetPropertiesAsync(blob, token);
-            var made = default(RebuiltEntry);
+            var made = default(RebuiltVersion);
             if (read.Properties is { } properties
                 && ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) && blobMetadata is not null)
             {
                 made = await maker.MakeAsync(blob, blobMetadata, properties, token);
-                var error = made.Entry is null ? MetadataError.None : await CommitAsync(run, blobMetadata, made.Entry);
+                var error = made.Version is null
+                    ? MetadataError.None
+                    : await CommitAsync(run, blobMetadata, made.Version);
                 if (error is not (MetadataError.None or MetadataError.PreconditionFailed))
                 {
                     return RebuildError.MappingUnavailable;
@@ -258,21 +260,21 @@ public sealed class MetadataRebuilder
     }
 
     private static void Count(
-        RebuildRun run, BlobId blob, ObjectBlobMetadata blobMetadata, RebuiltEntry made, MetadataError error)
+        RebuildRun run, BlobId blob, ObjectBlobMetadata blobMetadata, RebuiltVersion made, MetadataError error)
     {
-        if (made.Entry is null || error != MetadataError.None)
+        if (made.Version is null || error != MetadataError.None)
         {
             run.CountUnused(
-                blob, made.Entry is null ? UnusedBlob.Unreadable : UnusedBlob.Refused, blobMetadata.BucketName);
+                blob, made.Version is null ? UnusedBlob.Unreadable : UnusedBlob.Refused, blobMetadata.BucketName);
             return;
         }
 
-        run.CountObject(blobMetadata.BucketName, made.Entry, made.ETag);
+        run.CountObject(blobMetadata.BucketName, made.Version, made.ETag);
     }
 
     /// <summary>Commits only if the key is absent, because an overwrite would delete the other blob.</summary>
     private async ValueTask<MetadataError> CommitAsync(
-        RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectVersion entry)
+        RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectVersion version)
     {
         if (run.Options.IsDryRun)
         {
@@ -282,7 +284,7 @@ public sealed class MetadataRebuilder
         var result = await _metadata.CommitObjectAsync(
             run.Records[blobMetadata.BucketName],
             new ObjectKey(blobMetadata.Key),
-            entry,
+            version,
             new WriteCondition(IfNoneMatch: "*"),
             CancellationToken.None);
         return result.Error;

@@ -41,7 +41,10 @@ public sealed class MetadataVerifier
     {
         options.Validate();
         var check = new BlobCheck(
-            _router, options, new Pace(_time, options.BlobsPerSecond), new Pace(_time, options.BytesPerSecond));
+            _router,
+            options,
+            new RateLimit(_time, options.BlobsPerSecond),
+            new RateLimit(_time, options.BytesPerSecond));
         var faults = new VerifyFaults(options.FaultsMax);
         var done = new List<VerifiedBucket>();
         foreach (var bucket in await _metadata.ListBucketsAsync(token))
@@ -77,9 +80,9 @@ public sealed class MetadataVerifier
 
             foreach (var item in page.Items)
             {
-                if (item.Entry is { Kind: EntryKind.Object } entry)
+                if (item.Version is { Kind: VersionKind.Object } version)
                 {
-                    await VerifyAsync(walk, new ObjectKey(item.Key), entry, token);
+                    await VerifyAsync(walk, new ObjectKey(item.Key), version, token);
                 }
             }
 
@@ -92,47 +95,47 @@ public sealed class MetadataVerifier
             query = query with
             {
                 KeyMarker = last.Key,
-                VersionMarker = last.Entry is null ? null : VersionRef.Of(last.Entry),
+                VersionMarker = last.Version is null ? null : VersionRef.Of(last.Version),
             };
         }
     }
 
-    private async ValueTask VerifyAsync(BucketWalk walk, ObjectKey key, ObjectVersion entry, CancellationToken token)
+    private async ValueTask VerifyAsync(BucketWalk walk, ObjectKey key, ObjectVersion version, CancellationToken token)
     {
-        walk.Count(entry);
-        var found = await walk.Check.CheckAsync(entry.Handle.Id, entry.SizeBytes, token);
-        if (found.Fault is null && entry.Handle.OwningKey is { } owningKey)
+        walk.Count(version);
+        var found = await walk.Check.CheckAsync(version.Blob.Id, version.SizeBytes, token);
+        if (found.Fault is null && version.Blob.OwningKey is { } owningKey)
         {
-            found = await CheckReferenceAsync(entry, owningKey, token);
+            found = await CheckReferenceAsync(version, owningKey, token);
         }
 
-        bool isFault = found.Fault is not null && await IsStillAsync(walk, key, entry, token);
+        bool isFault = found.Fault is not null && await IsStillAsync(walk, key, version, token);
         if (isFault)
         {
             walk.Add(new MetadataFault(
-                found.Fault!.Value, walk.Bucket.Name, key.Bytes, entry.Version, null, found.Blob));
+                found.Fault!.Value, walk.Bucket.Name, key.Bytes, version.Number, null, found.Blob));
         }
 
         _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
     }
 
     private async ValueTask<CheckedBlob> CheckReferenceAsync(
-        ObjectVersion entry, OwningKey owningKey, CancellationToken token)
+        ObjectVersion version, OwningKey owningKey, CancellationToken token)
     {
-        var hold = await _metadata.FindHoldsAsync(owningKey.Bucket.Id, owningKey.Key, entry.Handle.Id, token);
-        return hold.Error != MetadataError.None ? new CheckedBlob(MetadataFaultKind.Unavailable, entry.Handle.Id)
-            : hold.Kind is HoldKind.Free or HoldKind.Queued
-                ? new CheckedBlob(MetadataFaultKind.HolderMissing, entry.Handle.Id)
+        var use = await _metadata.FindUseAsync(owningKey.Bucket.Id, owningKey.Key, version.Blob.Id, token);
+        return use.Error != MetadataError.None ? new CheckedBlob(MetadataFaultKind.Unavailable, version.Blob.Id)
+            : use.Kind is BlobUse.Free or BlobUse.Queued
+                ? new CheckedBlob(MetadataFaultKind.HolderMissing, version.Blob.Id)
                 : CheckedBlob.Sound;
     }
 
     private async ValueTask<bool> IsStillAsync(
-        BucketWalk walk, ObjectKey key, ObjectVersion entry, CancellationToken token)
+        BucketWalk walk, ObjectKey key, ObjectVersion version, CancellationToken token)
     {
-        var now = await _metadata.FindVersionAsync(walk.Bucket, key, VersionRef.Of(entry), token);
+        var now = await _metadata.FindVersionAsync(walk.Bucket, key, VersionRef.Of(version), token);
         return now.Error is not (MetadataError.None or MetadataError.NoSuchKey or MetadataError.NoSuchVersion
                 or MetadataError.NoSuchBucket)
-            || now.Entry?.ReferenceId == entry.ReferenceId;
+            || now.Version?.ReferenceId == version.ReferenceId;
     }
 
     private async ValueTask<bool> WalkUploadsAsync(BucketWalk walk, CancellationToken token)
@@ -230,11 +233,11 @@ public sealed class MetadataVerifier
 
         public BlobCheck Check => check;
 
-        public void Count(ObjectVersion entry)
+        public void Count(ObjectVersion version)
         {
             _names++;
-            _bytes += entry.SizeBytes;
-            _copies += entry.Handle.OwningKey is null ? 0 : 1;
+            _bytes += version.SizeBytes;
+            _copies += version.Blob.OwningKey is null ? 0 : 1;
         }
 
         public void CountUpload() => _uploads++;

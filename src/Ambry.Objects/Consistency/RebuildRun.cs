@@ -4,7 +4,7 @@ using Ambry.Protocol;
 namespace Ambry.Objects.Consistency;
 
 /// <summary>The findings of one rebuild so far. Not thread safe.</summary>
-internal sealed class RebuildRun(RebuildOptions options, Pace pace)
+internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
 {
     private readonly Dictionary<UnusedBlob, long> _unused = [];
     private readonly List<UnusedBlobLine> _listed = [];
@@ -16,7 +16,7 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
 
     public RebuildOptions Options => options;
 
-    public Pace Pace => pace;
+    public RateLimit RateLimit => rate;
 
     public RebuildStatistics Statistics { get; } = new();
 
@@ -99,14 +99,14 @@ internal sealed class RebuildRun(RebuildOptions options, Pace pace)
     public void AddBucket(string name, string owner) =>
         _buckets[name] = new RebuiltBucket(name, owner, 0, 0, 0, 0, 0);
 
-    public void CountObject(string bucket, ObjectVersion entry, ETagSource etag)
+    public void CountObject(string bucket, ObjectVersion version, ETagSource etag)
     {
         var before = _buckets[bucket];
         _buckets[bucket] = before with
         {
             Objects = before.Objects + 1,
-            Bytes = before.Bytes + entry.SizeBytes,
-            Parts = before.Parts + entry.Parts.Count,
+            Bytes = before.Bytes + version.SizeBytes,
+            Parts = before.Parts + version.Parts.Count,
             ETagsComputed = before.ETagsComputed + (etag == ETagSource.Computed ? 1 : 0),
             ETagsUnknown = before.ETagsUnknown + (etag == ETagSource.Unknown ? 1 : 0),
         };

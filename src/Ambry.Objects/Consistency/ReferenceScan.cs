@@ -64,7 +64,7 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
     {
         for (int walk = 0; walk < Walks && batch.Count > 0; walk++)
         {
-            if (!await StrikeNamedAsync(batch, token))
+            if (!await StrikeReferencedAsync(batch, token))
             {
                 return null;
             }
@@ -91,14 +91,14 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
     }
 
     /// <summary>Returns false if a shard was unavailable.</summary>
-    private async ValueTask<bool> StrikeNamedAsync(Dictionary<Guid, Kept> batch, CancellationToken token)
+    private async ValueTask<bool> StrikeReferencedAsync(Dictionary<Guid, Kept> batch, CancellationToken token)
     {
         for (int shard = 0; shard < metadataStore.ShardCount && batch.Count > 0; shard++)
         {
             ReadOnlyMemory<byte> from = default;
             do
             {
-                var page = await metadataStore.ListNamedAsync(shard, from, token);
+                var page = await metadataStore.ListVersionReferencesAsync(shard, from, token);
                 if (page.Error != MetadataError.None)
                 {
                     return false;

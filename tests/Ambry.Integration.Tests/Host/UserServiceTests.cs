@@ -13,7 +13,7 @@ namespace Ambry.Integration.Tests.Host;
 /// <summary>Owners beside the root owner: what operators do with them, and what gateways make of them.</summary>
 public sealed class UserServiceTests
 {
-    private readonly ModelMetadataStore _metadataStore = new(shardCount: 1, defaultWidth: 1);
+    private readonly ModelMetadataStore _metadataStore = new(shardCount: 1, bucketShards: 1);
     private readonly UserService _service;
     private readonly CredentialCache _cache = new(
         new RootCredentials("ROOTKEY", "rootsecret", FromEnvironment: true),
@@ -108,10 +108,10 @@ public sealed class UserServiceTests
         await _cache.RefreshAsync(_metadataStore, null, default);
         _cache.Find(key.AccessKey).ShouldBeNull();
         _cache.FindOwner("ann").ShouldBeNull();
-        (await _metadataStore.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe("bob");
+        (await _metadataStore.FindBucketAsync("first", default))!.Owner.ShouldBe("bob");
 
         (await _service.RemoveAsync("bob", UserService.RootName, default)).Fault.ShouldBeNull();
-        (await _metadataStore.FindBucketAsync("first", default))!.CurrentOwner.ShouldBe(GatewayOptions.DefaultOwnerId);
+        (await _metadataStore.FindBucketAsync("first", default))!.Owner.ShouldBe(GatewayOptions.DefaultOwnerId);
         (await _service.ListAsync(default)).ShouldBeEmpty();
     }
 

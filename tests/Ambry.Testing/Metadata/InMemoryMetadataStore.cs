@@ -19,7 +19,7 @@ public sealed class InMemoryMetadataStore : ShardedMetadataStore
         MetadataOptions options,
         IIdSource? ids,
         TimeProvider? time)
-        : base(shards, bucketCache, options.DefaultBucketWidth, options.Limits, gate: null, ids, time)
+        : base(shards, bucketCache, options.BucketShardCount, options.Limits, gate: null, ids, time)
     {
         Logs = logs;
         States = [.. shards.Select(shard => (MemoryShardState)shard.State)];

@@ -14,10 +14,10 @@ public sealed partial class ModelMetadataStore
             }
 
             var rows = NamesOf(bucket)
-                .Select(key => (Key: key, Entry: VersionsOf(bucket, key)[0]))
-                .Where(row => row.Entry.Kind == EntryKind.Object)
+                .Select(key => (Key: key, Version: VersionsOf(bucket, key)[0]))
+                .Where(row => row.Version.Kind == VersionKind.Object)
                 .Where(row => row.Key.Span.SequenceCompareTo(query.After.Span) > 0)
-                .Select(row => (row.Key, Value: row.Entry));
+                .Select(row => (row.Key, Value: row.Version));
             var (items, isTruncated) = Page(rows, query.Prefix, query.Delimiter, query.After, query.MaxItems);
             return ValueTask.FromResult(new ListPage(
                 MetadataError.None, [.. items.Select(item => new ListItem(item.Name, item.Value))], isTruncated));
@@ -58,8 +58,8 @@ public sealed partial class ModelMetadataStore
                 return [];
             }
 
-            ulong? number = marker.Number ?? versions.Find(marker.Matches)?.Version;
-            return versions.Where(version => number is null || version.Version < number);
+            ulong? number = marker.Number ?? versions.Find(marker.Matches)?.Number;
+            return versions.Where(version => number is null || version.Number < number);
         }
     }
 

@@ -6,7 +6,8 @@ public sealed partial class ModelMetadataStore
 {
     public ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token) =>
         Locked(bucket, () => VersionsOf(bucket, key).FirstOrDefault() is { } current
-            ? new ObjectResult(current.Kind == EntryKind.Object ? MetadataError.None : MetadataError.NoSuchKey, current)
+            ? new ObjectResult(
+                current.Kind == VersionKind.Object ? MetadataError.None : MetadataError.NoSuchKey, current)
             : new ObjectResult(MetadataError.NoSuchKey, null));
 
     public ValueTask<ObjectResult> FindVersionAsync(
@@ -16,8 +17,8 @@ public sealed partial class ModelMetadataStore
             : new ObjectResult(MetadataError.NoSuchVersion, null));
 
     public ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token) =>
-        Locked(bucket, () => Commit(bucket, key, entry, condition));
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
+        Locked(bucket, () => Commit(bucket, key, version, condition));
 
     public ValueTask<ObjectResult> DeleteObjectAsync(
         BucketRecord bucket, ObjectKey key, WriteCondition condition, MarkerSeed? marker, CancellationToken token) =>
@@ -29,12 +30,12 @@ public sealed partial class ModelMetadataStore
         {
             var versions = VersionsOf(bucket, key);
             var found = versions.Find(version.Matches);
-            var error = Judge(condition, found, MetadataError.NoSuchVersion);
+            var error = Check(condition, found, MetadataError.NoSuchVersion);
             if (error == MetadataError.None && found is not null)
             {
                 versions.Remove(found);
                 Keep(bucket, key, versions);
-                LetGo(found);
+                Release(found);
                 return new ObjectResult(error, found);
             }
 
@@ -45,42 +46,42 @@ public sealed partial class ModelMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectVersion? entry,
+        ObjectVersion? version,
         bool absorbs,
         bool keepsTags,
         CancellationToken token) =>
         Locked(bucket, () =>
         {
-            if (entry is not null && ModeOf(bucket) != VersioningMode.Off)
+            if (version is not null && ModeOf(bucket) != VersioningMode.Off)
             {
                 return new ObjectResult(MetadataError.Busy, null);
             }
 
             var versions = VersionsOf(bucket, key);
             var current = versions.FirstOrDefault();
-            if (entry is not null && current?.ReferenceId == entry.ReferenceId)
+            if (version is not null && current?.ReferenceId == version.ReferenceId)
             {
                 return new ObjectResult(MetadataError.None, current);
             }
 
-            var error = current is not { Kind: EntryKind.Object } ? MetadataError.NoSuchKey
+            var error = current is not { Kind: VersionKind.Object } ? MetadataError.NoSuchKey
                 : current.ReferenceId != present ? MetadataError.PreconditionFailed
                 : versions.Count > 1 || !current.IsNull ? MetadataError.Busy
-                : absorbs && (current.Handle.OwningKey is not null || _sets.ContainsKey(current.Handle.Id))
+                : absorbs && (current.Blob.OwningKey is not null || _sets.ContainsKey(current.Blob.Id))
                     ? MetadataError.Shared
-                : entry is not null && !AreTags(entry.Tags) ? MetadataError.TooLarge
+                : version is not null && !AreTags(version.Tags) ? MetadataError.TooLarge
                 : MetadataError.None;
             if (error != MetadataError.None)
             {
                 return new ObjectResult(error, null);
             }
 
-            var tags = keepsTags ? current!.Tags : entry?.Tags ?? [];
-            var installed = entry is null ? null : entry with { Version = ++_clock, IsNull = true, Tags = tags };
+            var tags = keepsTags ? current!.Tags : version?.Tags ?? [];
+            var installed = version is null ? null : version with { Number = ++_clock, IsNull = true, Tags = tags };
             Keep(bucket, key, installed is null ? [] : [installed]);
             if (!absorbs)
             {
-                LetGo(current!);
+                Release(current!);
             }
 
             return new ObjectResult(MetadataError.None, installed ?? current);
@@ -90,7 +91,7 @@ public sealed partial class ModelMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         VersionRef? version,
-        IReadOnlyList<NameValue> tags,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
         CancellationToken token) =>
         Locked(bucket, () =>
         {
@@ -107,7 +108,7 @@ public sealed partial class ModelMetadataStore
                     version is null ? MetadataError.NoSuchKey : MetadataError.NoSuchVersion, null);
             }
 
-            if (versions[at].Kind == EntryKind.DeleteMarker)
+            if (versions[at].Kind == VersionKind.DeleteMarker)
             {
                 return new ObjectResult(MetadataError.NoSuchKey, versions[at]);
             }
@@ -116,42 +117,42 @@ public sealed partial class ModelMetadataStore
             return new ObjectResult(MetadataError.None, versions[at]);
         });
 
-    private static bool AreTags(IReadOnlyList<NameValue> tags) =>
+    private static bool AreTags(IReadOnlyList<KeyValuePair<string, string>> tags) =>
         tags.Count <= 10
-        && tags.DistinctBy(tag => tag.Name).Count() == tags.Count
-        && tags.All(tag => tag.Name.Length is >= 1 and <= 128 && tag.Value.Length <= 256);
+        && tags.DistinctBy(tag => tag.Key).Count() == tags.Count
+        && tags.All(tag => tag.Key.Length is >= 1 and <= 128 && tag.Value.Length <= 256);
 
-    private static MetadataError Judge(
-        WriteCondition condition, ObjectVersion? entry, MetadataError absent = MetadataError.NoSuchKey)
+    private static MetadataError Check(
+        WriteCondition condition, ObjectVersion? version, MetadataError absent = MetadataError.NoSuchKey)
     {
         bool wantsOne = condition.IfMatch is not null
             || condition.IfLastModified is not null
             || condition.IfSizeBytes is not null;
-        if (entry is null || entry.Kind == EntryKind.DeleteMarker)
+        if (version is null || version.Kind == VersionKind.DeleteMarker)
         {
             return wantsOne ? absent : MetadataError.None;
         }
 
-        bool fails = (condition.IfMatch is { } etag && etag != "*" && etag != entry.ETag)
+        bool fails = (condition.IfMatch is { } etag && etag != "*" && etag != version.ETag)
             || condition.IfNoneMatch == "*"
-            || condition.IfNoneMatch == entry.ETag
-            || (condition.IfSizeBytes is { } size && size != entry.SizeBytes)
+            || condition.IfNoneMatch == version.ETag
+            || (condition.IfSizeBytes is { } size && size != version.SizeBytes)
             || (condition.IfLastModified is { } time
-                && time.ToUnixTimeSeconds() != entry.LastModified.ToUnixTimeSeconds());
+                && time.ToUnixTimeSeconds() != version.LastModified.ToUnixTimeSeconds());
         return fails ? MetadataError.PreconditionFailed : MetadataError.None;
     }
 
-    private ObjectResult Commit(BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition)
+    private ObjectResult Commit(BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition)
     {
         var versions = VersionsOf(bucket, key);
-        if (versions.FirstOrDefault() is { } current && current.ReferenceId == entry.ReferenceId)
+        if (versions.FirstOrDefault() is { } current && current.ReferenceId == version.ReferenceId)
         {
             return new ObjectResult(MetadataError.None, current);
         }
 
-        var error = AreTags(entry.Tags) ? Judge(condition, versions.FirstOrDefault()) : MetadataError.TooLarge;
+        var error = AreTags(version.Tags) ? Check(condition, versions.FirstOrDefault()) : MetadataError.TooLarge;
         return error == MetadataError.None
-            ? new ObjectResult(error, Install(bucket, key, entry))
+            ? new ObjectResult(error, Install(bucket, key, version))
             : new ObjectResult(error, null);
     }
 
@@ -160,17 +161,17 @@ public sealed partial class ModelMetadataStore
         var versions = VersionsOf(bucket, key);
         var current = versions.FirstOrDefault();
         bool isPlain = ModeOf(bucket) == VersioningMode.Off
-            && versions is [] or [{ IsNull: true, Kind: EntryKind.Object }];
+            && versions is [] or [{ IsNull: true, Kind: VersionKind.Object }];
         if (isPlain)
         {
-            var refused = current is null ? MetadataError.NoSuchKey : Judge(condition, current);
+            var refused = current is null ? MetadataError.NoSuchKey : Check(condition, current);
             if (refused != MetadataError.None)
             {
                 return new ObjectResult(refused, null);
             }
 
             Keep(bucket, key, []);
-            LetGo(current!);
+            Release(current!);
             return new ObjectResult(MetadataError.None, current);
         }
 
@@ -184,32 +185,32 @@ public sealed partial class ModelMetadataStore
             return new ObjectResult(MetadataError.None, current);
         }
 
-        var error = Judge(condition, current);
-        var entry = new ObjectVersion
+        var error = Check(condition, current);
+        var version = new ObjectVersion
         {
-            Kind = EntryKind.DeleteMarker,
+            Kind = VersionKind.DeleteMarker,
             ReferenceId = seed.ReferenceId,
-            Handle = new BlobReference(default),
+            Blob = new BlobReference(default),
             SizeBytes = 0,
             ETag = "",
             LastModified = seed.Now,
             Owner = seed.Owner,
         };
         return error == MetadataError.None
-            ? new ObjectResult(error, Install(bucket, key, entry))
+            ? new ObjectResult(error, Install(bucket, key, version))
             : new ObjectResult(error, null);
     }
 
-    private ObjectVersion Install(BucketRecord bucket, ObjectKey key, ObjectVersion entry)
+    private ObjectVersion Install(BucketRecord bucket, ObjectKey key, ObjectVersion stored)
     {
         bool isNull = ModeOf(bucket) != VersioningMode.Enabled;
-        var installed = entry with { Version = ++_clock, IsNull = isNull };
+        var installed = stored with { Number = ++_clock, IsNull = isNull };
         var versions = VersionsOf(bucket, key);
         var replaced = isNull ? versions.Find(version => version.IsNull) : null;
         Keep(bucket, key, [installed, .. versions.Where(version => version != replaced)]);
         if (replaced is not null)
         {
-            LetGo(replaced);
+            Release(replaced);
         }
 
         return installed;

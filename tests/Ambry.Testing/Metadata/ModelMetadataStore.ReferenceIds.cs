@@ -18,19 +18,20 @@ public sealed partial class ModelMetadataStore
     {
         lock (_gate)
         {
-            if (!_sets.TryGetValue(source.Handle.Id, out var set))
+            if (!_sets.TryGetValue(source.Blob.Id, out var set))
             {
-                bool isHeld = source.Handle.OwningKey is null && VersionsOf(sourceBucket, sourceKey).Exists(version =>
-                    version.Version == source.Version
+                bool isReferenced = source.Blob.OwningKey is null
+                    && VersionsOf(sourceBucket, sourceKey).Exists(version =>
+                    version.Number == source.Number
                     && version.ReferenceId == source.ReferenceId
-                    && version.Handle == source.Handle);
-                if (!isHeld)
+                    && version.Blob == source.Blob);
+                if (!isReferenced)
                 {
                     return ValueTask.FromResult(MetadataError.NoSuchKey);
                 }
 
                 set = (sourceBucket.Id, sourceKey, [source.ReferenceId]);
-                _sets[source.Handle.Id] = set;
+                _sets[source.Blob.Id] = set;
             }
 
             if (!set.ReferenceIds.Contains(newReference) && !set.ReferenceIds.Contains(source.ReferenceId))
@@ -72,17 +73,17 @@ public sealed partial class ModelMetadataStore
         }
     }
 
-    public ValueTask<HoldResult> FindHoldsAsync(
+    public ValueTask<BlobUseResult> FindUseAsync(
         BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token)
     {
         lock (_gate)
         {
-            var kind = PartsAt(bucket, key).Contains(blob) ? HoldKind.Part
-                : VersionBlobsAt(bucket, key).Contains(blob) ? HoldKind.Version
-                : _sets.ContainsKey(blob) ? HoldKind.ReferenceSet
-                : _queue.Exists(item => item.DeleteBlob == blob) ? HoldKind.Queued
-                : HoldKind.Free;
-            return ValueTask.FromResult(new HoldResult(MetadataError.None, kind));
+            var kind = PartsAt(bucket, key).Contains(blob) ? BlobUse.Part
+                : VersionBlobsAt(bucket, key).Contains(blob) ? BlobUse.Version
+                : _sets.ContainsKey(blob) ? BlobUse.ReferenceSet
+                : _queue.Exists(item => item.DeleteBlob == blob) ? BlobUse.Queued
+                : BlobUse.Free;
+            return ValueTask.FromResult(new BlobUseResult(MetadataError.None, kind));
         }
     }
 
@@ -107,14 +108,14 @@ public sealed partial class ModelMetadataStore
         }
     }
 
-    public ValueTask<ReferencePage> ListNamedAsync(
+    public ValueTask<ReferencePage> ListVersionReferencesAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token)
     {
         lock (_gate)
         {
             return ValueTask.FromResult(All(shard, _versions.Values.SelectMany(versions => versions)
-                .Where(version => version.Kind == EntryKind.Object)
-                .Select(version => new ReferenceKey(version.Handle.Id, version.ReferenceId))));
+                .Where(version => version.Kind == VersionKind.Object)
+                .Select(version => new ReferenceKey(version.Blob.Id, version.ReferenceId))));
         }
     }
 
@@ -139,28 +140,28 @@ public sealed partial class ModelMetadataStore
 
     private IEnumerable<BlobId> VersionBlobsAt(BucketId bucket, ObjectKey key) =>
         (_versions.GetValueOrDefault((bucket, key)) ?? [])
-            .Where(version => version.Kind == EntryKind.Object)
-            .Select(version => version.Handle.Id);
+            .Where(version => version.Kind == VersionKind.Object)
+            .Select(version => version.Blob.Id);
 
-    private void LetGo(ObjectVersion entry)
+    private void Release(ObjectVersion version)
     {
-        if (entry.Kind == EntryKind.DeleteMarker)
+        if (version.Kind == VersionKind.DeleteMarker)
         {
             return;
         }
 
-        if (entry.Handle.OwningKey is { } owningKey)
+        if (version.Blob.OwningKey is { } owningKey)
         {
             _queue.Add(new GarbageItem(
-                0, ++_lastSequence, null, new ReferenceRelease(entry.Handle.Id, owningKey, entry.ReferenceId)));
+                0, ++_lastSequence, null, new ReferenceRelease(version.Blob.Id, owningKey, version.ReferenceId)));
         }
-        else if (_sets.ContainsKey(entry.Handle.Id))
+        else if (_sets.ContainsKey(version.Blob.Id))
         {
-            RemoveReference(entry.Handle.Id, entry.ReferenceId);
+            RemoveReference(version.Blob.Id, version.ReferenceId);
         }
         else
         {
-            QueueDeletion(entry.Handle.Id);
+            QueueDeletion(version.Blob.Id);
         }
     }
 

@@ -90,7 +90,7 @@ public sealed partial class ModelMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectVersion entry,
+        ObjectVersion version,
         WriteCondition condition,
         CancellationToken token) =>
         Locked(bucket, () =>
@@ -106,14 +106,14 @@ public sealed partial class ModelMetadataStore
             bool areThere = usedParts.All(
                 part => upload.Parts.TryGetValue(part.Number, out var present) && present.Blob == part.Blob);
             var error = !areThere ? MetadataError.InvalidPart
-                : !AreTags(entry.Tags) ? MetadataError.TooLarge
-                : Judge(condition, current);
+                : !AreTags(version.Tags) ? MetadataError.TooLarge
+                : Check(condition, current);
             if (error != MetadataError.None)
             {
                 return new ObjectResult(error, null);
             }
 
-            var installed = Install(bucket, key, entry with { UploadId = uploadId });
+            var installed = Install(bucket, key, version with { UploadId = uploadId });
             _uploads.Remove((bucket.Id, key, uploadId));
             foreach (var unused in upload.Parts.Values.ExceptBy(usedParts.Select(part => part.Blob), part => part.Blob))
             {

@@ -6,7 +6,7 @@ namespace Ambry.Testing.Metadata;
 /// The model of the mapping: what every implementation has to do, in plain collections under one lock and without
 /// anything of the state machine. Slow, unbounded, not durable. Thread safe; linearizable.
 /// </summary>
-public sealed partial class ModelMetadataStore(int shardCount, int defaultWidth) : IMetadataStore, ISystemSettings
+public sealed partial class ModelMetadataStore(int shardCount, int bucketShards) : IMetadataStore, ISystemSettings
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, BucketRecord> _buckets = new(StringComparer.Ordinal);
@@ -25,7 +25,7 @@ public sealed partial class ModelMetadataStore(int shardCount, int defaultWidth)
                 return ValueTask.FromResult(new BucketResult(MetadataError.BucketExists, present));
             }
 
-            int wanted = seed.Width > 0 ? seed.Width : defaultWidth > 0 ? defaultWidth : shardCount;
+            int wanted = seed.ShardCount > 0 ? seed.ShardCount : bucketShards > 0 ? bucketShards : shardCount;
             var record = new BucketRecord(
                 new BucketId(++_lastBucket),
                 seed.Name,

@@ -16,7 +16,7 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
     public Func<string, MetadataError>? After { get; set; }
 
     /// <summary>Answered instead of who holds a blob; None lets the answer through.</summary>
-    public Func<MetadataError>? HoldFault { get; set; }
+    public Func<MetadataError>? UseFault { get; set; }
 
     /// <summary>Whether the mapping cannot say which it is.</summary>
     public Func<bool>? IdentityFault { get; set; }
@@ -45,9 +45,9 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         inner.FindObjectAsync(bucket, key, token);
 
     public ValueTask<ObjectResult> CommitObjectAsync(
-        BucketRecord bucket, ObjectKey key, ObjectVersion entry, WriteCondition condition, CancellationToken token) =>
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
         ChangeAsync(
-            nameof(CommitObjectAsync), () => inner.CommitObjectAsync(bucket, key, entry, condition, token));
+            nameof(CommitObjectAsync), () => inner.CommitObjectAsync(bucket, key, version, condition, token));
 
     public ValueTask<BucketResult> SetBucketSettingAsync(
         BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
@@ -70,19 +70,19 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         BucketRecord bucket,
         ObjectKey key,
         Guid present,
-        ObjectVersion? entry,
+        ObjectVersion? version,
         bool absorbs,
         bool keepsTags,
         CancellationToken token) =>
         ChangeAsync(
             nameof(ExchangeObjectAsync),
-            () => inner.ExchangeObjectAsync(bucket, key, present, entry, absorbs, keepsTags, token));
+            () => inner.ExchangeObjectAsync(bucket, key, present, version, absorbs, keepsTags, token));
 
     public ValueTask<ObjectResult> SetTagsAsync(
         BucketRecord bucket,
         ObjectKey key,
         VersionRef? version,
-        IReadOnlyList<NameValue> tags,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
         CancellationToken token) =>
         ChangeAsync(nameof(SetTagsAsync), () => inner.SetTagsAsync(bucket, key, version, tags, token));
 
@@ -122,12 +122,12 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         ObjectKey key,
         Guid uploadId,
         IReadOnlyList<PartRecord> usedParts,
-        ObjectVersion entry,
+        ObjectVersion version,
         WriteCondition condition,
         CancellationToken token) =>
         ChangeAsync(
             nameof(CompleteUploadAsync),
-            () => inner.CompleteUploadAsync(bucket, key, uploadId, usedParts, entry, condition, token));
+            () => inner.CompleteUploadAsync(bucket, key, uploadId, usedParts, version, condition, token));
 
     public ValueTask<MetadataError> AddReferenceAsync(
         BucketRecord sourceBucket,
@@ -151,25 +151,25 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         ChangeAsync(
             nameof(AcknowledgeGarbageAsync), () => inner.AcknowledgeGarbageAsync(shard, sequences, token));
 
-    public ValueTask<HoldResult> FindHoldsAsync(
+    public ValueTask<BlobUseResult> FindUseAsync(
         BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token) =>
-        HoldFault?.Invoke() is { } fault and not MetadataError.None
-            ? ValueTask.FromResult(new HoldResult(fault, HoldKind.Free))
-            : inner.FindHoldsAsync(bucket, key, blob, token);
+        UseFault?.Invoke() is { } fault and not MetadataError.None
+            ? ValueTask.FromResult(new BlobUseResult(fault, BlobUse.Free))
+            : inner.FindUseAsync(bucket, key, blob, token);
 
     public ValueTask<ReferencesResult> ListReferencesAsync(BucketId bucket, ObjectKey key, CancellationToken token) =>
-        HoldFault?.Invoke() is { } fault and not MetadataError.None
+        UseFault?.Invoke() is { } fault and not MetadataError.None
             ? ValueTask.FromResult(new ReferencesResult(fault, []))
             : inner.ListReferencesAsync(bucket, key, token);
 
     public ValueTask<ReferencePage> ListSharedAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token) => inner.ListSharedAsync(shard, from, token);
 
-    public ValueTask<ReferencePage> ListNamedAsync(
+    public ValueTask<ReferencePage> ListVersionReferencesAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token) =>
-        HoldFault?.Invoke() is { } fault and not MetadataError.None
+        UseFault?.Invoke() is { } fault and not MetadataError.None
             ? ValueTask.FromResult(new ReferencePage(fault, [], default))
-            : inner.ListNamedAsync(shard, from, token);
+            : inner.ListVersionReferencesAsync(shard, from, token);
 
     public ValueTask<MetadataError> ReleaseSharedAsync(
         int shard, ReferenceKey reference, CancellationToken token) =>

@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
 
@@ -83,12 +84,13 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
             var found = await world.Objects.FindObjectAsync(path, default);
             var seen = found.Error == ObjectError.None ? found.Value : null;
             SimModel.Demand(
-                seen?.Entry.ReferenceId == stored?.Entry.ReferenceId, $"{name} is not the same listed and looked up");
+                seen?.Version.ReferenceId == stored?.Version.ReferenceId,
+                $"{name} is not the same listed and looked up");
             if (stored is not null)
             {
-                await SimReading.ReadAsync(world, model, stored, 0, stored.SizeBytes);
-                Expand(stored.Entry.Handle.Id, _reachable);
-                _completed.Add(stored.Entry.UploadId ?? default);
+                await SimReading.ReadAsync(world, model, stored, 0, stored.Version.SizeBytes);
+                Expand(stored.Version.Blob.Id, _reachable);
+                _completed.Add(stored.Version.UploadId ?? default);
             }
         }
 
@@ -100,11 +102,11 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
     {
         var listed = await SimVersions.ListAsync(world, PageItems);
         model.Versions.Settle(listed);
-        foreach (var version in listed.Where(version => !version.IsDeleteMarker))
+        foreach (var version in listed.Where(version => !version.Version.IsDeleteMarker))
         {
-            await SimReading.ReadAsync(world, model, version, 0, version.SizeBytes);
-            Expand(version.Entry.Handle.Id, _reachable);
-            _completed.Add(version.Entry.UploadId ?? default);
+            await SimReading.ReadAsync(world, model, version, 0, version.Version.SizeBytes);
+            Expand(version.Version.Blob.Id, _reachable);
+            _completed.Add(version.Version.UploadId ?? default);
         }
     }
 
@@ -115,11 +117,13 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
         while (true)
         {
             var page = await world.Objects.ListObjectsAsync(
-                bucket, new ListRequest(default, default, after, PageItems), default);
+                bucket, new ListQuery(default, default, after, PageItems), default);
             SimModel.Demand(page.Value is not null, $"listing {bucket} answers {page.Error}");
             foreach (var item in page.Value!.Items)
             {
-                listed.Add(Encoding.UTF8.GetString(item.Key.Span), item.Object!);
+                listed.Add(
+                    Encoding.UTF8.GetString(item.Key.Span),
+                    new StoredObject(new ObjectPath(bucket, item.Key), item.Version!, null));
                 after = item.Key;
             }
 
@@ -148,28 +152,29 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
 
         foreach (var (id, unknown) in listed)
         {
-            string key = Encoding.UTF8.GetString(unknown.Path.Key.Span);
+            string key = Encoding.UTF8.GetString(unknown.Key.Span);
             SimModel.Demand(model.OpenCreations.Contains((bucket, key)), $"an upload of {bucket}/{key} nobody began");
             SimModel.Demand(
-                await world.Objects.AbortUploadAsync(unknown.Path, id, default) == ObjectError.None,
+                await world.Objects.AbortUploadAsync(
+                    new ObjectPath(bucket, unknown.Key.Bytes), id, default) == ObjectError.None,
                 $"an upload of {bucket}/{key} cannot be aborted");
         }
     }
 
-    private async Task<Dictionary<string, MultipartUpload>> ListUploadsAsync(string bucket)
+    private async Task<Dictionary<string, UploadRecord>> ListUploadsAsync(string bucket)
     {
-        var listed = new Dictionary<string, MultipartUpload>(StringComparer.Ordinal);
+        var listed = new Dictionary<string, UploadRecord>(StringComparer.Ordinal);
         ReadOnlyMemory<byte> key = default;
-        string? marker = null;
+        Guid? marker = null;
         while (true)
         {
             var page = await world.Objects.ListUploadsAsync(
-                bucket, new ListUploadsRequest(default, default, key, marker, PageItems), default);
+                bucket, new UploadListQuery(default, default, key, marker, PageItems), default);
             SimModel.Demand(page.Value is not null, $"listing uploads of {bucket} answers {page.Error}");
             foreach (var item in page.Value!.Items)
             {
-                listed.Add(item.Upload!.UploadId, item.Upload);
-                (key, marker) = (item.Key, item.Upload.UploadId);
+                listed.Add(UploadIds.Format(item.Upload!.Id), item.Upload);
+                (key, marker) = (item.Key, item.Upload.Id);
             }
 
             if (!page.Value.IsTruncated)
@@ -191,7 +196,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
             if (part is not null)
             {
                 await SimReading.ReadPartAsync(world, model, part);
-                Expand(part.Record.Blob, _reachable);
+                Expand(part.Blob, _reachable);
             }
         }
 

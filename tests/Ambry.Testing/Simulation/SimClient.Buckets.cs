@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Metadata;
 using Ambry.Objects;
 
 namespace Ambry.Testing.Simulation;
@@ -80,7 +81,7 @@ internal sealed partial class SimClient
         var aborts = BeginAborts(name, start);
         var answer = await CallAsync(
             $"delete bucket {name}",
-            async () => new Outcome<Bucket>(await world.Objects.DeleteBucketAsync(name, _token), null));
+            async () => new Outcome<BucketRecord>(await world.Objects.DeleteBucketAsync(name, _token), null));
         if (answer.IsOpen)
         {
             return null;
@@ -160,7 +161,7 @@ internal sealed partial class SimClient
         bool more = true;
         while (more)
         {
-            var request = new ListRequest(default, default, after, 1 + random.Next(4));
+            var request = new ListQuery(default, default, after, 1 + random.Next(4));
             var answer = await CallAsync(
                 $"list {bucket}", () => world.Objects.ListObjectsAsync(bucket, request, _token));
             if (!answer.IsAnswer || CheckNoBucket(answer.Error, bucket, start))
@@ -173,7 +174,9 @@ internal sealed partial class SimClient
                 SimModel.Demand(
                     after.Span.SequenceCompareTo(item.Key.Span) < 0, $"the listing of {bucket} is out of order");
                 after = item.Key;
-                seen.Add(Encoding.UTF8.GetString(item.Key.Span), item.Object!);
+                seen.Add(
+                    Encoding.UTF8.GetString(item.Key.Span),
+                    new StoredObject(new ObjectPath(bucket, item.Key), item.Version!, null));
             }
 
             more = answer.Value.IsTruncated;

@@ -1,3 +1,4 @@
+using Ambry.Metadata;
 using Ambry.Objects;
 
 namespace Ambry.Testing.Simulation;
@@ -26,7 +27,7 @@ internal sealed partial class SimClient
         }
         else if (answer.IsAnswer && !CheckNoBucket(answer.Error, bucket, start))
         {
-            var upload = new SimUpload(answer.Value!.UploadId, bucket, key, operation);
+            var upload = new SimUpload(UploadIds.Format(answer.Value!.Id), bucket, key, operation);
             long end = model.Tick();
             upload.State.Settle(SimModel.There, end);
             if (model.Bucket(bucket).Allows(null, start, end))
@@ -93,7 +94,7 @@ internal sealed partial class SimClient
         string etag = "c" + SimModel.Text(operation);
         model.Contents[etag] = [.. used.SelectMany(part => model.Contents[part.ETag])];
         bool isOnce = OnceNames.Contains(upload.Key);
-        var condition = isOnce || random.Next(5) == 0 ? new ObjectCondition(IfNoneMatch: "*") : default;
+        var condition = isOnce || random.Next(5) == 0 ? new WriteCondition(IfNoneMatch: "*") : default;
         await CompleteAsync(upload, new CompleteUploadRequest(Owner, used, etag, null, condition));
     }
 
@@ -175,7 +176,7 @@ internal sealed partial class SimClient
     }
 
     /// <returns>Null when there is no answer.</returns>
-    private async Task<List<StoredPart>?> ListPartsAsync(SimUpload upload)
+    private async Task<List<PartRecord>?> ListPartsAsync(SimUpload upload)
     {
         long start = model.Tick();
         var answer = await CallAsync(

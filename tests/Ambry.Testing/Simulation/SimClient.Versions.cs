@@ -20,10 +20,10 @@ internal sealed partial class SimClient
     /// </summary>
     private async Task DeleteOlderVersionAsync()
     {
-        var request = new ListVersionsRequest(default, default, default, null, 1000);
+        var request = new VersionListQuery(default, default, default, null, 1000);
         var listed = await CallAsync(
             "list versions", () => world.Objects.ListVersionsAsync(SimVersions.Bucket, request, _token));
-        var older = listed.Value?.Items.Where(item => !item.IsLatest).Select(item => item.Version!).ToList();
+        var older = listed.Value?.Items.Where(item => !item.IsLatest).Select(SimVersions.Locate).ToList();
         if (older is { Count: > 0 })
         {
             await DeleteVersionAsync(Pick(older));
@@ -34,7 +34,7 @@ internal sealed partial class SimClient
     {
         model.Versions.BeginDeletion(version);
         var answer = await CallAsync(
-            $"delete a version of {version.ETag}",
+            $"delete a version of {version.Version.ETag}",
             () => world.Objects.DeleteObjectAsync(
                 version.Path, new DeleteObjectRequest(Owner, version.VersionId, default), _token));
         if (!answer.IsAnswer)
@@ -44,7 +44,7 @@ internal sealed partial class SimClient
 
         SimModel.Demand(
             answer.Error is ObjectError.None or ObjectError.NoSuchVersion,
-            $"deleting a version of {version.ETag} answers {answer.Error}");
+            $"deleting a version of {version.Version.ETag} answers {answer.Error}");
         model.Versions.EndDeletion(version);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Metadata;
 using Ambry.Objects;
 
 namespace Ambry.Testing.Simulation;
@@ -99,7 +100,7 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
 
     private async Task PutAsync(int operation)
     {
-        var condition = random.Next(5) == 0 ? new ObjectCondition(IfNoneMatch: "*") : default;
+        var condition = random.Next(5) == 0 ? new WriteCondition(IfNoneMatch: "*") : default;
         int? breaksAt = random.Next(10) == 0 ? random.Next(5000) : null;
         await PutAsync(operation, PickBucket(), Pick(Names), condition, breaksAt);
     }
@@ -107,7 +108,7 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
     private async Task PutOnceAsync(int operation)
     {
         string name = Pick(OnceNames);
-        var ifAbsent = new ObjectCondition(IfNoneMatch: "*");
+        var ifAbsent = new WriteCondition(IfNoneMatch: "*");
         if (await PutAsync(operation, Lasting[0], name, ifAbsent, null) == ObjectError.None)
         {
             model.Win("once " + name);
@@ -123,17 +124,17 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
         }
 
         var condition = seen.Value is null
-            ? new ObjectCondition(IfNoneMatch: "*")
-            : new ObjectCondition(IfMatch: seen.Value.ETag);
+            ? new WriteCondition(IfNoneMatch: "*")
+            : new WriteCondition(IfMatch: seen.Value.Version.ETag);
         if (await PutAsync(operation, Lasting[0], SwapName, condition, null) == ObjectError.None)
         {
-            model.Win($"swap {seen.Value?.ETag}");
+            model.Win($"swap {seen.Value?.Version.ETag}");
         }
     }
 
     /// <returns>Null when the outcome is open.</returns>
     private async Task<ObjectError?> PutAsync(
-        int operation, string bucket, string key, ObjectCondition condition, int? breaksAt)
+        int operation, string bucket, string key, WriteCondition condition, int? breaksAt)
     {
         byte[] content = NewContent(operation, out string etag);
         var register = model.Key(bucket, key);
@@ -158,7 +159,7 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
         string key = Pick(Names);
         string targetBucket = PickBucket();
         string target = random.Next(4) == 0 ? key : Pick(Names);
-        var condition = random.Next(6) == 0 ? new ObjectCondition(IfNoneMatch: "*") : default;
+        var condition = random.Next(6) == 0 ? new WriteCondition(IfNoneMatch: "*") : default;
         var source = model.Key(bucket, key);
         var register = model.Key(targetBucket, target);
         long start = model.Tick();
@@ -186,10 +187,10 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
         CopyObjectRequest Decide(StoredObject seen)
         {
             CheckSeen(source, SimModel.Identity(seen), start, $"copy saw {bucket}/{key}");
-            write.Set(SimModel.Identity(seen.ETag, SimModel.Text(operation)));
-            model.NoteCopy(operation, seen.Entry.Handle.Id);
+            write.Set(SimModel.Identity(seen.Version.ETag, SimModel.Text(operation)));
+            model.NoteCopy(operation, seen.Version.Blob.Id);
             return new CopyObjectRequest(
-                Owner, HeadersOf(operation), MetadataOf(operation), seen.Checksum, condition);
+                Owner, HeadersOf(operation), MetadataOf(operation), seen.Version.Checksum, condition);
         }
     }
 
@@ -241,7 +242,7 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
             return;
         }
 
-        long size = found.Value.SizeBytes;
+        long size = found.Value.Version.SizeBytes;
         long offset = random.Next(3) == 0 ? random.NextInt64(size + 1) : 0;
         long length = offset == 0 ? size : random.NextInt64(size - offset + 1);
         try
@@ -261,7 +262,7 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
         Answer<StoredObject> answer,
         long start,
         string bucket,
-        ObjectCondition condition)
+        WriteCondition condition)
     {
         if (answer.IsOpen)
         {

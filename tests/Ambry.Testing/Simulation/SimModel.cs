@@ -125,8 +125,8 @@ internal sealed class SimModel
     public static string Identity(string etag, string operation) => etag + "|" + operation;
 
     public static string Identity(StoredObject stored) => Identity(
-        stored.ETag,
-        stored.UserMetadata.Where(pair => pair.Key == OperationName).Select(p => p.Value).FirstOrDefault("?"));
+        stored.Version.ETag,
+        stored.Version.UserMetadata.Where(pair => pair.Key == OperationName).Select(p => p.Value).FirstOrDefault("?"));
 
     public static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -1,3 +1,4 @@
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Router;
 
@@ -8,9 +9,12 @@ internal static class SimReading
 {
     public static async Task ReadAsync(SimWorld world, SimModel model, StoredObject stored, long offset, long length)
     {
-        string what = $"{stored.Path.Bucket} {stored.ETag}";
-        SimModel.Demand(model.Contents.TryGetValue(stored.ETag, out byte[]? content), $"{what}: nobody wrote this");
-        SimModel.Demand(content!.Length == stored.SizeBytes, $"{what}: {stored.SizeBytes} for {content.Length} bytes");
+        string what = $"{stored.Path.Bucket} {stored.Version.ETag}";
+        SimModel.Demand(
+            model.Contents.TryGetValue(stored.Version.ETag, out byte[]? content), $"{what}: nobody wrote this");
+        SimModel.Demand(
+            content!.Length == stored.Version.SizeBytes,
+            $"{what}: {stored.Version.SizeBytes} for {content.Length} bytes");
         CheckMetadata(stored);
         var opened = await world.Objects.OpenReadAsync(stored, offset, length, default);
         SimModel.Demand(opened.Value is not null, $"{what}: opening answers {opened.Error}");
@@ -18,12 +22,12 @@ internal static class SimReading
         await CompareAsync(content.AsMemory((int)offset, (int)length), reader.ReadAsync, what);
     }
 
-    public static async Task ReadPartAsync(SimWorld world, SimModel model, StoredPart part)
+    public static async Task ReadPartAsync(SimWorld world, SimModel model, PartRecord part)
     {
         byte[] content = model.Contents[part.ETag];
         SimModel.Demand(
             content.Length == part.SizeBytes, $"part {part.ETag}: {part.SizeBytes} for {content.Length} bytes");
-        var opened = await world.Router.OpenReadAsync(part.Record.Blob, 0, part.SizeBytes, ReadScope.Live, default);
+        var opened = await world.Router.OpenReadAsync(part.Blob, 0, part.SizeBytes, ReadScope.Live, default);
         SimModel.Demand(opened.Reader is not null, $"part {part.ETag}: opening answers {opened.Error}");
         await using var reader = opened.Reader!;
         await CompareAsync(content, reader.ReadAsync, "part " + part.ETag);
@@ -47,9 +51,9 @@ internal static class SimReading
     /// <summary>Headers and metadata of a name were written by one operation.</summary>
     private static void CheckMetadata(StoredObject stored)
     {
-        string operation = stored.UserMetadata.Single(pair => pair.Key == SimModel.OperationName).Value;
+        string operation = stored.Version.UserMetadata.Single(pair => pair.Key == SimModel.OperationName).Value;
         SimModel.Demand(
-            stored.Headers is [{ Key: "Content-Type" } type] && type.Value == "sim/" + operation,
-            $"{stored.ETag}: headers and metadata come from two writes");
+            stored.Version.Headers is [{ Key: "Content-Type" } type] && type.Value == "sim/" + operation,
+            $"{stored.Version.ETag}: headers and metadata come from two writes");
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Metadata;
 using Ambry.Objects;
 
 namespace Ambry.Testing.Simulation;
@@ -22,12 +23,13 @@ internal sealed class SimVersions
         while (true)
         {
             var last = listed.LastOrDefault();
+            VersionRef? marker = last is null ? null : VersionRef.Of(last.Version);
             var page = await world.Objects.ListVersionsAsync(
                 Bucket,
-                new ListVersionsRequest(default, default, last?.Path.Key ?? default, last?.VersionId, pageItems),
+                new VersionListQuery(default, default, last?.Path.Key ?? default, marker, pageItems),
                 default);
             SimModel.Demand(page.Value is not null, $"listing versions answers {page.Error}");
-            listed.AddRange(page.Value!.Items.Select(item => item.Version!));
+            listed.AddRange(page.Value!.Items.Select(Locate));
             if (!page.Value.IsTruncated)
             {
                 return listed;
@@ -35,10 +37,13 @@ internal sealed class SimVersions
         }
     }
 
+    public static StoredObject Locate(VersionListItem item) =>
+        new(new ObjectPath(Bucket, item.Key), item.Version!, VersionIds.Format(item.Version!));
+
     /// <summary>A write was acknowledged; those of other buckets are no business of this.</summary>
     public void NoteWritten(StoredObject? version)
     {
-        if (version is { IsDeleteMarker: false } && version.Path.Bucket.Name == Bucket)
+        if (version is { Version.IsDeleteMarker: false } && version.Path.Bucket.Name == Bucket)
         {
             _written.Add(NameOf(version));
         }
@@ -51,7 +56,8 @@ internal sealed class SimVersions
     /// <summary>While nothing runs: what is listed is what there is from now on.</summary>
     public void Settle(IEnumerable<StoredObject> listed)
     {
-        var there = listed.Where(version => !version.IsDeleteMarker).Select(NameOf).ToHashSet(StringComparer.Ordinal);
+        var there = listed.Where(
+            version => !version.Version.IsDeleteMarker).Select(NameOf).ToHashSet(StringComparer.Ordinal);
         foreach (string name in _written.Where(name => !there.Contains(name)))
         {
             SimModel.Demand(_leaving.Contains(name), $"the version {name} is gone and nobody deleted it");

@@ -54,7 +54,7 @@ public sealed class AuthorizationTests : GatewayTest
         (await AskStrangerAsync("GET", "/theirs/key")).Text.ShouldBe("content");
         (await AskStrangerAsync("GET", "/theirs")).Value("ID").ShouldBe("stranger");
         var stored = await World.Store.Objects.FindObjectAsync(new ObjectPath("theirs", "key"u8.ToArray()), default);
-        stored.Value!.Owner.ShouldBe("stranger");
+        stored.Value!.Version.Owner.ShouldBe("stranger");
     }
 
     [Fact]

@@ -120,7 +120,7 @@ public sealed class ErrorTableTests : GatewayTest
         var versions = Done(World.Store.Metadata.ListVersionsAsync(bucket, everything, default)).Items;
         var uploads = Done(World.Store.Metadata.ListUploadsAsync(
             bucket, new UploadListQuery(default, default, default, UploadIdMarker: null, MaxItems: 100), default));
-        var shown = versions.Select(item => $"{item.Entry!.ReferenceId} {item.Entry.Tags.Count}");
+        var shown = versions.Select(item => $"{item.Version!.ReferenceId} {item.Version.Tags.Count}");
         return $"{bucket.Id} {bucket.Settings.Count} {uploads.Items.Count} {string.Join(", ", shown)}";
     }
 

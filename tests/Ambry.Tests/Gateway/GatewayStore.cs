@@ -17,7 +17,7 @@ internal sealed class GatewayStore
     {
         var ids = new RandomIdSource();
         _router = new InMemoryBlobRouter(ids, time);
-        Metadata = new ModelMetadataStore(shardCount: 4, defaultWidth: 0);
+        Metadata = new ModelMetadataStore(shardCount: 4, bucketShards: 0);
         Objects = FaultyObjectStore.Wrap(
             new ObjectStore(Metadata, _router, ids, time, NullLogger<ObjectStore>.Instance));
         _faults = (FaultyObjectStore)Objects;

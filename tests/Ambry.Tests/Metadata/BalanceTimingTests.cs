@@ -9,14 +9,14 @@ public class BalanceTimingTests
     [Fact]
     public void Tries_that_change_nothing_become_rare_but_do_not_end()
     {
-        var pace = new BalanceTiming();
+        var rate = new BalanceTiming();
         var tries = new List<int>();
         for (int round = 0; round < 400; round++)
         {
-            if (pace.IsDue(led: 4))
+            if (rate.IsDue(led: 4))
             {
                 tries.Add(round);
-                pace.Tried(led: 4);
+                rate.Tried(led: 4);
             }
         }
 
@@ -26,15 +26,15 @@ public class BalanceTimingTests
     [Fact]
     public void A_shard_that_somebody_else_took_makes_the_next_try_due_at_once()
     {
-        var pace = new BalanceTiming();
+        var rate = new BalanceTiming();
         for (int round = 0; round < 9; round++)
         {
-            if (pace.IsDue(led: 4))
+            if (rate.IsDue(led: 4))
             {
-                pace.Tried(led: 4);
+                rate.Tried(led: 4);
             }
         }
 
-        pace.IsDue(led: 3).ShouldBeTrue();
+        rate.IsDue(led: 3).ShouldBeTrue();
     }
 }

@@ -59,24 +59,25 @@ public sealed class CommandCodecTests
     public void Commands_keep_every_field()
     {
         var samples = new MetadataSamples(3);
-        var entry = samples.FullEntry(OwningKey);
+        var version = samples.FullVersion(OwningKey);
         var command = new CommitObjectCommand(
-            new BucketId(9), MetadataSamples.Key("k"), entry, new WriteCondition("m", "*"));
+            new BucketId(9), MetadataSamples.Key("k"), version, new WriteCondition("m", "*"));
 
         CommandCodec.TryDecode(CommandCodec.Encode(command), out var decoded).ShouldBeTrue();
 
         var read = decoded.ShouldBeOfType<CommitObjectCommand>();
         read.Condition.ShouldBe(command.Condition);
         read.Key.ShouldBe(command.Key);
-        read.Entry.Handle.ShouldBe(entry.Handle);
-        read.Entry.Headers.ShouldBe(entry.Headers);
-        read.Entry.UserMetadata.ShouldBe(entry.UserMetadata);
-        read.Entry.Parts.ShouldBe(entry.Parts);
-        read.Entry.Checksum.ShouldBe(entry.Checksum);
-        (read.Entry.Version, read.Entry.ReferenceId, read.Entry.SizeBytes, read.Entry.ETag, read.Entry.UploadId)
-            .ShouldBe((entry.Version, entry.ReferenceId, entry.SizeBytes, entry.ETag, entry.UploadId));
-        (read.Entry.LastModified, read.Entry.Owner, read.Entry.Kind)
-            .ShouldBe((entry.LastModified, entry.Owner, entry.Kind));
+        read.Version.Blob.ShouldBe(version.Blob);
+        read.Version.Headers.ShouldBe(version.Headers);
+        read.Version.UserMetadata.ShouldBe(version.UserMetadata);
+        read.Version.Parts.ShouldBe(version.Parts);
+        read.Version.Checksum.ShouldBe(version.Checksum);
+        (read.Version.Number, read.Version.ReferenceId, read.Version.SizeBytes,
+            read.Version.ETag, read.Version.UploadId)
+            .ShouldBe((version.Number, version.ReferenceId, version.SizeBytes, version.ETag, version.UploadId));
+        (read.Version.LastModified, read.Version.Owner, read.Version.Kind)
+            .ShouldBe((version.LastModified, version.Owner, version.Kind));
     }
 
     [Fact]
@@ -84,18 +85,18 @@ public sealed class CommandCodecTests
     {
         var samples = new MetadataSamples(4);
         var tooLong = new ObjectKey(new byte[ObjectKey.MaxBytes + 1]);
-        var tooMany = samples.Entry() with { Headers = new NameValue[RecordLimits.Pairs + 1] };
+        var tooMany = samples.Version() with { Headers = new KeyValuePair<string, string>[RecordLimits.Pairs + 1] };
 
-        Should.Throw<ArgumentException>(() => Encode(tooLong, samples.Entry()));
-        Should.Throw<ArgumentException>(() => Encode(default, samples.Entry()));
+        Should.Throw<ArgumentException>(() => Encode(tooLong, samples.Version()));
+        Should.Throw<ArgumentException>(() => Encode(default, samples.Version()));
         Should.Throw<ArgumentException>(() => Encode(MetadataSamples.Key("k"), tooMany));
         Should.Throw<ArgumentException>(
-            () => Encode(MetadataSamples.Key("k"), samples.Entry() with { SizeBytes = -1 }));
+            () => Encode(MetadataSamples.Key("k"), samples.Version() with { SizeBytes = -1 }));
         Should.Throw<ArgumentException>(
-            () => Encode(MetadataSamples.Key("k"), samples.Entry(new string('x', RecordLimits.TextBytes + 1))));
+            () => Encode(MetadataSamples.Key("k"), samples.Version(new string('x', RecordLimits.TextBytes + 1))));
 
-        static byte[] Encode(ObjectKey key, ObjectVersion entry) =>
-            CommandCodec.Encode(new CommitObjectCommand(new BucketId(1), key, entry, default));
+        static byte[] Encode(ObjectKey key, ObjectVersion version) =>
+            CommandCodec.Encode(new CommitObjectCommand(new BucketId(1), key, version, default));
     }
 
     [Fact]
@@ -123,7 +124,7 @@ public sealed class CommandCodecTests
         foreach (byte kind in new byte[] { 2, 3, 4, 5, 6, 10, 11, 20, 23, 30 })
         {
             Enum.IsDefined((CommandKind)kind).ShouldBeFalse($"kind {kind}");
-            foreach (byte[] command in Commands(samples, samples.Entry()).Select(CommandCodec.Encode))
+            foreach (byte[] command in Commands(samples, samples.Version()).Select(CommandCodec.Encode))
             {
                 command[1] = kind;
                 Should.Throw<Ambry.Log.CorruptRecordException>(() => BatchCodec.Decode(BatchCodec.Encode([command])))
@@ -136,7 +137,7 @@ public sealed class CommandCodecTests
     public void A_field_number_may_not_repeat()
     {
         var samples = new MetadataSamples(7);
-        var fields = samples.Entry() with { Fields = [new EntryField(2, default), new EntryField(2, default)] };
+        var fields = samples.Version() with { Fields = [new VersionField(2, default), new VersionField(2, default)] };
         Should.Throw<ArgumentException>(() => VersionCodec.Encode(fields));
     }
 
@@ -189,11 +190,11 @@ public sealed class CommandCodecTests
     private static IEnumerable<CodecSample> Samples()
     {
         var samples = new MetadataSamples(1);
-        var tagged = samples.FullEntry(OwningKey) with
+        var tagged = samples.FullVersion(OwningKey) with
         {
             IsNull = false,
-            Tags = [new NameValue("t", "v")],
-            Fields = [new EntryField(1, new byte[] { 1, 2 }), new EntryField(255, ReadOnlyMemory<byte>.Empty)],
+            Tags = [KeyValuePair.Create("t", "v")],
+            Fields = [new VersionField(1, new byte[] { 1, 2 }), new VersionField(255, ReadOnlyMemory<byte>.Empty)],
         };
         var bucket = new BucketId(300);
         var key = MetadataSamples.Key("ключ/\u0001");
@@ -208,7 +209,7 @@ public sealed class CommandCodecTests
         }
 
         yield return new CodecSample(
-            "entry",
+            "version",
             VersionCodec.Encode(tagged),
             b => VersionCodec.TryDecode(b, out var r) ? VersionCodec.Encode(r) : null);
         yield return new CodecSample(
@@ -225,7 +226,7 @@ public sealed class CommandCodecTests
             b => BucketCodec.TryDecode(b, out var r) ? BucketCodec.Encode(r) : null);
         yield return new CodecSample(
             "delete marker",
-            VersionCodec.Encode(ObjectVersion.Marker(marker) with { Version = 3 }),
+            VersionCodec.Encode(ObjectVersion.Marker(marker) with { Number = 3 }),
             b => VersionCodec.TryDecode(b, out var r) ? VersionCodec.Encode(r) : null);
         yield return new CodecSample(
             "setting",

@@ -23,7 +23,7 @@ public sealed class DeletedNamesTests
         }
 
         var samples = new MetadataSamples(1);
-        await store.CommitObjectAsync(bucket, MetadataSamples.Key("last"), samples.Entry(), default, Token);
+        await store.CommitObjectAsync(bucket, MetadataSamples.Key("last"), samples.Version(), default, Token);
 
         foreach (byte[] delimiter in new[] { Array.Empty<byte>(), "/"u8.ToArray() })
         {
@@ -43,7 +43,8 @@ public sealed class DeletedNamesTests
         {
             for (int version = 0; version < 200; version++)
             {
-                await store.CommitObjectAsync(bucket, MetadataSamples.Key($"k{i:D2}"), samples.Entry(), default, Token);
+                await store.CommitObjectAsync(
+                    bucket, MetadataSamples.Key($"k{i:D2}"), samples.Version(), default, Token);
             }
         }
 

@@ -108,7 +108,7 @@ public sealed class DeletionCommandsTests
                 var begun = onlyIfBegun
                     ? await world.TakeOverAsync()
                     : await world.SubmitAsync(0, new BeginDeletionCommand(World.Bucket.Id, "bucket", false));
-                (_attempt, IsDone, _shard) = (begun.Version, begun.Error != MetadataError.None, 0);
+                (_attempt, IsDone, _shard) = (begun.Number, begun.Error != MetadataError.None, 0);
             }
             else if (_shard == Shards)
             {
@@ -162,7 +162,7 @@ public sealed class DeletionCommandsTests
         }
 
         public async Task<ulong> BeginAsync() =>
-            (await SubmitAsync(0, new BeginDeletionCommand(Bucket.Id, "bucket", OnlyIfBegun: false))).Version;
+            (await SubmitAsync(0, new BeginDeletionCommand(Bucket.Id, "bucket", OnlyIfBegun: false))).Number;
 
         public Task<CommandOutcome> TakeOverAsync() =>
             SubmitAsync(0, new BeginDeletionCommand(Bucket.Id, "bucket", OnlyIfBegun: true));
@@ -179,7 +179,7 @@ public sealed class DeletionCommandsTests
         public async Task<MetadataError> WriteAsync(int shard, string name)
         {
             var error = await ChangeAsync(shard, new CommitObjectCommand(
-                Bucket.Id, MetadataSamples.Key(name), _samples.Entry(), default));
+                Bucket.Id, MetadataSamples.Key(name), _samples.Version(), default));
             if (error == MetadataError.None)
             {
                 _written.Add((shard, name));

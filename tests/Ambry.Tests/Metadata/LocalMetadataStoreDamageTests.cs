@@ -93,5 +93,5 @@ public sealed class LocalMetadataStoreDamageTests
             Token);
 
     private async Task<MetadataError> CommitAsync(LocalMetadataStore store, BucketRecord bucket, ObjectKey key) =>
-        (await store.CommitObjectAsync(bucket, key, _samples.Entry(Mark), default, Token)).Error;
+        (await store.CommitObjectAsync(bucket, key, _samples.Version(Mark), default, Token)).Error;
 }

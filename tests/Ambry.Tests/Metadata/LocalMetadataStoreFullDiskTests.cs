@@ -159,8 +159,8 @@ public sealed class LocalMetadataStoreFullDiskTests : IAsyncLifetime
 
     private ValueTask<ObjectResult> CommitAsync(BucketRecord bucket, string key)
     {
-        var entry = _samples.Entry() with { Headers = [new NameValue("h", new string('x', 2000))] };
-        return Store.CommitObjectAsync(bucket, MetadataSamples.Key(key), entry, default, Token);
+        var version = _samples.Version() with { Headers = [KeyValuePair.Create("h", new string('x', 2000))] };
+        return Store.CommitObjectAsync(bucket, MetadataSamples.Key(key), version, default, Token);
     }
 
     private async Task<MetadataError> FindAsync(BucketRecord bucket, string key) =>

@@ -29,7 +29,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         (await Store.CreateBucketAsync("bucket", "o", "r", 0, MetadataSamples.Time, Token)).Error
             .ShouldBe(MetadataError.BucketExists);
         (await CreateBucketAsync("next")).Id.Value.ShouldBeGreaterThan(Bucket.Id.Value);
-        (await CommitAsync("k0")).Version.ShouldBeGreaterThan(kept["k0"].Version);
+        (await CommitAsync("k0")).Number.ShouldBeGreaterThan(kept["k0"].Number);
     }
 
     [Theory]
@@ -94,12 +94,12 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
     [Fact]
     public async Task Folded_log_is_given_back_although_shards_are_quiet()
     {
-        var narrow = await CreateBucketAsync("narrow", width: 1);
+        var narrow = await CreateBucketAsync("narrow", shardCount: 1);
         var samples = new MetadataSamples(8);
-        var entry = samples.Entry() with { Headers = [new NameValue("h", new string('x', 8000))] };
+        var version = samples.Version() with { Headers = [KeyValuePair.Create("h", new string('x', 8000))] };
         for (int i = 0; i < 1100; i++)
         {
-            var next = entry with { ReferenceId = samples.Id() };
+            var next = version with { ReferenceId = samples.Id() };
             await Store.CommitObjectAsync(narrow, MetadataSamples.Key("k"), next, default, Token);
         }
 
@@ -121,10 +121,10 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
     [Fact]
     public async Task A_failed_log_answers_unavailable_from_then_on()
     {
-        var entry = await CommitAsync("k");
+        var version = await CommitAsync("k");
         _disk.SyncFault = _ => new IOException("gone");
         var failed = await Store.CommitObjectAsync(
-            Bucket, MetadataSamples.Key("k"), entry with { ReferenceId = Guid.Empty }, default, Token);
+            Bucket, MetadataSamples.Key("k"), version with { ReferenceId = Guid.Empty }, default, Token);
 
         failed.Error.ShouldBe(MetadataError.Unavailable);
         _store!.IsReady.ShouldBeFalse();
@@ -149,7 +149,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         var samples = new MetadataSamples(seed);
         for (int i = 0; i < 40; i++)
         {
-            await Store.CommitObjectAsync(bucket, MetadataSamples.Key($"k{i}"), samples.Entry(), default, Token);
+            await Store.CommitObjectAsync(bucket, MetadataSamples.Key($"k{i}"), samples.Version(), default, Token);
         }
 
         foreach (var shard in _store.Shards)
@@ -166,7 +166,7 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
         {
             var key = MetadataSamples.Key($"k{i}");
             (await Store.FindObjectAsync(bucket, key, Token)).Error.ShouldBe(MetadataError.None);
-            (await Store.CommitObjectAsync(bucket, key, samples.Entry(), default, Token)).Error
+            (await Store.CommitObjectAsync(bucket, key, samples.Version(), default, Token)).Error
                 .ShouldBe(MetadataError.None);
         }
     }
@@ -252,11 +252,11 @@ public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
     private async Task ExpectAsync(Dictionary<string, ObjectVersion> kept)
     {
         (await Store.FindBucketAsync("bucket", Token)).ShouldBe(Bucket);
-        foreach (var (key, entry) in kept)
+        foreach (var (key, version) in kept)
         {
             var found = await FindAsync(key);
             found.Error.ShouldBe(MetadataError.None, key);
-            Bytes(found.Entry!).ShouldBe(Bytes(entry));
+            Bytes(found.Version!).ShouldBe(Bytes(version));
         }
     }
 

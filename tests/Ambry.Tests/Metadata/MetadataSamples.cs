@@ -22,23 +22,23 @@ internal sealed class MetadataSamples(int seed)
 
     public BlobId Blob() => new(new DataCenterId(1), 2, 3, new PartitionId(4), BlobKind.Simple, Id());
 
-    public ObjectVersion Entry(string etag = "e", BlobReference? handle = null) => new()
+    public ObjectVersion Version(string etag = "e", BlobReference? blob = null) => new()
     {
         ReferenceId = Id(),
-        Handle = handle ?? new BlobReference(Blob()),
+        Blob = blob ?? new BlobReference(Blob()),
         SizeBytes = 5,
         ETag = etag,
         LastModified = Time,
         Owner = "owner",
     };
 
-    public ObjectVersion FullEntry(BucketRecord owningKey) => Entry("etag-2") with
+    public ObjectVersion FullVersion(BucketRecord owningKey) => Version("etag-2") with
     {
-        Handle = new BlobReference(Blob(), new OwningKey(owningKey, Key("first"), Id())),
-        Version = 77,
+        Blob = new BlobReference(Blob(), new OwningKey(owningKey, Key("first"), Id())),
+        Number = 77,
         SizeBytes = 1L << 40,
-        Headers = [new NameValue("Content-Type", "text/plain"), new NameValue("Cache-Control", "")],
-        UserMetadata = [new NameValue("a", "é")],
+        Headers = [KeyValuePair.Create("Content-Type", "text/plain"), KeyValuePair.Create("Cache-Control", "")],
+        UserMetadata = [KeyValuePair.Create("a", "é")],
         Checksum = new ObjectChecksum("CRC32C", "AAAAAA==-2", IsComposite: true),
         Parts = [new PartSummary(1, 5 << 20, "AAAAAA=="), new PartSummary(10_000, 3, null)],
         UploadId = Id(),
@@ -50,8 +50,8 @@ internal sealed class MetadataSamples(int seed)
         Key = Key(key),
         InitiatedAt = Time,
         Owner = "owner",
-        Headers = [new NameValue("Content-Type", "image/png")],
-        UserMetadata = [new NameValue("k", "v")],
+        Headers = [KeyValuePair.Create("Content-Type", "image/png")],
+        UserMetadata = [KeyValuePair.Create("k", "v")],
         ChecksumAlgorithm = "SHA256",
         ChecksumIsComposite = true,
     };

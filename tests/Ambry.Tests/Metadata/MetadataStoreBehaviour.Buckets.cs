@@ -10,9 +10,9 @@ public abstract partial class MetadataStoreBehaviour
     public async Task Buckets_are_found_and_listed_in_order_of_their_names()
     {
         await CreateBucketAsync("zebra");
-        var apple = await CreateBucketAsync("apple", width: 2);
+        var apple = await CreateBucketAsync("apple", shardCount: 2);
 
-        apple.Width.ShouldBe(2);
+        apple.ShardCount.ShouldBe(2);
         (await Store.FindBucketAsync("apple", Token)).ShouldBe(apple);
         (await Store.FindBucketAsync("Apple", Token)).ShouldBeNull();
         (await Store.ListBucketsAsync(Token)).Select(b => b.Name).ShouldBe(["apple", "bucket", "zebra"]);
@@ -40,16 +40,18 @@ public abstract partial class MetadataStoreBehaviour
 
         (await Store.FindBucketAsync("bucket", Token)).ShouldBeNull();
         (await Store.DeleteBucketAsync(Bucket, Token)).ShouldBe(MetadataError.NoSuchBucket);
-        var entry = _samples.Entry();
+        var version = _samples.Version();
         var key = MetadataSamples.Key("k");
-        (await Store.CommitObjectAsync(Bucket, key, entry, default, Token)).Error.ShouldBe(MetadataError.NoSuchBucket);
+        (await Store.CommitObjectAsync(Bucket, key, version, default, Token)).Error
+            .ShouldBe(MetadataError.NoSuchBucket);
         (await Store.FindObjectAsync(Bucket, key, Token)).Error.ShouldBe(MetadataError.NoSuchBucket);
         (await Store.CreateUploadAsync(Bucket, _samples.Upload("k"), Token)).ShouldBe(MetadataError.NoSuchBucket);
 
         var anew = await CreateBucketAsync("bucket");
         anew.Id.ShouldNotBe(Bucket.Id);
-        (await Store.CommitObjectAsync(anew, key, entry, default, Token)).Error.ShouldBe(MetadataError.None);
-        (await Store.CommitObjectAsync(Bucket, key, entry, default, Token)).Error.ShouldBe(MetadataError.NoSuchBucket);
+        (await Store.CommitObjectAsync(anew, key, version, default, Token)).Error.ShouldBe(MetadataError.None);
+        (await Store.CommitObjectAsync(Bucket, key, version, default, Token)).Error
+            .ShouldBe(MetadataError.NoSuchBucket);
     }
 
     [Theory]
@@ -88,10 +90,10 @@ public abstract partial class MetadataStoreBehaviour
         {
             var bucket = await CreateBucketAsync($"raced-{round}");
             var keys = Enumerable.Range(0, 6).Select(i => MetadataSamples.Key($"k{i}")).ToList();
-            var entries = keys.ConvertAll(_ => _samples.Entry());
+            var entries = keys.ConvertAll(_ => _samples.Version());
             var deletion = Task.Run(async () => await Store.DeleteBucketAsync(bucket, Token));
-            var writes = await Task.WhenAll(keys.Zip(entries, (key, entry) => Task.Run(
-                async () => await Store.CommitObjectAsync(bucket, key, entry, default, Token))));
+            var writes = await Task.WhenAll(keys.Zip(entries, (key, version) => Task.Run(
+                async () => await Store.CommitObjectAsync(bucket, key, version, default, Token))));
             var deleted = await deletion;
 
             writes.ShouldAllBe(w => w.Error == MetadataError.None || w.Error == MetadataError.NoSuchBucket);

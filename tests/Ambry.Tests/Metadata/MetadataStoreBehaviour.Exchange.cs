@@ -13,16 +13,16 @@ public abstract partial class MetadataStoreBehaviour
         var second = await CommitAsync("k", "same");
         (await ExchangeAsync("k", first.ReferenceId, null)).Error.ShouldBe(MetadataError.PreconditionFailed);
         (await ExchangeAsync("absent", first.ReferenceId, null)).Error.ShouldBe(MetadataError.NoSuchKey);
-        var entry = _samples.Entry("new");
+        var version = _samples.Version("new");
 
-        var exchanged = await ExchangeAsync("k", second.ReferenceId, entry);
-        var again = await ExchangeAsync("k", second.ReferenceId, entry);
+        var exchanged = await ExchangeAsync("k", second.ReferenceId, version);
+        var again = await ExchangeAsync("k", second.ReferenceId, version);
 
         exchanged.Error.ShouldBe(MetadataError.None);
-        exchanged.Entry!.Version.ShouldBeGreaterThan(second.Version);
-        again.Entry!.Version.ShouldBe(exchanged.Entry.Version);
-        (await DeletionsAsync()).ShouldBe([first.Handle.Id, second.Handle.Id], ignoreOrder: true);
-        (await ExchangeAsync("k", entry.ReferenceId, null)).Entry!.ReferenceId.ShouldBe(entry.ReferenceId);
+        exchanged.Version!.Number.ShouldBeGreaterThan(second.Number);
+        again.Version!.Number.ShouldBe(exchanged.Version.Number);
+        (await DeletionsAsync()).ShouldBe([first.Blob.Id, second.Blob.Id], ignoreOrder: true);
+        (await ExchangeAsync("k", version.ReferenceId, null)).Version!.ReferenceId.ShouldBe(version.ReferenceId);
         (await FindAsync("k")).Error.ShouldBe(MetadataError.NoSuchKey);
     }
 
@@ -30,13 +30,13 @@ public abstract partial class MetadataStoreBehaviour
     public async Task A_blob_that_was_taken_over_is_not_deleted()
     {
         var first = await CommitAsync("k");
-        var entry = _samples.Entry("longer");
+        var version = _samples.Version("longer");
 
-        (await ExchangeAsync("k", first.ReferenceId, entry, absorbs: true)).Error.ShouldBe(MetadataError.None);
+        (await ExchangeAsync("k", first.ReferenceId, version, absorbs: true)).Error.ShouldBe(MetadataError.None);
 
         (await DeletionsAsync()).ShouldBeEmpty();
-        (await Store.FindHoldsAsync(Bucket.Id, MetadataSamples.Key("k"), first.Handle.Id, Token)).Kind
-            .ShouldBe(HoldKind.Free);
+        (await Store.FindUseAsync(Bucket.Id, MetadataSamples.Key("k"), first.Blob.Id, Token)).Kind
+            .ShouldBe(BlobUse.Free);
     }
 
     [Fact]
@@ -44,15 +44,15 @@ public abstract partial class MetadataStoreBehaviour
     {
         var source = await CommitAsync("source");
         await CopyAsync("source", "copy");
-        var copy = (await FindAsync("copy")).Entry!;
-        foreach (var (key, entry) in new[] { ("source", source), ("copy", copy) })
+        var copy = (await FindAsync("copy")).Version!;
+        foreach (var (key, version) in new[] { ("source", source), ("copy", copy) })
         {
-            (await ExchangeAsync(key, entry.ReferenceId, _samples.Entry(), absorbs: true)).Error
+            (await ExchangeAsync(key, version.ReferenceId, _samples.Version(), absorbs: true)).Error
                 .ShouldBe(MetadataError.Shared);
-            (await ExchangeAsync(key, entry.ReferenceId, _samples.Entry())).Error.ShouldBe(MetadataError.None);
+            (await ExchangeAsync(key, version.ReferenceId, _samples.Version())).Error.ShouldBe(MetadataError.None);
         }
 
-        (await CollectGarbageAsync()).ShouldBe([source.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([source.Blob.Id]);
     }
 
     [Theory]
@@ -62,12 +62,12 @@ public abstract partial class MetadataStoreBehaviour
     {
         var first = await CommitAsync("k");
         (await SetTagsAsync("k", null, [new("kept", "1")])).Error.ShouldBe(MetadataError.None);
-        var entry = _samples.Entry("new") with { Tags = [new("come", "2")] };
+        var version = _samples.Version("new") with { Tags = [new("come", "2")] };
 
-        var exchanged = await ExchangeAsync("k", first.ReferenceId, entry, keepsTags: keepsTags);
+        var exchanged = await ExchangeAsync("k", first.ReferenceId, version, keepsTags: keepsTags);
 
-        exchanged.Entry!.Tags.ShouldHaveSingleItem().Name.ShouldBe(keepsTags ? "kept" : "come");
-        (await FindAsync("k")).Entry!.Tags.ShouldBe(exchanged.Entry.Tags);
+        exchanged.Version!.Tags.ShouldHaveSingleItem().Key.ShouldBe(keepsTags ? "kept" : "come");
+        (await FindAsync("k")).Version!.Tags.ShouldBe(exchanged.Version.Tags);
     }
 
     [Fact]
@@ -76,14 +76,14 @@ public abstract partial class MetadataStoreBehaviour
         var first = await CommitAsync("k");
         await SetModeAsync(VersioningMode.Enabled);
 
-        (await ExchangeAsync("k", first.ReferenceId, _samples.Entry())).Error.ShouldBe(MetadataError.Busy);
+        (await ExchangeAsync("k", first.ReferenceId, _samples.Version())).Error.ShouldBe(MetadataError.Busy);
 
-        (await FindAsync("k")).Entry!.ReferenceId.ShouldBe(first.ReferenceId);
+        (await FindAsync("k")).Version!.ReferenceId.ShouldBe(first.ReferenceId);
         (await DeletionsAsync()).ShouldBeEmpty();
         (await ExchangeAsync("k", first.ReferenceId, null)).Error.ShouldBe(MetadataError.None);
     }
 
     private ValueTask<ObjectResult> ExchangeAsync(
-        string key, Guid present, ObjectVersion? entry, bool absorbs = false, bool keepsTags = false) =>
-        Store.ExchangeObjectAsync(Bucket, MetadataSamples.Key(key), present, entry, absorbs, keepsTags, Token);
+        string key, Guid present, ObjectVersion? version, bool absorbs = false, bool keepsTags = false) =>
+        Store.ExchangeObjectAsync(Bucket, MetadataSamples.Key(key), present, version, absorbs, keepsTags, Token);
 }

@@ -21,17 +21,17 @@ public abstract partial class MetadataStoreBehaviour
         var elsewhere = await CommitAsync("k2");
         await DeleteAsync("k", Marker());
 
-        (await HoldAsync("k", old.Handle.Id)).ShouldBe(HoldKind.Version);
-        (await HoldAsync("k", current.Handle.Id)).ShouldBe(HoldKind.Version);
-        (await HoldAsync("k", part.Blob)).ShouldBe(HoldKind.Part);
-        (await HoldAsync("k", displaced.Blob)).ShouldBe(HoldKind.Queued);
-        (await HoldAsync("k", _samples.Blob())).ShouldBe(HoldKind.Free);
-        (await HoldAsync("k2", elsewhere.Handle.Id)).ShouldBe(HoldKind.Version);
-        (await ReferencesAsync("k")).ShouldBe([old.Handle.Id, current.Handle.Id, part.Blob], ignoreOrder: true);
+        (await HoldAsync("k", old.Blob.Id)).ShouldBe(BlobUse.Version);
+        (await HoldAsync("k", current.Blob.Id)).ShouldBe(BlobUse.Version);
+        (await HoldAsync("k", part.Blob)).ShouldBe(BlobUse.Part);
+        (await HoldAsync("k", displaced.Blob)).ShouldBe(BlobUse.Queued);
+        (await HoldAsync("k", _samples.Blob())).ShouldBe(BlobUse.Free);
+        (await HoldAsync("k2", elsewhere.Blob.Id)).ShouldBe(BlobUse.Version);
+        (await ReferencesAsync("k")).ShouldBe([old.Blob.Id, current.Blob.Id, part.Blob], ignoreOrder: true);
         (await ReferencesAsync("none")).ShouldBeEmpty();
 
         await CollectGarbageAsync();
-        (await HoldAsync("k", displaced.Blob)).ShouldBe(HoldKind.Free);
+        (await HoldAsync("k", displaced.Blob)).ShouldBe(BlobUse.Free);
     }
 
     [Fact]
@@ -41,31 +41,31 @@ public abstract partial class MetadataStoreBehaviour
         await CopyAsync("source", "copy");
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("source"), default, Token);
 
-        (await HoldAsync("source", source.Handle.Id)).ShouldBe(HoldKind.ReferenceSet);
-        (await ReferencesAsync("source")).ShouldBe([source.Handle.Id]);
+        (await HoldAsync("source", source.Blob.Id)).ShouldBe(BlobUse.ReferenceSet);
+        (await ReferencesAsync("source")).ShouldBe([source.Blob.Id]);
 
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("copy"), default, Token);
         await CollectGarbageAsync();
-        (await HoldAsync("source", source.Handle.Id)).ShouldBe(HoldKind.Free);
+        (await HoldAsync("source", source.Blob.Id)).ShouldBe(BlobUse.Free);
         (await ReferencesAsync("source")).ShouldBeEmpty();
     }
 
     [Fact]
     public async Task Holders_at_a_deleted_bucket_are_found_though_its_width_is_forgotten()
     {
-        var narrow = await CreateBucketAsync("narrow", width: 2);
+        var narrow = await CreateBucketAsync("narrow", shardCount: 2);
         var key = MetadataSamples.Key("source");
-        var source = (await Store.CommitObjectAsync(narrow, key, _samples.Entry(), default, Token)).Entry!;
+        var source = (await Store.CommitObjectAsync(narrow, key, _samples.Version(), default, Token)).Version!;
         var owningKey = new OwningKey(narrow, key, source.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, owningKey));
+        var copy = _samples.Version("copy", new BlobReference(source.Blob.Id, owningKey));
         await Store.AddReferenceAsync(narrow, key, source, copy.ReferenceId, Token);
         await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("copy"), copy, default, Token);
         await Store.DeleteObjectAsync(narrow, key, default, Token);
         (await Store.DeleteBucketAsync(narrow, Token)).ShouldBe(MetadataError.None);
 
-        var held = await Store.FindHoldsAsync(narrow.Id, key, source.Handle.Id, Token);
-        held.ShouldBe(new HoldResult(MetadataError.None, HoldKind.ReferenceSet));
-        (await Store.ListReferencesAsync(narrow.Id, key, Token)).Blobs.ShouldBe([source.Handle.Id]);
+        var held = await Store.FindUseAsync(narrow.Id, key, source.Blob.Id, Token);
+        held.ShouldBe(new BlobUseResult(MetadataError.None, BlobUse.ReferenceSet));
+        (await Store.ListReferencesAsync(narrow.Id, key, Token)).Blobs.ShouldBe([source.Blob.Id]);
     }
 
     [Fact]
@@ -85,19 +85,19 @@ public abstract partial class MetadataStoreBehaviour
 
         while (!changes.IsCompleted)
         {
-            var held = await Store.FindHoldsAsync(Bucket.Id, MetadataSamples.Key("k"), kept.Handle.Id, Token);
-            (held.Error == MetadataError.Busy || held.Kind == HoldKind.Version).ShouldBeTrue($"{held}");
+            var held = await Store.FindUseAsync(Bucket.Id, MetadataSamples.Key("k"), kept.Blob.Id, Token);
+            (held.Error == MetadataError.Busy || held.Kind == BlobUse.Version).ShouldBeTrue($"{held}");
             var found = await FindVersionAsync("k", VersionRef.Of(kept));
-            (found.Error == MetadataError.Busy || found.Entry?.ETag == "kept").ShouldBeTrue($"{found.Error}");
+            (found.Error == MetadataError.Busy || found.Version?.ETag == "kept").ShouldBeTrue($"{found.Error}");
         }
 
         await stop.CancelAsync();
         await changes;
     }
 
-    private async Task<HoldKind> HoldAsync(string key, BlobId blob)
+    private async Task<BlobUse> HoldAsync(string key, BlobId blob)
     {
-        var held = await Store.FindHoldsAsync(Bucket.Id, MetadataSamples.Key(key), blob, Token);
+        var held = await Store.FindUseAsync(Bucket.Id, MetadataSamples.Key(key), blob, Token);
         held.Error.ShouldBe(MetadataError.None);
         return held.Kind;
     }

@@ -21,7 +21,7 @@ public abstract partial class MetadataStoreBehaviour
             .Distinct()
             .ToList();
         await Task.WhenAll(names.ConvertAll(name => Store.CommitObjectAsync(
-            Bucket, new ObjectKey(Convert.FromHexString(name)), _samples.Entry(), default, Token).AsTask()));
+            Bucket, new ObjectKey(Convert.FromHexString(name)), _samples.Version(), default, Token).AsTask()));
         names.Sort(StringComparer.Ordinal);
         var queries = Gen.Select(
             ListedByte.Array[0, 3], ListedByte.Array[0, 2], ListedByte.Array[0, 4], Gen.Int[0, 12]);
@@ -32,7 +32,7 @@ public abstract partial class MetadataStoreBehaviour
                 var query = new ListQuery(prefix, delimiter, after, max);
                 var page = await Store.ListObjectsAsync(Bucket, query, Token);
                 var expected = Model(names, prefix, delimiter, after);
-                page.Items.Select(item => Convert.ToHexString(item.Key.Span) + (item.Entry is null ? "+" : ""))
+                page.Items.Select(item => Convert.ToHexString(item.Key.Span) + (item.Version is null ? "+" : ""))
                     .ShouldBe(expected.Take(max));
                 page.IsTruncated.ShouldBe(max > 0 && expected.Count > max);
             },

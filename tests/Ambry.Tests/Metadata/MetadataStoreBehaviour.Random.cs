@@ -45,7 +45,7 @@ public abstract partial class MetadataStoreBehaviour
     private Func<Side, Task<string>> RandomChange(Random random)
     {
         var key = MetadataSamples.Key(RandomNames[random.Next(RandomNames.Length)]);
-        var entry = _samples.Entry($"e{random.Next(3)}");
+        var version = _samples.Version($"e{random.Next(3)}");
         var condition = RandomCondition(random);
         var other = MetadataSamples.Key(RandomNames[random.Next(RandomNames.Length)]);
         bool isStale = random.Next(8) == 0;
@@ -61,7 +61,7 @@ public abstract partial class MetadataStoreBehaviour
                 return side => ModeAsync(side, mode);
             case 1 or 2 or 3:
                 return async side => Show(await side.Store.CommitObjectAsync(
-                    side.Seen(isStale), key, entry, condition, Token));
+                    side.Seen(isStale), key, version, condition, Token));
             case 4 or 5:
                 return async side => Show(await side.Store.DeleteObjectAsync(
                     side.Seen(isStale), key, condition, marker, Token));
@@ -69,11 +69,11 @@ public abstract partial class MetadataStoreBehaviour
                 return async side => Show(await side.Store.DeleteVersionAsync(
                     side.Bucket, key, await side.PickAsync(key, pick), condition, Token));
             case 9:
-                NameValue[] tags = [new($"t{pick}", "v")];
+                KeyValuePair<string, string>[] tags = [new($"t{pick}", "v")];
                 return async side => Show(await side.Store.SetTagsAsync(
                     side.Bucket, key, pick == 0 ? null : await side.PickAsync(key, pick), tags, Token));
             case 10:
-                return async side => await CopyAsync(side, key, other, pick, entry);
+                return async side => await CopyAsync(side, key, other, pick, version);
             case 11:
                 return async side => $"{await side.Store.CreateUploadAsync(side.Bucket, upload, Token)}";
             case 12:
@@ -81,7 +81,7 @@ public abstract partial class MetadataStoreBehaviour
                     ? $"{await side.Store.PutPartAsync(side.Bucket, present.Key, present.Id, part, Token)}"
                     : "none";
             default:
-                return async side => await EndUploadAsync(side, pick, entry, condition);
+                return async side => await EndUploadAsync(side, pick, version, condition);
         }
     }
 
@@ -116,14 +116,14 @@ public abstract partial class MetadataStoreBehaviour
             foreach (var item in objects.Items)
             {
                 text.AppendLine(
-                    CultureInfo.InvariantCulture, $"{Encoding.UTF8.GetString(item.Key.Span)} {Show(item.Entry)}");
+                    CultureInfo.InvariantCulture, $"{Encoding.UTF8.GetString(item.Key.Span)} {Show(item.Version)}");
             }
 
             foreach (var item in versions.Items.Concat(all.Items))
             {
                 text.AppendLine(
                     CultureInfo.InvariantCulture,
-                    $"{Encoding.UTF8.GetString(item.Key.Span)} {Show(item.Entry)} {item.IsLatest}");
+                    $"{Encoding.UTF8.GetString(item.Key.Span)} {Show(item.Version)} {item.IsLatest}");
             }
 
             foreach (string name in RandomNames)
@@ -149,22 +149,23 @@ public abstract partial class MetadataStoreBehaviour
     }
 
     /// <summary>As a copy is made: a holder first, then the name.</summary>
-    private static async Task<string> CopyAsync(Side side, ObjectKey from, ObjectKey to, int pick, ObjectVersion entry)
+    private static async Task<string> CopyAsync(
+        Side side, ObjectKey from, ObjectKey to, int pick, ObjectVersion version)
     {
         var found = await side.Store.FindVersionAsync(side.Bucket, from, await side.PickAsync(from, pick), Token);
-        if (found.Entry is not { Kind: EntryKind.Object } source)
+        if (found.Version is not { Kind: VersionKind.Object } source)
         {
             return $"no source {found.Error}";
         }
 
-        var owningKey = source.Handle.OwningKey ?? new OwningKey(side.Bucket, from, source.ReferenceId);
-        var copy = entry with { Handle = new BlobReference(source.Handle.Id, owningKey) };
+        var owningKey = source.Blob.OwningKey ?? new OwningKey(side.Bucket, from, source.ReferenceId);
+        var copy = version with { Blob = new BlobReference(source.Blob.Id, owningKey) };
         var added = await side.Store.AddReferenceAsync(side.Bucket, from, source, copy.ReferenceId, Token);
         return $"{added} {Show(await side.Store.CommitObjectAsync(side.Bucket, to, copy, default, Token))}";
     }
 
     private static async Task<string> EndUploadAsync(
-        Side side, int pick, ObjectVersion entry, WriteCondition condition)
+        Side side, int pick, ObjectVersion version, WriteCondition condition)
     {
         if (await side.UploadAsync(pick) is not { } upload)
         {
@@ -178,7 +179,7 @@ public abstract partial class MetadataStoreBehaviour
 
         var parts = await side.Store.ListPartsAsync(side.Bucket, upload.Key, upload.Id, pick % 2, 10, Token);
         return Show(await side.Store.CompleteUploadAsync(
-            side.Bucket, upload.Key, upload.Id, parts.Parts, entry, condition, Token));
+            side.Bucket, upload.Key, upload.Id, parts.Parts, version, condition, Token));
     }
 
     /// <summary>Every blob that the queues give up, in order of its id.</summary>
@@ -211,12 +212,12 @@ public abstract partial class MetadataStoreBehaviour
         return string.Join('\n', deleted.Order(StringComparer.Ordinal));
     }
 
-    private static string Show(ObjectResult result) => $"{result.Error} {Show(result.Entry)}";
+    private static string Show(ObjectResult result) => $"{result.Error} {Show(result.Version)}";
 
-    private static string Show(ObjectVersion? entry) => entry is null
+    private static string Show(ObjectVersion? version) => version is null
         ? "-"
-        : $"{entry.Kind} {entry.IsNull} {entry.ReferenceId} {entry.Handle.Id} {entry.ETag} {entry.UploadId} "
-            + string.Join(',', entry.Tags.Select(tag => tag.Name));
+        : $"{version.Kind} {version.IsNull} {version.ReferenceId} {version.Blob.Id} {version.ETag} {version.UploadId} "
+            + string.Join(',', version.Tags.Select(tag => tag.Key));
 
     /// <summary>One of the two that are compared.</summary>
     private sealed class Side(IMetadataStore store, BucketRecord bucket, BucketRecord stale)
@@ -237,7 +238,7 @@ public abstract partial class MetadataStoreBehaviour
             var query = new VersionListQuery(key.Bytes, default, default, null, 1000);
             var page = await Store.ListVersionsAsync(Bucket, query, Token);
             var versions = page.Items.Where(item => new ObjectKey(item.Key) == key).ToList();
-            return pick < versions.Count ? VersionRef.Of(versions[pick].Entry!)
+            return pick < versions.Count ? VersionRef.Of(versions[pick].Version!)
                 : pick % 2 == 0 ? VersionRef.Null
                 : new VersionRef(ulong.MaxValue / 2);
         }

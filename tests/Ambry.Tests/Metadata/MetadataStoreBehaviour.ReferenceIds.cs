@@ -17,7 +17,7 @@ public abstract partial class MetadataStoreBehaviour
 
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("copy"), default, Token);
 
-        (await CollectGarbageAsync()).ShouldBe([source.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([source.Blob.Id]);
     }
 
     [Fact]
@@ -29,14 +29,14 @@ public abstract partial class MetadataStoreBehaviour
         (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.None);
         (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.None);
         var release = new ReferenceRelease(
-            source.Handle.Id, new OwningKey(Bucket, key, source.ReferenceId), referenceId);
+            source.Blob.Id, new OwningKey(Bucket, key, source.ReferenceId), referenceId);
         (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
         (await Store.ReleaseReferenceAsync(release, Token)).ShouldBe(MetadataError.None);
         (await CollectGarbageAsync()).ShouldBeEmpty();
 
         await CommitAsync("source");
 
-        (await CollectGarbageAsync()).ShouldBe([source.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([source.Blob.Id]);
         (await Store.AddReferenceAsync(Bucket, key, source, referenceId, Token)).ShouldBe(MetadataError.NoSuchKey);
     }
 
@@ -47,11 +47,11 @@ public abstract partial class MetadataStoreBehaviour
         await CopyAsync("k", "k");
         await CopyAsync("k", "k");
         (await CollectGarbageAsync()).ShouldBeEmpty();
-        (await FindAsync("k")).Entry!.Handle.Id.ShouldBe(first.Handle.Id);
+        (await FindAsync("k")).Version!.Blob.Id.ShouldBe(first.Blob.Id);
 
         await CommitAsync("k");
 
-        (await CollectGarbageAsync()).ShouldBe([first.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([first.Blob.Id]);
     }
 
     [Theory]
@@ -69,7 +69,7 @@ public abstract partial class MetadataStoreBehaviour
             switch (random.Next(6))
             {
                 case 0 or 1:
-                    committed.Add((await CommitAsync(name)).Handle.Id);
+                    committed.Add((await CommitAsync(name)).Blob.Id);
                     break;
                 case 2:
                     await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key(name), default, Token);
@@ -87,9 +87,9 @@ public abstract partial class MetadataStoreBehaviour
         var reachable = new HashSet<BlobId>();
         for (int i = 0; i < 8; i++)
         {
-            if ((await FindAsync($"n{i}")).Entry is { } entry)
+            if ((await FindAsync($"n{i}")).Version is { } version)
             {
-                reachable.Add(entry.Handle.Id);
+                reachable.Add(version.Blob.Id);
             }
         }
 
@@ -100,13 +100,13 @@ public abstract partial class MetadataStoreBehaviour
     /// <summary>As a copy is made: a holder first, then the name; what is refused lets go again.</summary>
     private async Task CopyAsync(string from, string to, bool isRefused = false)
     {
-        if ((await FindAsync(from)).Entry is not { } source)
+        if ((await FindAsync(from)).Version is not { } source)
         {
             return;
         }
 
-        var owningKey = source.Handle.OwningKey ?? new OwningKey(Bucket, MetadataSamples.Key(from), source.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, owningKey));
+        var owningKey = source.Blob.OwningKey ?? new OwningKey(Bucket, MetadataSamples.Key(from), source.ReferenceId);
+        var copy = _samples.Version("copy", new BlobReference(source.Blob.Id, owningKey));
         var added = await Store.AddReferenceAsync(Bucket, MetadataSamples.Key(from), source, copy.ReferenceId, Token);
         added.ShouldBe(MetadataError.None);
         var condition = isRefused ? new WriteCondition(IfMatch: "never") : default;
@@ -116,7 +116,7 @@ public abstract partial class MetadataStoreBehaviour
         if (isRefused)
         {
             await Store.ReleaseReferenceAsync(
-                new ReferenceRelease(source.Handle.Id, owningKey, copy.ReferenceId), Token);
+                new ReferenceRelease(source.Blob.Id, owningKey, copy.ReferenceId), Token);
         }
     }
 

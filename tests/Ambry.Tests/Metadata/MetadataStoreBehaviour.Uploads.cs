@@ -74,13 +74,13 @@ public abstract partial class MetadataStoreBehaviour
             await PutPartAsync(upload, part);
         }
 
-        var entry = _samples.Entry("whole");
-        var completed = await CompleteAsync(upload, [parts[0], parts[2]], entry);
+        var version = _samples.Version("whole");
+        var completed = await CompleteAsync(upload, [parts[0], parts[2]], version);
 
         completed.Error.ShouldBe(MetadataError.None);
-        (await FindAsync("k")).Entry!.ReferenceId.ShouldBe(entry.ReferenceId);
+        (await FindAsync("k")).Version!.ReferenceId.ShouldBe(version.ReferenceId);
         (await DeletionsAsync()).ShouldBe(
-            [displaced.Handle.Id, parts[1].Blob, parts[3].Blob], ignoreOrder: true);
+            [displaced.Blob.Id, parts[1].Blob, parts[3].Blob], ignoreOrder: true);
         (await Store.FindUploadAsync(Bucket, upload.Key, upload.Id, Token)).ShouldBeNull();
     }
 
@@ -91,13 +91,13 @@ public abstract partial class MetadataStoreBehaviour
         var part = _samples.Part(1);
         await PutPartAsync(upload, part);
         var first = await CompleteAsync(upload, [part]);
-        var other = _samples.Entry();
+        var other = _samples.Version();
 
         var again = await CompleteAsync(upload, [part], other);
 
         again.Error.ShouldBe(MetadataError.None);
-        again.Entry!.Handle.ShouldBe(first.Entry!.Handle);
-        again.Entry.Handle.ShouldNotBe(other.Handle);
+        again.Version!.Blob.ShouldBe(first.Version!.Blob);
+        again.Version.Blob.ShouldNotBe(other.Blob);
         await CommitAsync("k");
         (await CompleteAsync(upload, [part])).Error.ShouldBe(MetadataError.NoSuchUpload);
     }
@@ -159,9 +159,10 @@ public abstract partial class MetadataStoreBehaviour
     private ValueTask<ObjectResult> CompleteAsync(
         UploadRecord upload,
         IReadOnlyList<PartRecord> parts,
-        ObjectVersion? entry = null,
+        ObjectVersion? version = null,
         WriteCondition condition = default) =>
-        Store.CompleteUploadAsync(Bucket, upload.Key, upload.Id, parts, entry ?? _samples.Entry(), condition, Token);
+        Store.CompleteUploadAsync(
+            Bucket, upload.Key, upload.Id, parts, version ?? _samples.Version(), condition, Token);
 
     private async Task<(int[] Numbers, bool IsTruncated)> ListPartsAsync(UploadRecord upload, int after, int max)
     {

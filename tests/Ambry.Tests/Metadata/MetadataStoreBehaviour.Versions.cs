@@ -16,10 +16,10 @@ public abstract partial class MetadataStoreBehaviour
         var third = await CommitAsync("k", "three");
 
         (first.IsNull, second.IsNull, third.IsNull).ShouldBe((true, false, false));
-        (await FindAsync("k")).Entry!.ETag.ShouldBe("three");
-        (await FindVersionAsync("k", VersionRef.Null)).Entry!.ReferenceId.ShouldBe(first.ReferenceId);
-        (await FindVersionAsync("k", VersionRef.Of(second))).Entry!.ReferenceId.ShouldBe(second.ReferenceId);
-        (await FindVersionAsync("k", new VersionRef(first.Version))).Error.ShouldBe(MetadataError.NoSuchVersion);
+        (await FindAsync("k")).Version!.ETag.ShouldBe("three");
+        (await FindVersionAsync("k", VersionRef.Null)).Version!.ReferenceId.ShouldBe(first.ReferenceId);
+        (await FindVersionAsync("k", VersionRef.Of(second))).Version!.ReferenceId.ShouldBe(second.ReferenceId);
+        (await FindVersionAsync("k", new VersionRef(first.Number))).Error.ShouldBe(MetadataError.NoSuchVersion);
         (await FindVersionAsync("other", VersionRef.Null)).Error.ShouldBe(MetadataError.NoSuchVersion);
         (await VersionsAsync()).ShouldBe(["k three *", "k two", "k one null"]);
         (await DeletionsAsync()).ShouldBeEmpty();
@@ -35,11 +35,11 @@ public abstract partial class MetadataStoreBehaviour
         var third = await CommitAsync("k", "three");
 
         (await VersionsAsync()).ShouldBe(["k three null *", "k two"]);
-        (await DeletionsAsync()).ShouldBe([old.Handle.Id]);
+        (await DeletionsAsync()).ShouldBe([old.Blob.Id]);
 
         await CommitAsync("k", "four");
         (await VersionsAsync()).ShouldBe(["k four null *", "k two"]);
-        (await DeletionsAsync()).ShouldBe([old.Handle.Id, third.Handle.Id], ignoreOrder: true);
+        (await DeletionsAsync()).ShouldBe([old.Blob.Id, third.Blob.Id], ignoreOrder: true);
     }
 
     [Fact]
@@ -51,19 +51,19 @@ public abstract partial class MetadataStoreBehaviour
         var deleted = await DeleteAsync("k", seed);
         var again = await DeleteAsync("k", seed);
 
-        (deleted.Entry!.Kind, deleted.Entry.IsNull).ShouldBe((EntryKind.DeleteMarker, false));
-        again.Entry!.Version.ShouldBe(deleted.Entry.Version);
+        (deleted.Version!.Kind, deleted.Version.IsNull).ShouldBe((VersionKind.DeleteMarker, false));
+        again.Version!.Number.ShouldBe(deleted.Version.Number);
         var found = await FindAsync("k");
-        (found.Error, found.Entry!.Kind).ShouldBe((MetadataError.NoSuchKey, EntryKind.DeleteMarker));
-        (await FindVersionAsync("k", VersionRef.Of(deleted.Entry))).Entry!.LastModified.ShouldBe(seed.Now);
+        (found.Error, found.Version!.Kind).ShouldBe((MetadataError.NoSuchKey, VersionKind.DeleteMarker));
+        (await FindVersionAsync("k", VersionRef.Of(deleted.Version))).Version!.LastModified.ShouldBe(seed.Now);
         (await FindVersionAsync("k", VersionRef.Of(kept))).Error.ShouldBe(MetadataError.None);
-        (await DeleteAsync("never", Marker())).Entry!.Kind.ShouldBe(EntryKind.DeleteMarker);
+        (await DeleteAsync("never", Marker())).Version!.Kind.ShouldBe(VersionKind.DeleteMarker);
         (await VersionsAsync()).ShouldBe(["k - *", "k one", "never - *"]);
         (await DeletionsAsync()).ShouldBeEmpty();
 
         await SetModeAsync(VersioningMode.Suspended);
-        (await DeleteAsync("k", Marker())).Entry!.IsNull.ShouldBeTrue();
-        (await DeleteAsync("k", Marker())).Entry!.IsNull.ShouldBeTrue();
+        (await DeleteAsync("k", Marker())).Version!.IsNull.ShouldBeTrue();
+        (await DeleteAsync("k", Marker())).Version!.IsNull.ShouldBeTrue();
         (await VersionsAsync()).ShouldBe(["k - null *", "k -", "k one", "never - *"]);
     }
 
@@ -73,17 +73,17 @@ public abstract partial class MetadataStoreBehaviour
         var first = await CommitAsync("k", "one");
         await SetModeAsync(VersioningMode.Enabled);
         var second = await CommitAsync("k", "two");
-        var marker = (await DeleteAsync("k", Marker())).Entry!;
+        var marker = (await DeleteAsync("k", Marker())).Version!;
 
-        (await DeleteVersionAsync("k", VersionRef.Of(marker))).Entry!.Kind.ShouldBe(EntryKind.DeleteMarker);
-        (await FindAsync("k")).Entry!.ETag.ShouldBe("two");
+        (await DeleteVersionAsync("k", VersionRef.Of(marker))).Version!.Kind.ShouldBe(VersionKind.DeleteMarker);
+        (await FindAsync("k")).Version!.ETag.ShouldBe("two");
         (await DeleteVersionAsync("k", VersionRef.Of(marker))).ShouldBe(new ObjectResult(MetadataError.None, null));
-        (await DeleteVersionAsync("k", VersionRef.Of(second))).Entry!.ETag.ShouldBe("two");
+        (await DeleteVersionAsync("k", VersionRef.Of(second))).Version!.ETag.ShouldBe("two");
         (await VersionsAsync()).ShouldBe(["k one null *"]);
-        (await DeleteVersionAsync("k", VersionRef.Null)).Entry!.ETag.ShouldBe("one");
+        (await DeleteVersionAsync("k", VersionRef.Null)).Version!.ETag.ShouldBe("one");
 
         (await VersionsAsync()).ShouldBeEmpty();
-        (await DeletionsAsync()).ShouldBe([second.Handle.Id, first.Handle.Id], ignoreOrder: true);
+        (await DeletionsAsync()).ShouldBe([second.Blob.Id, first.Blob.Id], ignoreOrder: true);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public abstract partial class MetadataStoreBehaviour
     {
         await SetModeAsync(VersioningMode.Enabled);
         var one = await CommitAsync("k", "one");
-        var marker = (await DeleteAsync("k", Marker())).Entry!;
+        var marker = (await DeleteAsync("k", Marker())).Version!;
 
         (await CommitIfAsync("k", new WriteCondition(IfMatch: "*"))).ShouldBe(MetadataError.NoSuchKey);
         (await DeleteAsync("k", Marker(), new WriteCondition(IfMatch: "one"))).Error.ShouldBe(MetadataError.NoSuchKey);
@@ -107,7 +107,7 @@ public abstract partial class MetadataStoreBehaviour
         (await DeleteVersionAsync("k", new VersionRef(ulong.MaxValue / 2), new WriteCondition("*"))).Error
             .ShouldBe(MetadataError.NoSuchVersion);
         var holding = new WriteCondition("one", null, MetadataSamples.Time.AddMilliseconds(3), 5);
-        (await DeleteVersionAsync("k", VersionRef.Of(one), holding)).Entry!.ETag.ShouldBe("one");
+        (await DeleteVersionAsync("k", VersionRef.Of(one), holding)).Version!.ETag.ShouldBe("one");
         (await DeleteAsync("k", Marker(), new WriteCondition(IfSizeBytes: 5))).Error.ShouldBe(MetadataError.None);
     }
 
@@ -121,8 +121,8 @@ public abstract partial class MetadataStoreBehaviour
 
         (await Store.DeleteObjectAsync(stale, key, default, Token)).Error.ShouldBe(MetadataError.Busy);
         var deleted = await Store.DeleteObjectAsync(stale, key, default, Marker(), Token);
-        deleted.Entry!.Kind.ShouldBe(EntryKind.DeleteMarker);
-        await Store.CommitObjectAsync(stale, key, _samples.Entry("two"), default, Token);
+        deleted.Version!.Kind.ShouldBe(VersionKind.DeleteMarker);
+        await Store.CommitObjectAsync(stale, key, _samples.Version("two"), default, Token);
 
         (await VersionsAsync()).ShouldBe(["k two *", "k -", "k one"]);
         (await Store.DeleteObjectAsync(stale, key, default, Token)).Error.ShouldBe(MetadataError.Busy);
@@ -134,7 +134,7 @@ public abstract partial class MetadataStoreBehaviour
     public async Task A_bucket_of_markers_or_old_versions_is_not_empty()
     {
         await SetModeAsync(VersioningMode.Enabled);
-        var marker = (await DeleteAsync("k", Marker())).Entry!;
+        var marker = (await DeleteAsync("k", Marker())).Version!;
 
         (await Store.DeleteBucketAsync(Bucket, Token)).ShouldBe(MetadataError.BucketNotEmpty);
         await DeleteVersionAsync("k", VersionRef.Of(marker));
@@ -231,20 +231,20 @@ public abstract partial class MetadataStoreBehaviour
         await SetModeAsync(VersioningMode.Enabled);
         var one = await CommitAsync("k", "one");
         var two = await CommitAsync("k", "two");
-        NameValue[] tags = [new("a", "1"), new("b", "")];
+        KeyValuePair<string, string>[] tags = [new("a", "1"), new("b", "")];
 
         var tagged = await SetTagsAsync("k", null, tags);
-        tagged.Entry!.Version.ShouldBe(two.Version);
-        tagged.Entry.Tags.ShouldBe(tags);
+        tagged.Version!.Number.ShouldBe(two.Number);
+        tagged.Version.Tags.ShouldBe(tags);
         (await SetTagsAsync("k", VersionRef.Of(one), [new("c", "2")])).Error.ShouldBe(MetadataError.None);
-        (await FindAsync("k")).Entry!.Tags.ShouldBe(tags);
-        (await FindVersionAsync("k", VersionRef.Of(one))).Entry!.Tags.ShouldBe([new("c", "2")]);
-        (await SetTagsAsync("k", VersionRef.Of(one), [])).Entry!.Tags.ShouldBeEmpty();
+        (await FindAsync("k")).Version!.Tags.ShouldBe(tags);
+        (await FindVersionAsync("k", VersionRef.Of(one))).Version!.Tags.ShouldBe([new("c", "2")]);
+        (await SetTagsAsync("k", VersionRef.Of(one), [])).Version!.Tags.ShouldBeEmpty();
         (await SetTagsAsync("k", VersionRef.Null, tags)).Error.ShouldBe(MetadataError.NoSuchVersion);
         (await SetTagsAsync("none", null, tags)).Error.ShouldBe(MetadataError.NoSuchKey);
         await DeleteAsync("k", Marker());
         var refused = await SetTagsAsync("k", null, tags);
-        (refused.Error, refused.Entry!.Kind).ShouldBe((MetadataError.NoSuchKey, EntryKind.DeleteMarker));
+        (refused.Error, refused.Version!.Kind).ShouldBe((MetadataError.NoSuchKey, VersionKind.DeleteMarker));
         (await SetTagsAsync("k", null, [new(new string('x', 129), "")])).Error.ShouldBe(MetadataError.TooLarge);
         (await SetTagsAsync("k", null, [new("a", ""), new("a", "")])).Error.ShouldBe(MetadataError.TooLarge);
         (await DeletionsAsync()).ShouldBeEmpty();
@@ -258,7 +258,7 @@ public abstract partial class MetadataStoreBehaviour
         var upload = _samples.Upload("k") with
         {
             Tags = [new("t", "v")],
-            Fields = [new EntryField(7, new byte[] { 1 })],
+            Fields = [new VersionField(7, new byte[] { 1 })],
         };
         await Store.CreateUploadAsync(Bucket, upload, Token);
         var part = _samples.Part(1);
@@ -268,10 +268,10 @@ public abstract partial class MetadataStoreBehaviour
         stored.Fields[0].Value.ToArray().ShouldBe([1]);
 
         var completed = await CompleteAsync(
-            upload, [part], _samples.Entry("two") with { Tags = stored.Tags, Fields = stored.Fields });
+            upload, [part], _samples.Version("two") with { Tags = stored.Tags, Fields = stored.Fields });
 
-        completed.Entry!.IsNull.ShouldBeFalse();
-        (await FindAsync("k")).Entry!.Tags.ShouldBe(upload.Tags);
+        completed.Version!.IsNull.ShouldBeFalse();
+        (await FindAsync("k")).Version!.Tags.ShouldBe(upload.Tags);
         (await FindVersionAsync("k", VersionRef.Of(before))).Error.ShouldBe(MetadataError.None);
         (await DeletionsAsync()).ShouldBeEmpty();
     }
@@ -283,16 +283,16 @@ public abstract partial class MetadataStoreBehaviour
         var old = await CommitAsync("k", "one");
         await CommitAsync("k", "two");
         var owningKey = new OwningKey(Bucket, MetadataSamples.Key("k"), old.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(old.Handle.Id, owningKey));
+        var copy = _samples.Version("copy", new BlobReference(old.Blob.Id, owningKey));
 
         (await Store.AddReferenceAsync(Bucket, MetadataSamples.Key("k"), old, copy.ReferenceId, Token))
             .ShouldBe(MetadataError.None);
         var installed = await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("copy"), copy, default, Token);
         await DeleteVersionAsync("k", VersionRef.Of(old));
         (await CollectGarbageAsync()).ShouldBeEmpty();
-        await DeleteVersionAsync("copy", VersionRef.Of(installed.Entry!));
+        await DeleteVersionAsync("copy", VersionRef.Of(installed.Version!));
 
-        (await CollectGarbageAsync()).ShouldBe([old.Handle.Id]);
+        (await CollectGarbageAsync()).ShouldBe([old.Blob.Id]);
     }
 
     private MarkerSeed Marker() => new(_samples.Id(), MetadataSamples.Time, "owner");
@@ -317,13 +317,14 @@ public abstract partial class MetadataStoreBehaviour
         string key, VersionRef version, WriteCondition condition = default) =>
         Store.DeleteVersionAsync(Bucket, MetadataSamples.Key(key), version, condition, Token);
 
-    private ValueTask<ObjectResult> SetTagsAsync(string key, VersionRef? version, NameValue[] tags) =>
+    private ValueTask<ObjectResult> SetTagsAsync(
+        string key, VersionRef? version, KeyValuePair<string, string>[] tags) =>
         Store.SetTagsAsync(Bucket, MetadataSamples.Key(key), version, tags, Token);
 
     private async Task<MetadataError> CommitIfAsync(string key, WriteCondition condition)
     {
         var result = await Store.CommitObjectAsync(
-            Bucket, MetadataSamples.Key(key), _samples.Entry(), condition, Token);
+            Bucket, MetadataSamples.Key(key), _samples.Version(), condition, Token);
         return result.Error;
     }
 
@@ -359,7 +360,7 @@ public abstract partial class MetadataStoreBehaviour
             query = query with
             {
                 KeyMarker = last.Key,
-                VersionMarker = last.Entry is { } entry ? VersionRef.Of(entry) : null,
+                VersionMarker = last.Version is { } version ? VersionRef.Of(version) : null,
             };
         }
     }
@@ -369,12 +370,13 @@ public abstract partial class MetadataStoreBehaviour
     private static List<string> Show(VersionListPage page)
     {
         page.Error.ShouldBe(MetadataError.None);
-        return [.. page.Items.Select(item => Encoding.UTF8.GetString(item.Key.Span) + Show(item.Entry, item.IsLatest))];
+        return [.. page.Items.Select(
+            item => Encoding.UTF8.GetString(item.Key.Span) + Show(item.Version, item.IsLatest))];
     }
 
-    private static string Show(ObjectVersion? entry, bool isLatest) => entry is null
+    private static string Show(ObjectVersion? version, bool isLatest) => version is null
         ? ""
-        : (entry.Kind == EntryKind.DeleteMarker ? " -" : $" {entry.ETag}")
-            + (entry.IsNull ? " null" : "")
+        : (version.Kind == VersionKind.DeleteMarker ? " -" : $" {version.ETag}")
+            + (version.IsNull ? " null" : "")
             + (isLatest ? " *" : "");
 }

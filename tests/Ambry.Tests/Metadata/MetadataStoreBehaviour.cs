@@ -44,14 +44,14 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
     [Fact]
     public async Task A_committed_object_is_found_with_all_its_fields()
     {
-        var entry = _samples.FullEntry(Bucket);
-        var committed = await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("k"), entry, default, Token);
+        var version = _samples.FullVersion(Bucket);
+        var committed = await Store.CommitObjectAsync(Bucket, MetadataSamples.Key("k"), version, default, Token);
         committed.Error.ShouldBe(MetadataError.None);
-        committed.Entry!.Version.ShouldNotBe(entry.Version);
+        committed.Version!.Number.ShouldNotBe(version.Number);
 
         var found = await Store.FindObjectAsync(Bucket, MetadataSamples.Key("k"), Token);
 
-        Bytes(found.Entry!).ShouldBe(Bytes(entry with { Version = committed.Entry.Version }));
+        Bytes(found.Version!).ShouldBe(Bytes(version with { Number = committed.Version.Number }));
         (await FindAsync("K")).Error.ShouldBe(MetadataError.NoSuchKey);
     }
 
@@ -63,8 +63,8 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("k"), default, Token);
         var third = await CommitAsync("k");
 
-        second.Version.ShouldBeGreaterThan(first.Version);
-        third.Version.ShouldBeGreaterThan(second.Version);
+        second.Number.ShouldBeGreaterThan(first.Number);
+        third.Number.ShouldBeGreaterThan(second.Number);
     }
 
     [Fact]
@@ -78,25 +78,26 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         await ExpectCommitAsync(new WriteCondition(IfMatch: "two"), MetadataError.PreconditionFailed);
         await ExpectCommitAsync(new WriteCondition(IfMatch: "one"), MetadataError.None, "two");
         await ExpectCommitAsync(new WriteCondition(IfMatch: "*", IfNoneMatch: "one"), MetadataError.None, "three");
-        (await FindAsync("cond")).Entry!.ETag.ShouldBe("three");
+        (await FindAsync("cond")).Version!.ETag.ShouldBe("three");
         var key = MetadataSamples.Key("cond");
         (await Store.DeleteObjectAsync(Bucket, key, new WriteCondition("x"), Token)).Error
             .ShouldBe(MetadataError.PreconditionFailed);
-        (await Store.DeleteObjectAsync(Bucket, key, new WriteCondition("three"), Token)).Entry!.ETag.ShouldBe("three");
+        (await Store.DeleteObjectAsync(Bucket, key, new WriteCondition("three"), Token)).Version!.ETag
+            .ShouldBe("three");
         (await Store.DeleteObjectAsync(Bucket, key, default, Token)).Error.ShouldBe(MetadataError.NoSuchKey);
     }
 
     [Fact]
     public async Task Of_64_creators_exactly_one_wins()
     {
-        var entries = Enumerable.Range(0, 64).Select(i => _samples.Entry($"e{i}")).ToList();
-        var results = await Task.WhenAll(entries.Select(entry => Task.Run(async () => await Store.CommitObjectAsync(
-            Bucket, MetadataSamples.Key("raced"), entry, new WriteCondition(IfNoneMatch: "*"), Token))));
+        var entries = Enumerable.Range(0, 64).Select(i => _samples.Version($"e{i}")).ToList();
+        var results = await Task.WhenAll(entries.Select(version => Task.Run(async () => await Store.CommitObjectAsync(
+            Bucket, MetadataSamples.Key("raced"), version, new WriteCondition(IfNoneMatch: "*"), Token))));
 
         results.Count(r => r.Error == MetadataError.None).ShouldBe(1);
         results.Count(r => r.Error == MetadataError.PreconditionFailed).ShouldBe(63);
-        var winner = results.Single(r => r.Error == MetadataError.None).Entry!;
-        (await FindAsync("raced")).Entry!.ReferenceId.ShouldBe(winner.ReferenceId);
+        var winner = results.Single(r => r.Error == MetadataError.None).Version!;
+        (await FindAsync("raced")).Version!.ReferenceId.ShouldBe(winner.ReferenceId);
         (await DeletionsAsync()).ShouldBeEmpty();
     }
 
@@ -105,23 +106,23 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
     {
         var first = await CommitAsync("k");
         var second = await CommitAsync("k");
-        (await DeletionsAsync()).ShouldBe([first.Handle.Id]);
+        (await DeletionsAsync()).ShouldBe([first.Blob.Id]);
 
         await Store.DeleteObjectAsync(Bucket, MetadataSamples.Key("k"), default, Token);
 
-        (await DeletionsAsync()).ShouldBe([first.Handle.Id, second.Handle.Id], ignoreOrder: true);
+        (await DeletionsAsync()).ShouldBe([first.Blob.Id, second.Blob.Id], ignoreOrder: true);
     }
 
     [Fact]
     public async Task The_same_commit_twice_does_not_displace_itself()
     {
-        var entry = _samples.Entry();
+        var version = _samples.Version();
         var key = MetadataSamples.Key("k");
-        var first = await Store.CommitObjectAsync(Bucket, key, entry, new WriteCondition(IfNoneMatch: "*"), Token);
-        var again = await Store.CommitObjectAsync(Bucket, key, entry, new WriteCondition(IfNoneMatch: "*"), Token);
+        var first = await Store.CommitObjectAsync(Bucket, key, version, new WriteCondition(IfNoneMatch: "*"), Token);
+        var again = await Store.CommitObjectAsync(Bucket, key, version, new WriteCondition(IfNoneMatch: "*"), Token);
 
         again.Error.ShouldBe(MetadataError.None);
-        again.Entry!.Version.ShouldBe(first.Entry!.Version);
+        again.Version!.Number.ShouldBe(first.Version!.Number);
         (await DeletionsAsync()).ShouldBeEmpty();
     }
 
@@ -149,21 +150,21 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
         (await QueueAsync()).ShouldBe(items.Skip(5));
     }
 
-    private protected static byte[] Bytes(ObjectVersion entry) => Ambry.Metadata.Codec.VersionCodec.Encode(entry);
+    private protected static byte[] Bytes(ObjectVersion version) => Ambry.Metadata.Codec.VersionCodec.Encode(version);
 
-    private protected async Task<BucketRecord> CreateBucketAsync(string name, int width = 0)
+    private protected async Task<BucketRecord> CreateBucketAsync(string name, int shardCount = 0)
     {
-        var result = await Store.CreateBucketAsync(name, "owner", "region", width, MetadataSamples.Time, Token);
+        var result = await Store.CreateBucketAsync(name, "owner", "region", shardCount, MetadataSamples.Time, Token);
         result.Error.ShouldBe(MetadataError.None);
         return result.Bucket!;
     }
 
-    private protected async Task<ObjectVersion> CommitAsync(string key, string etag = "e", BlobReference? handle = null)
+    private protected async Task<ObjectVersion> CommitAsync(string key, string etag = "e", BlobReference? blob = null)
     {
         var result = await Store.CommitObjectAsync(
-            Bucket, MetadataSamples.Key(key), _samples.Entry(etag, handle), default, Token);
+            Bucket, MetadataSamples.Key(key), _samples.Version(etag, blob), default, Token);
         result.Error.ShouldBe(MetadataError.None);
-        return result.Entry!;
+        return result.Version!;
     }
 
     private protected ValueTask<ObjectResult> FindAsync(string key) =>
@@ -186,8 +187,8 @@ public abstract partial class MetadataStoreBehaviour(int samples = 20) : IAsyncL
     private async Task ExpectCommitAsync(WriteCondition condition, MetadataError expected, string etag = "other")
     {
         var result = await Store.CommitObjectAsync(
-            Bucket, MetadataSamples.Key("cond"), _samples.Entry(etag), condition, Token);
+            Bucket, MetadataSamples.Key("cond"), _samples.Version(etag), condition, Token);
         result.Error.ShouldBe(expected);
-        (result.Entry is null).ShouldBe(expected != MetadataError.None);
+        (result.Version is null).ShouldBe(expected != MetadataError.None);
     }
 }

@@ -8,7 +8,7 @@ public sealed class ModelMetadataStoreTests : MetadataStoreBehaviour
 {
     protected override ValueTask<IMetadataStore> OpenAsync(MetadataOptions options) =>
         ValueTask.FromResult<IMetadataStore>(
-            new ModelMetadataStore(options.ShardCount, options.DefaultBucketWidth));
+            new ModelMetadataStore(options.ShardCount, options.BucketShardCount));
 
     protected override ValueTask CloseAsync() => ValueTask.CompletedTask;
 }

@@ -77,7 +77,7 @@ public sealed class OwnerSharesTests : IAsyncDisposable
     }
 
     private ValueTask<BucketResult> CreateAsync(string name, string owner = Owner) =>
-        _store.CreateBucketAsync(name, owner, "region", width: 0, MetadataSamples.Time, Token);
+        _store.CreateBucketAsync(name, owner, "region", shardCount: 0, MetadataSamples.Time, Token);
 
     private async Task<MetadataError> SetAsync(BucketRecord bucket, string name, int? length) =>
         (await _store.SetBucketSettingAsync(

@@ -73,7 +73,7 @@ public sealed class StateKeysTests
     [Fact]
     public void Keys_spread_over_the_width_and_nowhere_else()
     {
-        var bucket = new BucketRecord(new BucketId(5), "b", MetadataSamples.Time, "o", "r", Width: 3);
+        var bucket = new BucketRecord(new BucketId(5), "b", MetadataSamples.Time, "o", "r", ShardCount: 3);
         var counts = Enumerable.Range(0, 3000)
             .GroupBy(i => SlotMap.ShardOf(bucket, MetadataSamples.Key($"k{i}"), 16))
             .ToDictionary(g => g.Key, g => g.Count());

@@ -52,7 +52,7 @@ public sealed class ConsistencyOverNodesTests
         scanned.IsComplete.ShouldBeTrue();
         scanned.Deleted.Blobs.ShouldBe(6, "five chunks and their list");
         scanned.Of(GarbageScanResult.Held).Blobs.ShouldBe(8);
-        scanned.Verdicts.Keys
+        scanned.Results.Keys
             .ShouldBeSubsetOf([GarbageScanResult.Held, GarbageScanResult.Orphan, GarbageScanResult.Gone]);
         await world.RunAsync(rounds: 3);
         (await first.ScanAsync()).Orphans.Blobs.ShouldBe(0);
@@ -169,6 +169,6 @@ public sealed class ConsistencyOverNodesTests
         private static PutObjectRequest Request(byte[] bytes) => ObjectsWorld.Request(new ObjectContent(
             new MemoryStream(bytes),
             bytes.Length,
-            () => new ContentDigest($"etag-{bytes.Length}", [new StoredChecksum("CRC32C", "AAAA")])));
+            () => new ContentDigest($"etag-{bytes.Length}", [new ObjectChecksum("CRC32C", "AAAA")])));
     }
 }

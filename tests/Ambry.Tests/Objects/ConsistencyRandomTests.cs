@@ -67,17 +67,17 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
         var report = await MetadataRebuilderTests.RebuildAsync(world);
         report.Error.ShouldBe(RebuildError.None);
         var after = await MetadataRebuilderTests.AllAsync(world);
-        foreach (var (name, seen) in before.Where(pair => pair.Value.Entry.Handle.OwningKey is null))
+        foreach (var (name, seen) in before.Where(pair => pair.Value.Version.Blob.OwningKey is null))
         {
             after.ShouldContainKey(name);
-            if (after[name].Entry.Handle == seen.Entry.Handle)
+            if (after[name].Version.Blob == seen.Version.Blob)
             {
                 MetadataRebuilderTests.ShouldShowTheSame(after[name], seen);
                 continue;
             }
 
             // A put that nobody was told of, or the source of a copy, was written in the same moment or later.
-            after[name].LastModified.ShouldBeGreaterThanOrEqualTo(seen.LastModified);
+            after[name].Version.LastModified.ShouldBeGreaterThanOrEqualTo(seen.Version.LastModified);
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
         var reached = new HashSet<BlobId>();
         foreach (var seen in (await MetadataRebuilderTests.AllAsync(world)).Values)
         {
-            await AddAsync(world, reached, seen.Entry.Handle.Id);
+            await AddAsync(world, reached, seen.Version.Blob.Id);
         }
 
         foreach (var upload in uploads)
@@ -96,7 +96,7 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
             var page = await world.Store.ListPartsAsync(Path(upload.Key), upload.Id, 0, 1000, default);
             foreach (var part in page.Value?.Parts ?? [])
             {
-                await AddAsync(world, reached, part.Record.Blob);
+                await AddAsync(world, reached, part.Blob);
             }
         }
 
@@ -162,7 +162,9 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
                 await world.Store.CopyObjectAsync(
                     path,
                     target,
-                    seen => new CopyObjectRequest("owner", seen.Headers, seen.UserMetadata, seen.Checksum, default),
+                    seen =>
+                        new CopyObjectRequest(
+                            "owner", seen.Version.Headers, seen.Version.UserMetadata, seen.Version.Checksum, default),
                     default);
                 break;
             case 4:
@@ -173,7 +175,7 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
                     Path(key), new CreateUploadRequest("owner", [], [], null, false), default);
                 if (begun.Value is { } upload)
                 {
-                    uploads.Add(new Upload(key, upload.UploadId));
+                    uploads.Add(new Upload(key, UploadIds.Format(upload.Id)));
                 }
 
                 break;

@@ -141,18 +141,18 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
     {
         var displaced = new List<BlobId>(count);
         var found = await _store.FindObjectAsync(_bucket, MetadataSamples.Key(key), default);
-        var before = found.Entry;
+        var before = found.Version;
         while (displaced.Count < count)
         {
             if (before is not null)
             {
-                displaced.Add(before.Handle.Id);
+                displaced.Add(before.Blob.Id);
             }
 
             var result = await _store.CommitObjectAsync(
-                _bucket, MetadataSamples.Key(key), _samples.Entry(), default, default);
+                _bucket, MetadataSamples.Key(key), _samples.Version(), default, default);
             result.Error.ShouldBe(MetadataError.None);
-            before = result.Entry;
+            before = result.Version;
         }
 
         return displaced;

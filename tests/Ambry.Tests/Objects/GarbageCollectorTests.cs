@@ -30,12 +30,12 @@ public sealed class GarbageCollectorTests
         await world.PutWellAsync("b", [2]);
         await DeleteAsync(world, "a", "b");
         world.Routing.Peers.FaultBefore = call =>
-            call.Operation == PeerOperation.Delete && call.Id == stuck.Entry.Handle.Id
+            call.Operation == PeerOperation.Delete && call.Id == stuck.Version.Blob.Id
                 ? PeerError.Unreachable
                 : PeerError.None;
 
         (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(1);
-        world.LiveBlobs.ShouldBe([stuck.Entry.Handle.Id]);
+        world.LiveBlobs.ShouldBe([stuck.Version.Blob.Id]);
 
         world.Routing.Peers.FaultBefore = null;
         world.Routing.Time.Advance(TimeSpan.FromMinutes(10));
@@ -53,7 +53,7 @@ public sealed class GarbageCollectorTests
         await world.PutWellAsync("c", [3]);
         await DeleteAsync(world, "a", "b", "c");
         world.Routing.Peers.FaultBefore = call =>
-            call.Operation == PeerOperation.Delete && call.Id == stuck.Entry.Handle.Id
+            call.Operation == PeerOperation.Delete && call.Id == stuck.Version.Blob.Id
                 ? PeerError.Unreachable
                 : PeerError.None;
         var garbageCollector = new GarbageCollector(

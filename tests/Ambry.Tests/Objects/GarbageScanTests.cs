@@ -45,7 +45,7 @@ public sealed class GarbageScanTests
         (dry.Orphans.Blobs, dry.Deleted.Blobs, dry.IsDryRun).ShouldBe((6, 0, true));
         dry.Orphans.Bytes.ShouldBeGreaterThan(Large.Length + Small.Length);
         dry.Listed.Count.ShouldBe(6);
-        dry.Listed.ShouldAllBe(blob => blob.Verdict == GarbageScanResult.Orphan && blob.Bucket == ObjectsWorld.Bucket);
+        dry.Listed.ShouldAllBe(blob => blob.Result == GarbageScanResult.Orphan && blob.Bucket == ObjectsWorld.Bucket);
         world.LiveBlobs.Count.ShouldBe(11, "a dry run deletes nothing");
 
         var report = await world.ScanAsync();
@@ -120,7 +120,9 @@ public sealed class GarbageScanTests
         await world.Store.CopyObjectAsync(
             Path("large", "first"),
             Path("copy"),
-            seen => new CopyObjectRequest("owner", seen.Headers, seen.UserMetadata, seen.Checksum, default),
+            seen =>
+                new CopyObjectRequest(
+                    "owner", seen.Version.Headers, seen.Version.UserMetadata, seen.Version.Checksum, default),
             default);
         (await world.CopyAsync("copy", "again")).Error.ShouldBe(ObjectError.None);
         await world.Store.DeleteObjectAsync(Path("large", "first"), ObjectsWorld.Deletion, default);
@@ -198,7 +200,7 @@ public sealed class GarbageScanTests
         await using var world = await ObjectsWorld.CreateAsync();
         await LeakAsync(world, "leaked", Large);
         world.Age();
-        world.Metadata.HoldFault = () => MetadataError.NoLeader;
+        world.Metadata.UseFault = () => MetadataError.NoLeader;
 
         var report = await world.ScanAsync();
 
@@ -214,7 +216,7 @@ public sealed class GarbageScanTests
         await LeakAsync(world, "leaked", Small);
         world.Age();
         int asked = 0;
-        world.Metadata.HoldFault = () => ++asked > 1 ? MetadataError.Unavailable : MetadataError.None;
+        world.Metadata.UseFault = () => ++asked > 1 ? MetadataError.Unavailable : MetadataError.None;
 
         (await world.ScanAsync()).Of(GarbageScanResult.MappingUnavailable).Blobs.ShouldBe(1);
 
@@ -261,7 +263,7 @@ public sealed class GarbageScanTests
         await LeakAsync(world, "named since the backup", Large);
         world.Age();
         int asked = 0;
-        world.Metadata.HoldFault = () =>
+        world.Metadata.UseFault = () =>
         {
             if (++asked == 1)
             {
@@ -399,12 +401,12 @@ public sealed class GarbageScanTests
         var world = new RouterWorld();
         world.Run(async () =>
         {
-            var pace = new Pace(world.Time, perSecond: 100);
+            var rate = new RateLimit(world.Time, perSecond: 100);
             var took = await world.TimeAsync(async () =>
             {
                 for (int i = 0; i < 50; i++)
                 {
-                    await pace.SpendAsync(1, default);
+                    await rate.SpendAsync(1, default);
                 }
             });
             took.ShouldBeInRange(TimeSpan.FromMilliseconds(450), TimeSpan.FromMilliseconds(520));

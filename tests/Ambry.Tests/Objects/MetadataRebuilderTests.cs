@@ -113,7 +113,7 @@ public sealed class MetadataRebuilderTests
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("source", Large);
         string upload = await world.BeginUploadAsync("whole");
-        var part = await world.LendAsync("source", "whole", upload, 1);
+        var part = await world.SharePartAsync("source", "whole", upload, 1);
         (await world.CompleteAsync("whole", upload, [part.Value!])).Error.ShouldBe(ObjectError.None);
         await world.PutWellAsync("log", Small);
         world.Routing.Time.Advance(TimeSpan.FromSeconds(1));
@@ -122,7 +122,7 @@ public sealed class MetadataRebuilderTests
         world.LoseMetadata();
         (await RebuildAsync(world)).Error.ShouldBe(RebuildError.None);
         await world.DeleteAsync("source");
-        await world.TakeBackAsync();
+        await world.RepairAsync();
 
         (await world.ReadAsync("whole")).ShouldBe(Large);
         (await world.ReadAsync("log")).ShouldBe([.. Small, .. Large]);
@@ -163,7 +163,9 @@ public sealed class MetadataRebuilderTests
         await world.Store.CopyObjectAsync(
             Path("old"),
             Path("copy", "copies"),
-            seen => new CopyObjectRequest("owner", seen.Headers, seen.UserMetadata, seen.Checksum, default),
+            seen =>
+                new CopyObjectRequest(
+                    "owner", seen.Version.Headers, seen.Version.UserMetadata, seen.Version.Checksum, default),
             default);
         await world.Store.DeleteObjectAsync(Path("old"), ObjectsWorld.Deletion, default);
         await world.Store.DeleteObjectAsync(Path("elsewhere"), ObjectsWorld.Deletion, default);
@@ -196,7 +198,7 @@ public sealed class MetadataRebuilderTests
         var bucket = report.Buckets.Single();
         (bucket.Objects, bucket.ETagsComputed, bucket.ETagsUnknown).ShouldBe((2L, 1L, 1L));
         var small = (await world.Store.FindObjectAsync(Path("small"), default)).Value!;
-        small.ETag.ShouldBe(Convert.ToHexStringLower(System.Security.Cryptography.MD5.HashData(Small)));
+        small.Version.ETag.ShouldBe(Convert.ToHexStringLower(System.Security.Cryptography.MD5.HashData(Small)));
         (await world.ReadAsync("large")).ShouldBe(Large);
     }
 
@@ -250,12 +252,12 @@ public sealed class MetadataRebuilderTests
 
     internal static void ShouldShowTheSame(StoredObject after, StoredObject before)
     {
-        (after.SizeBytes, after.ETag, after.LastModified, after.Owner).ShouldBe(
-            (before.SizeBytes, before.ETag, before.LastModified, before.Owner));
-        after.Headers.ShouldBe(before.Headers);
-        after.UserMetadata.ShouldBe(before.UserMetadata);
-        after.Checksum.ShouldBe(before.Checksum);
-        after.Parts.ShouldBe(before.Parts);
+        (after.Version.SizeBytes, after.Version.ETag, after.Version.LastModified, after.Version.Owner).ShouldBe(
+            (before.Version.SizeBytes, before.Version.ETag, before.Version.LastModified, before.Version.Owner));
+        after.Version.Headers.ShouldBe(before.Version.Headers);
+        after.Version.UserMetadata.ShouldBe(before.Version.UserMetadata);
+        after.Version.Checksum.ShouldBe(before.Version.Checksum);
+        after.Version.Parts.ShouldBe(before.Version.Parts);
     }
 
     /// <summary>By bucket and key.</summary>
@@ -265,10 +267,11 @@ public sealed class MetadataRebuilderTests
         foreach (var bucket in await world.Store.ListBucketsAsync(default))
         {
             var page = await world.Store.ListObjectsAsync(
-                bucket.Name, new ListRequest(default, default, default, 1000), default);
+                bucket.Name, new ListQuery(default, default, default, 1000), default);
             foreach (var item in page.Value!.Items)
             {
-                all[$"{bucket.Name}/{System.Text.Encoding.UTF8.GetString(item.Key.Span)}"] = item.Object!;
+                all[$"{bucket.Name}/{System.Text.Encoding.UTF8.GetString(item.Key.Span)}"] =
+                    new StoredObject(new ObjectPath(bucket.Ref, item.Key), item.Version!, null);
             }
         }
 

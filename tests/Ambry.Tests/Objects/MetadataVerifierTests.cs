@@ -106,11 +106,11 @@ public sealed class MetadataVerifierTests
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("name", Small);
         await world.CopyAsync("name", "copy");
-        var copy = (await world.Store.FindObjectAsync(Path("copy"), default)).Value!.Entry;
-        var owningKey = copy.Handle.OwningKey!;
+        var copy = (await world.Store.FindObjectAsync(Path("copy"), default)).Value!.Version;
+        var owningKey = copy.Blob.OwningKey!;
         await world.Store.DeleteObjectAsync(Path("name"), ObjectsWorld.Deletion, default);
         await world.Metadata.ReleaseReferenceAsync(
-            new ReferenceRelease(copy.Handle.Id, owningKey, copy.ReferenceId), default);
+            new ReferenceRelease(copy.Blob.Id, owningKey, copy.ReferenceId), default);
 
         var report = await VerifyAsync(world);
 
@@ -141,7 +141,7 @@ public sealed class MetadataVerifierTests
     {
         var found = world.Store.FindObjectAsync(Path(key), default);
         found.IsCompleted.ShouldBeTrue("the metadata store in memory does not wait");
-        return found.AsTask().GetAwaiter().GetResult().Value!.Entry.Handle.Id;
+        return found.AsTask().GetAwaiter().GetResult().Value!.Version.Blob.Id;
     }
 
     private static async Task<VerifyReport> VerifyAsync(ObjectsWorld world, Action<VerifyOptions>? configure = null)

@@ -17,23 +17,23 @@ public sealed class ObjectBlobMetadataTests
         ReferenceId = new Guid("00112233-4455-6677-8899-aabbccddeeff"),
         PartNumber = 10_000,
         ETag = "0123-7",
-        Headers = [new NameValue("Content-Type", "text/plain"), new NameValue("Cache-Control", "")],
-        UserMetadata = [new NameValue("colour", "blau")],
+        Headers = [KeyValuePair.Create("Content-Type", "text/plain"), KeyValuePair.Create("Cache-Control", "")],
+        UserMetadata = [KeyValuePair.Create("colour", "blau")],
         BucketCreatedAt = DateTimeOffset.UnixEpoch.AddDays(1),
         BucketRegion = "here",
         StoreId = new Guid("ffeeddcc-bbaa-9988-7766-554433221100"),
         UploadId = new Guid("01010101-0202-0303-0404-050505050505"),
-        NamedBefore = DateTimeOffset.UnixEpoch.AddDays(2),
+        CommitDeadline = DateTimeOffset.UnixEpoch.AddDays(2),
         LastModified = DateTimeOffset.UnixEpoch.AddDays(3),
         Mode = VersionMode.Suspended,
         Checksums = [new ObjectChecksum("CRC32C", "AAAA", false), new ObjectChecksum("SHA1", "BBBB-2", true)],
     };
 
-    private static readonly ReferenceRelease Loan = new(
+    private static readonly ReferenceRelease SharedPart = new(
         new BlobId(new DataCenterId(1), 1, 1, new PartitionId(7), BlobKind.Composite, Guid.AllBitsSet),
         new OwningKey(
             new BucketRecord(new BucketId(9), "home", DateTimeOffset.UnixEpoch.AddDays(4), "o", "r", 3),
-            new ObjectKey("lender"u8.ToArray()),
+            new ObjectKey("source"u8.ToArray()),
             new Guid("0b000000000000000000000000000001")),
         new Guid("0c000000000000000000000000000001"));
 
@@ -52,7 +52,8 @@ public sealed class ObjectBlobMetadataTests
     [Fact]
     public void What_was_encoded_is_decoded()
     {
-        foreach (var metadata in new[] { Full, Bare, Full.ForChunk(), Bare with { Loan = Loan, IsAppended = true } })
+        var shared = Bare with { SharedPart = SharedPart, IsAppended = true };
+        foreach (var metadata in new[] { Full, Bare, Full.ForChunk(), shared })
         {
             ObjectBlobMetadata.TryDecode(metadata.Encode(), out var decoded).ShouldBeTrue();
 
@@ -79,9 +80,9 @@ public sealed class ObjectBlobMetadataTests
             Key = "k"u8.ToArray(),
             ReferenceId = Full.ReferenceId,
             PartNumber = 2,
-            Headers = [new NameValue("h", "v")],
+            Headers = [KeyValuePair.Create("h", "v")],
             UploadId = Full.UploadId,
-            NamedBefore = Full.NamedBefore,
+            CommitDeadline = Full.CommitDeadline,
             IsChunk = true,
             Checksums = [new ObjectChecksum("a", "b", true)],
         };
@@ -104,8 +105,8 @@ public sealed class ObjectBlobMetadataTests
         ObjectBlobMetadata.TryDecode(bytes, out var read).ShouldBeTrue();
         (read!.BucketId, read.PartNumber, read.ReferenceId, read.BucketName).ShouldBe((1u, 2, Full.ReferenceId, "b"));
         (read.Owner, read.ETag, read.StoreId, read.IsChunk).ShouldBe(("o", "e", Guid.Empty, false));
-        read.Headers.ShouldBe([new NameValue("h", "v")]);
-        read.NamedBefore.ShouldBe(default);
+        read.Headers.ShouldBe([KeyValuePair.Create("h", "v")]);
+        read.CommitDeadline.ShouldBe(default);
         for (int length = 0; length < bytes.Length; length++)
         {
             ObjectBlobMetadata.TryDecode(bytes.AsMemory(0, length), out _).ShouldBeFalse($"{length} bytes");
@@ -117,8 +118,8 @@ public sealed class ObjectBlobMetadataTests
     {
         var chunk = Full.ForChunk();
         chunk.IsChunk.ShouldBeTrue();
-        (chunk.BucketId, chunk.StoreId, chunk.ReferenceId, chunk.PartNumber, chunk.NamedBefore).ShouldBe(
-            (Full.BucketId, Full.StoreId, Full.ReferenceId, Full.PartNumber, Full.NamedBefore));
+        (chunk.BucketId, chunk.StoreId, chunk.ReferenceId, chunk.PartNumber, chunk.CommitDeadline).ShouldBe(
+            (Full.BucketId, Full.StoreId, Full.ReferenceId, Full.PartNumber, Full.CommitDeadline));
         chunk.Encode().Length.ShouldBeLessThan(120 + chunk.Key.Length);
     }
 
@@ -159,6 +160,6 @@ public sealed class ObjectBlobMetadataTests
         ObjectBlobMetadata.TryDecode(WithHeaders(513).Encode(), out _).ShouldBeFalse();
 
         static ObjectBlobMetadata WithHeaders(int count) =>
-            Bare with { Headers = [.. Enumerable.Repeat(new NameValue("a", "b"), count)] };
+            Bare with { Headers = [.. Enumerable.Repeat(KeyValuePair.Create("a", "b"), count)] };
     }
 }

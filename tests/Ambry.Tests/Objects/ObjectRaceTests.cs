@@ -56,11 +56,11 @@ public sealed class ObjectRaceTests : IAsyncLifetime
         {
             string key = "once-" + round.ToString(CultureInfo.InvariantCulture);
 
-            var answers = await RaceAsync(Clients, _ => PutAsync(key, new ObjectCondition(IfNoneMatch: "*")));
+            var answers = await RaceAsync(Clients, _ => PutAsync(key, new WriteCondition(IfNoneMatch: "*")));
 
             var winner = answers.Where(answer => answer.Error == ObjectError.None).ShouldHaveSingleItem();
             answers.Count(answer => answer.Error == ObjectError.PreconditionFailed).ShouldBe(Clients - 1);
-            (await _store.FindObjectAsync(Path(key), default)).Value!.ETag.ShouldBe(winner.Value!.ETag);
+            (await _store.FindObjectAsync(Path(key), default)).Value!.Version.ETag.ShouldBe(winner.Value!.Version.ETag);
         }
 
         _router.Live.Count.ShouldBe(rounds);
@@ -69,14 +69,14 @@ public sealed class ObjectRaceTests : IAsyncLifetime
     [Fact]
     public async Task Of_many_that_replace_what_they_saw_exactly_one_wins()
     {
-        string seen = (await PutAsync("k", default)).Value!.ETag;
+        string seen = (await PutAsync("k", default)).Value!.Version.ETag;
         for (int round = 0; round < 5 * Times; round++)
         {
-            var answers = await RaceAsync(Clients, _ => PutAsync("k", new ObjectCondition(IfMatch: seen)));
+            var answers = await RaceAsync(Clients, _ => PutAsync("k", new WriteCondition(IfMatch: seen)));
 
             var winner = answers.Where(answer => answer.Error == ObjectError.None).ShouldHaveSingleItem();
             answers.Count(answer => answer.Error == ObjectError.PreconditionFailed).ShouldBe(Clients - 1);
-            seen = winner.Value!.ETag;
+            seen = winner.Value!.Version.ETag;
         }
     }
 
@@ -102,7 +102,7 @@ public sealed class ObjectRaceTests : IAsyncLifetime
 
         foreach (var item in await ListAsync(pageItems: 1000))
         {
-            (await DeleteAsync(item.Key, item.Version!.VersionId ?? "null")).ShouldBe(ObjectError.None);
+            (await DeleteAsync(item.Key, VersionIds.Format(item.Version!))).ShouldBe(ObjectError.None);
         }
 
         await CollectGarbageAsync();
@@ -130,7 +130,7 @@ public sealed class ObjectRaceTests : IAsyncLifetime
 
         var listed = await ListAsync(pageItems: Math.Min(1000, 17 * Times));
 
-        listed.Select(item => Encoding.UTF8.GetString(item.Key.Span) + " " + item.Version!.VersionId)
+        listed.Select(item => Encoding.UTF8.GetString(item.Key.Span) + " " + VersionIds.Format(item.Version!))
             .ShouldBe(written.SelectMany(ids => ids));
         listed.Count(item => item.IsLatest).ShouldBe(Keys);
     }
@@ -173,7 +173,7 @@ public sealed class ObjectRaceTests : IAsyncLifetime
         return true;
     }
 
-    private async Task<Outcome<StoredObject>> PutAsync(string key, ObjectCondition condition)
+    private async Task<Outcome<StoredObject>> PutAsync(string key, WriteCondition condition)
     {
         string etag = Interlocked.Increment(ref _writes).ToString(CultureInfo.InvariantCulture);
         var content = Content(etag);
@@ -196,7 +196,7 @@ public sealed class ObjectRaceTests : IAsyncLifetime
         var versions = (await ListAsync(pageItems: 1000))
             .Where(item => item.Key.Span.SequenceEqual(Path(key).Key.Span));
         var version = versions.OrderBy(_ => random.Next()).FirstOrDefault().Version;
-        return version is null ? ObjectError.None : await DeleteAsync(Path(key).Key, version.VersionId ?? "null");
+        return version is null ? ObjectError.None : await DeleteAsync(Path(key).Key, VersionIds.Format(version));
     }
 
     private async Task<ObjectError> CopyAsync(string source, string target, Random random)
@@ -204,7 +204,7 @@ public sealed class ObjectRaceTests : IAsyncLifetime
         var versions = (await ListAsync(pageItems: 1000))
             .Where(item => !item.Version!.IsDeleteMarker && item.Key.Span.SequenceEqual(Path(source).Key.Span));
         string? version = random.Next(2) == 0 ? null
-            : versions.OrderBy(_ => random.Next()).FirstOrDefault().Version?.VersionId;
+            : versions.OrderBy(_ => random.Next()).Select(item => VersionIds.Format(item.Version!)).FirstOrDefault();
         var copied = await _store.CopyObjectAsync(
             Path(source), version, Path(target), _ => new CopyObjectRequest("owner", [], [], null, default), default);
         return copied.Error;
@@ -215,8 +215,8 @@ public sealed class ObjectRaceTests : IAsyncLifetime
     {
         var upload = await _store.CreateUploadAsync(
             Path(key), new CreateUploadRequest("owner", [], [], null, false), default);
-        string id = upload.Value!.UploadId;
-        var parts = new List<StoredPart>();
+        string id = UploadIds.Format(upload.Value!.Id);
+        var parts = new List<PartRecord>();
         for (int number = 1; number <= 3; number++)
         {
             parts.Add((await _store.PutPartAsync(Path(key), id, number, Content("part"), default)).Value!);
@@ -238,14 +238,14 @@ public sealed class ObjectRaceTests : IAsyncLifetime
         set.Error.ShouldBe(ObjectError.None);
     }
 
-    private async Task<List<ObjectVersionListItem>> ListAsync(int pageItems)
+    private async Task<List<VersionListItem>> ListAsync(int pageItems)
     {
-        var items = new List<ObjectVersionListItem>();
+        var items = new List<VersionListItem>();
         while (true)
         {
             var last = items.LastOrDefault();
-            string? marker = last.Version is { } version ? version.VersionId ?? "null" : null;
-            var request = new ListVersionsRequest(default, default, last.Key, marker, pageItems);
+            VersionRef? marker = last.Version is { } version ? VersionRef.Of(version) : null;
+            var request = new VersionListQuery(default, default, last.Key, marker, pageItems);
             var page = (await _store.ListVersionsAsync(Bucket, request, default)).Value.ShouldNotBeNull();
             items.AddRange(page.Items);
             if (!page.IsTruncated)
@@ -261,9 +261,9 @@ public sealed class ObjectRaceTests : IAsyncLifetime
         var held = new HashSet<BlobId>();
         foreach (var item in await ListAsync(pageItems: 1000))
         {
-            if (!item.Version!.IsDeleteMarker && held.Add(item.Version.Entry.Handle.Id))
+            if (!item.Version!.IsDeleteMarker && held.Add(item.Version.Blob.Id))
             {
-                var list = await _router.GetPartsAsync(item.Version.Entry.Handle.Id, ReadScope.Live, default);
+                var list = await _router.GetPartsAsync(item.Version.Blob.Id, ReadScope.Live, default);
                 held.UnionWith(list.Parts.Select(part => part.Id));
             }
         }

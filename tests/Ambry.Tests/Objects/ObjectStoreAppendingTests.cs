@@ -27,15 +27,15 @@ public sealed class ObjectStoreAppendingTests
             var appended = await world.AppendAsync("k", more);
             appended.Error.ShouldBe(ObjectError.None);
             expected = [.. expected, .. more];
-            appended.Value!.SizeBytes.ShouldBe(expected.Length);
-            await world.TakeBackAsync();
+            appended.Value!.Version.SizeBytes.ShouldBe(expected.Length);
+            await world.RepairAsync();
             (await world.ReadAsync("k")).ShouldBe(expected);
         }
 
         var stored = (await world.Store.FindObjectAsync(ObjectsWorld.Path("k"), default)).Value!;
-        stored.Parts.Select(part => part.Number).ShouldBe([1, 2, 3, 4, 5]);
-        stored.ETag.ShouldBe("appended-5");
-        stored.UserMetadata.ShouldBe([new("colour", "blue")]);
+        stored.Version.Parts.Select(part => part.Number).ShouldBe([1, 2, 3, 4, 5]);
+        stored.Version.ETag.ShouldBe("appended-5");
+        stored.Version.UserMetadata.ShouldBe([new("colour", "blue")]);
         await world.DeleteAsync("k");
         await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldBeEmpty();
@@ -52,13 +52,13 @@ public sealed class ObjectStoreAppendingTests
         {
             (await world.AppendAsync("source", [i])).Error.ShouldBe(ObjectError.None);
             (await world.AppendAsync("copy", [i, i])).Error.ShouldBe(ObjectError.None);
-            await world.TakeBackAsync();
+            await world.RepairAsync();
         }
 
         (await world.ReadAsync("source")).ShouldBe([.. Large, .. Small, 0, 1, 2]);
         (await world.ReadAsync("copy")).ShouldBe([.. Large, .. Small, 0, 0, 1, 1, 2, 2]);
         await world.DeleteAsync("source");
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("copy")).ShouldBe([.. Large, .. Small, 0, 0, 1, 1, 2, 2]);
         await world.DeleteAsync("copy");
         await world.CollectGarbageAsync();
@@ -102,8 +102,9 @@ public sealed class ObjectStoreAppendingTests
 
         var appended = await world.AppendAsync("k", Small);
 
-        appended.Value.ShouldNotBeNull().Tags.ShouldBe([new("a", "b")]);
-        (await world.Store.FindObjectAsync(ObjectsWorld.Path("k"), default)).Value!.Tags.ShouldBe([new("a", "b")]);
+        appended.Value.ShouldNotBeNull().Version.Tags.ShouldBe([new("a", "b")]);
+        (await world.Store.FindObjectAsync(ObjectsWorld.Path("k"), default)).Value!.Version.Tags
+            .ShouldBe([new("a", "b")]);
     }
 
     [Theory]
@@ -124,10 +125,10 @@ public sealed class ObjectStoreAppendingTests
             : Task.CompletedTask;
         await Should.ThrowAsync<IOException>(() => world.AppendAsync("k", [1]));
         world.Metadata.Before = null;
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("k")).ShouldBe([.. Large, .. Small]);
 
-        // It had its effect, and nobody was told: the old list, and what was lent, stay until the scan. Where a copy
+        // It had its effect, and nobody was told: the old list, and what was shared, stay until the scan. Where a copy
         // shares the content, the first exchange is refused.
         int exchanges = isCopied ? -1 : 0;
         world.Metadata.After = name => name == nameof(IMetadataStore.ExchangeObjectAsync) && ++exchanges > 0
@@ -135,14 +136,14 @@ public sealed class ObjectStoreAppendingTests
             : MetadataError.None;
         (await world.AppendAsync("k", [2])).Error.ShouldBe(ObjectError.Unavailable);
         world.Metadata.After = null;
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("k")).ShouldBe([.. Large, .. Small, 2]);
         foreach (string key in isCopied ? new[] { "k", "copy" } : ["k"])
         {
             await world.DeleteAsync(key);
         }
 
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         world.LiveBlobs.ShouldBeEmpty();
     }
 }

@@ -25,10 +25,10 @@ public sealed class ObjectStoreMultipartTests
         var complete = await world.CompleteAsync("k", upload, parts);
 
         complete.Error.ShouldBe(ObjectError.None);
-        complete.Value!.SizeBytes.ShouldBe(First.Length + Second.Length);
-        complete.Value.ETag.ShouldBe("complete-2");
-        complete.Value.Headers.ShouldBe([new("Content-Type", "video/mp4")]);
-        complete.Value.Parts.Select(part => (part.Number, part.SizeBytes))
+        complete.Value!.Version.SizeBytes.ShouldBe(First.Length + Second.Length);
+        complete.Value.Version.ETag.ShouldBe("complete-2");
+        complete.Value.Version.Headers.ShouldBe([new("Content-Type", "video/mp4")]);
+        complete.Value.Version.Parts.Select(part => (part.Number, part.SizeBytes))
             .ShouldBe([(1, First.Length), (2, Second.Length)]);
         world.LiveBlobs.Count.ShouldBe(blobs + 1);
         (await world.ReadAsync("k")).ShouldBe([.. First, .. Second]);
@@ -76,7 +76,7 @@ public sealed class ObjectStoreMultipartTests
         var parts = await PutPartsAsync(world, upload);
         var blobs = world.LiveBlobs.Order(ById).ToList();
 
-        (await world.CompleteAsync("k", upload, parts, new ObjectCondition(IfNoneMatch: "*"))).Error
+        (await world.CompleteAsync("k", upload, parts, new WriteCondition(IfNoneMatch: "*"))).Error
             .ShouldBe(ObjectError.PreconditionFailed);
 
         await world.CollectGarbageAsync();
@@ -121,7 +121,7 @@ public sealed class ObjectStoreMultipartTests
 
         winner.Error.ShouldBe(ObjectError.None);
         late.Error.ShouldBe(ObjectError.None);
-        late.Value!.Entry.Handle.ShouldBe(winner.Value!.Entry.Handle);
+        late.Value!.Version.Blob.ShouldBe(winner.Value!.Version.Blob);
         await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(blobs + 1);
         (await world.ReadAsync("k")).ShouldBe([.. First, .. Second]);
@@ -142,7 +142,7 @@ public sealed class ObjectStoreMultipartTests
         (await world.CompleteAsync("k", upload, parts)).Error.ShouldBe(ObjectError.NoSuchUpload);
 
         var found = await world.Store.FindCompletedUploadAsync(ObjectsWorld.Path("k"), upload, default);
-        found.Value.ShouldNotBeNull().ETag.ShouldBe("complete-2");
+        found.Value.ShouldNotBeNull().Version.ETag.ShouldBe("complete-2");
         (await world.ReadAsync("k")).ShouldBe([.. First, .. Second]);
     }
 
@@ -244,11 +244,13 @@ public sealed class ObjectStoreMultipartTests
         (await world.Store.ListPartsAsync(path, "no id", 0, 1, default)).Error.ShouldBe(ObjectError.NoSuchUpload);
 
         var uploads = await world.Store.ListUploadsAsync(
-            ObjectsWorld.Bucket, new ListUploadsRequest(default, default, default, null, 1), default);
+            ObjectsWorld.Bucket, new UploadListQuery(default, default, default, null, 1), default);
         uploads.Value!.IsTruncated.ShouldBeTrue();
-        uploads.Value.Items.ShouldHaveSingleItem().Upload!.UploadId.ShouldBe(upload);
+        UploadIds.Format(uploads.Value.Items.ShouldHaveSingleItem().Upload!.Id).ShouldBe(upload);
         uploads = await world.Store.ListUploadsAsync(
-            ObjectsWorld.Bucket, new ListUploadsRequest(default, default, path.Key, upload, 10), default);
+            ObjectsWorld.Bucket,
+            new UploadListQuery(default, default, path.Key, UploadIds.ParseMarker(upload), 10),
+            default);
         uploads.Value!.Items.ShouldHaveSingleItem().Key.ToArray().ShouldBe(ObjectsWorld.Path("l").Key.ToArray());
     }
 
@@ -260,11 +262,11 @@ public sealed class ObjectStoreMultipartTests
         var parts = await PutPartsAsync(world, upload);
         var complete = await world.CompleteAsync("k", upload, parts);
 
-        var part = BlobMetadataOf(world, parts[1].Record.Blob);
+        var part = BlobMetadataOf(world, parts[1].Blob);
         UploadIds.Format(part.ReferenceId).ShouldBe(upload);
         part.PartNumber.ShouldBe(2);
-        var list = BlobMetadataOf(world, complete.Value!.Entry.Handle.Id);
-        list.ReferenceId.ShouldBe(complete.Value.Entry.ReferenceId);
+        var list = BlobMetadataOf(world, complete.Value!.Version.Blob.Id);
+        list.ReferenceId.ShouldBe(complete.Value.Version.ReferenceId);
         list.PartNumber.ShouldBe(0);
         list.ETag.ShouldBe("complete-2");
         list.Key.ToArray().ShouldBe(ObjectsWorld.Path("k").Key.ToArray());
@@ -280,7 +282,7 @@ public sealed class ObjectStoreMultipartTests
         return blobMetadata!;
     }
 
-    private static async Task<StoredPart[]> PutPartsAsync(ObjectsWorld world, string upload) =>
+    private static async Task<PartRecord[]> PutPartsAsync(ObjectsWorld world, string upload) =>
     [
         await world.PutPartAsync("k", upload, 1, First),
         await world.PutPartAsync("k", upload, 2, Second),

@@ -23,14 +23,15 @@ public sealed class ObjectStoreRenamingTests
 
         renamed.Error.ShouldBe(ObjectError.None);
         world.LiveBlobs.Count.ShouldBe(blobs);
-        (renamed.Value!.ETag, renamed.Value.LastModified).ShouldBe((old.ETag, old.LastModified));
-        renamed.Value.UserMetadata.ShouldBe(old.UserMetadata);
-        await world.TakeBackAsync();
+        (renamed.Value!.Version.ETag, renamed.Value.Version.LastModified)
+            .ShouldBe((old.Version.ETag, old.Version.LastModified));
+        renamed.Value.Version.UserMetadata.ShouldBe(old.Version.UserMetadata);
+        await world.RepairAsync();
         (await world.ReadAsync("old")).ShouldBeNull();
         (await world.ReadAsync("new")).ShouldBe(Bytes);
         (await world.RenameAsync("new", "old")).Error.ShouldBe(ObjectError.None);
         (await world.AppendAsync("old", [9])).Error.ShouldBe(ObjectError.None);
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("old")).ShouldBe([.. Bytes, 9]);
         await world.DeleteAsync("old");
         await world.CollectGarbageAsync();
@@ -51,13 +52,13 @@ public sealed class ObjectStoreRenamingTests
             : Task.CompletedTask;
         await Should.ThrowAsync<IOException>(() => world.RenameAsync("old", "new", "token"));
         world.Metadata.Before = null;
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("old") is not null).ShouldBe(hasOld);
         (await world.ReadAsync("new") is not null).ShouldBe(hasNew);
 
         (await world.RenameAsync("old", "new", "token")).Error.ShouldBe(ObjectError.None);
 
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("old")).ShouldBeNull();
         (await world.ReadAsync("new")).ShouldBe(Bytes);
     }
@@ -96,7 +97,7 @@ public sealed class ObjectStoreRenamingTests
 
         (await world.RenameAsync("old", "new")).Error.ShouldBe(ObjectError.None);
 
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("old")).ShouldBe([1]);
         (await world.ReadAsync("new")).ShouldBe(Bytes);
     }
@@ -118,9 +119,9 @@ public sealed class ObjectStoreRenamingTests
 
         var renamed = await world.RenameAsync("old", "new");
 
-        renamed.Value!.Tags.Select(tag => tag.Value).ShouldBe(["late"]);
+        renamed.Value!.Version.Tags.Select(tag => tag.Value).ShouldBe(["late"]);
         var found = await world.Store.FindObjectAsync(ObjectsWorld.Path("new"), default);
-        found.Value!.Tags.Select(tag => tag.Value).ShouldBe(["late"]);
+        found.Value!.Version.Tags.Select(tag => tag.Value).ShouldBe(["late"]);
     }
 
     [Fact]
@@ -141,7 +142,7 @@ public sealed class ObjectStoreRenamingTests
         var renamed = await world.Store.RenameObjectAsync(
             ObjectsWorld.Path("old"),
             ObjectsWorld.Path("new"),
-            new RenameObjectRequest(null, "", (_, displaced) => seen.Add(displaced?.SizeBytes)),
+            new RenameObjectRequest(null, "", (_, displaced) => seen.Add(displaced?.Version.SizeBytes)),
             default);
 
         renamed.Error.ShouldBe(ObjectError.None);

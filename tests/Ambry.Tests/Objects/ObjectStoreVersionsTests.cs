@@ -85,11 +85,11 @@ public sealed class ObjectStoreVersionsTests
         var current = await FindAsync(world, "k", null);
 
         current.Error.ShouldBe(ObjectError.NoSuchKey);
-        current.Value.ShouldNotBeNull().IsDeleteMarker.ShouldBeTrue();
+        current.Value.ShouldNotBeNull().Version.IsDeleteMarker.ShouldBeTrue();
         var named = await FindAsync(world, "k", current.Value.VersionId.ShouldNotBeNull());
         named.Error.ShouldBe(ObjectError.DeleteMarker);
         named.Value.ShouldNotBeNull().VersionId.ShouldBe(current.Value.VersionId);
-        (await world.PutAsync("k", [2], new ObjectCondition(IfNoneMatch: "*"))).Error.ShouldBe(ObjectError.None);
+        (await world.PutAsync("k", [2], new WriteCondition(IfNoneMatch: "*"))).Error.ShouldBe(ObjectError.None);
     }
 
     [Fact]
@@ -98,21 +98,21 @@ public sealed class ObjectStoreVersionsTests
         await using var world = await CreateAsync();
         KeyValuePair<string, string>[] tags = [new("a", "1"), new("b", "")];
         var put = Request(world.Content([1])) with { Tags = tags };
-        (await world.Store.PutObjectAsync(Path("put"), put, default)).Value!.Tags.ShouldBe(tags);
+        (await world.Store.PutObjectAsync(Path("put"), put, default)).Value!.Version.Tags.ShouldBe(tags);
 
         var copied = await world.Store.CopyObjectAsync(
             Path("put"),
             Path("copy"),
-            seen => new CopyObjectRequest("o", [], [], null, default) { Tags = seen.Tags },
+            seen => new CopyObjectRequest("o", [], [], null, default) { Tags = seen.Version.Tags },
             default);
         var upload = await world.Store.CreateUploadAsync(
             Path("big"), new CreateUploadRequest("o", [], [], null, false) { Tags = tags }, default);
-        var part = await world.PutPartAsync("big", upload.Value!.UploadId, 1, [1]);
-        var completed = await world.CompleteAsync("big", upload.Value.UploadId, [part]);
+        var part = await world.PutPartAsync("big", UploadIds.Format(upload.Value!.Id), 1, [1]);
+        var completed = await world.CompleteAsync("big", UploadIds.Format(upload.Value.Id), [part]);
 
-        copied.Value!.Tags.ShouldBe(tags);
-        completed.Value!.Tags.ShouldBe(tags);
-        (await FindWellAsync(world, "big", null)).Tags.ShouldBe(tags);
+        copied.Value!.Version.Tags.ShouldBe(tags);
+        completed.Value!.Version.Tags.ShouldBe(tags);
+        (await FindWellAsync(world, "big", null)).Version.Tags.ShouldBe(tags);
     }
 
     [Fact]
@@ -128,8 +128,8 @@ public sealed class ObjectStoreVersionsTests
             .ShouldBe(second.VersionId);
 
         tagged.Value!.VersionId.ShouldBe(first.VersionId);
-        (await FindWellAsync(world, "k", first.VersionId)).Tags.ShouldBe([new("of", "first")]);
-        (await FindWellAsync(world, "k", second.VersionId)).Tags.ShouldBe([new("of", "second")]);
+        (await FindWellAsync(world, "k", first.VersionId)).Version.Tags.ShouldBe([new("of", "first")]);
+        (await FindWellAsync(world, "k", second.VersionId)).Version.Tags.ShouldBe([new("of", "second")]);
     }
 
     [Fact]
@@ -165,12 +165,12 @@ public sealed class ObjectStoreVersionsTests
 
         var marker = await DeleteAsync(world, "k", null);
 
-        marker.Value!.IsDeleteMarker.ShouldBeTrue();
-        marker.Value.Owner.ShouldBe("owner");
+        marker.Value!.Version.IsDeleteMarker.ShouldBeTrue();
+        marker.Value.Version.Owner.ShouldBe("owner");
         (await world.ReadAsync("k")).ShouldBeNull();
         var removed = await DeleteAsync(world, "k", marker.Value.VersionId);
         removed.Value!.VersionId.ShouldBe(marker.Value.VersionId);
-        removed.Value.IsDeleteMarker.ShouldBeTrue();
+        removed.Value.Version.IsDeleteMarker.ShouldBeTrue();
         (await FindWellAsync(world, "k", null)).VersionId.ShouldBe(put.VersionId);
         await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldHaveSingleItem();
@@ -237,16 +237,16 @@ public sealed class ObjectStoreVersionsTests
     {
         await using var world = await CreateAsync();
         var put = await world.PutWellAsync("k", [1, 2]);
-        var holds = new ObjectCondition(put.ETag, null, put.LastModified, 2);
+        var holds = new WriteCondition(put.Version.ETag, null, put.Version.LastModified, 2);
 
         (await DeleteIfAsync(holds with { IfMatch = "other" })).ShouldBe(ObjectError.PreconditionFailed);
         (await DeleteIfAsync(holds with { IfSizeBytes = 1 })).ShouldBe(ObjectError.PreconditionFailed);
-        (await DeleteIfAsync(holds with { IfLastModified = put.LastModified.AddSeconds(1) }))
+        (await DeleteIfAsync(holds with { IfLastModified = put.Version.LastModified.AddSeconds(1) }))
             .ShouldBe(ObjectError.PreconditionFailed);
         (await DeleteIfAsync(holds)).ShouldBe(ObjectError.None);
         (await DeleteIfAsync(holds)).ShouldBe(ObjectError.NoSuchKey);
 
-        async Task<ObjectError> DeleteIfAsync(ObjectCondition condition) =>
+        async Task<ObjectError> DeleteIfAsync(WriteCondition condition) =>
             (await world.Store.DeleteObjectAsync(Path("k"), Deletion with { Condition = condition }, default)).Error;
     }
 

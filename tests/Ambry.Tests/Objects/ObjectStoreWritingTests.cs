@@ -25,12 +25,12 @@ public sealed class ObjectStoreWritingTests
         var put = await world.PutWellAsync("k", bytes);
 
         (await world.ReadAsync("k")).ShouldBe(bytes);
-        put.SizeBytes.ShouldBe(length);
-        put.ETag.ShouldBe("etag-1");
-        put.Headers.ShouldBe([new("Content-Type", "text/plain")]);
-        put.UserMetadata.ShouldBe([new("colour", "blue")]);
-        put.Checksum.ShouldBe(new StoredChecksum("CRC32C", "AAAA"));
-        put.LastModified.ShouldBe(world.Routing.Time.GetUtcNow());
+        put.Version.SizeBytes.ShouldBe(length);
+        put.Version.ETag.ShouldBe("etag-1");
+        put.Version.Headers.ShouldBe([new("Content-Type", "text/plain")]);
+        put.Version.UserMetadata.ShouldBe([new("colour", "blue")]);
+        put.Version.Checksum.ShouldBe(new ObjectChecksum("CRC32C", "AAAA"));
+        put.Version.LastModified.ShouldBe(world.Routing.Time.GetUtcNow());
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class ObjectStoreWritingTests
         world.Routing.Peers.ClearCalls();
         var body = Unread([2]);
 
-        var request = ObjectsWorld.Request(world.Content(body, 1), new ObjectCondition(IfNoneMatch: "*"));
+        var request = ObjectsWorld.Request(world.Content(body, 1), new WriteCondition(IfNoneMatch: "*"));
         var put = await world.Store.PutObjectAsync(ObjectsWorld.Path("k"), request, default);
 
         put.Error.ShouldBe(ObjectError.PreconditionFailed);
@@ -102,7 +102,7 @@ public sealed class ObjectStoreWritingTests
         byte[] winner = RouterWorld.Bytes(5, seed: 9);
         Meddle(world, nameof(IMetadataStore.CommitObjectAsync), () => world.PutWellAsync("k", winner));
 
-        var put = await world.PutAsync("k", RouterWorld.Bytes(length), new ObjectCondition(IfNoneMatch: "*"));
+        var put = await world.PutAsync("k", RouterWorld.Bytes(length), new WriteCondition(IfNoneMatch: "*"));
 
         put.Error.ShouldBe(ObjectError.PreconditionFailed);
         (await world.ReadAsync("k")).ShouldBe(winner);
@@ -149,7 +149,7 @@ public sealed class ObjectStoreWritingTests
         await world.PutWellAsync("k", [2]);
         await world.CollectGarbageAsync();
 
-        var opened = await world.Store.OpenReadAsync(old, 0, old.SizeBytes, default);
+        var opened = await world.Store.OpenReadAsync(old, 0, old.Version.SizeBytes, default);
 
         opened.Error.ShouldBe(ObjectError.None);
         await opened.Value!.DisposeAsync();
@@ -190,7 +190,7 @@ public sealed class ObjectStoreWritingTests
         var copy = await world.CopyAsync("a", "b");
 
         copy.Error.ShouldBe(ObjectError.None);
-        copy.Value!.ETag.ShouldBe("etag-2");
+        copy.Value!.Version.ETag.ShouldBe("etag-2");
         (await world.ReadAsync("b")).ShouldBe([2]);
         await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBe(1);
@@ -220,7 +220,7 @@ public sealed class ObjectStoreWritingTests
         await world.PutWellAsync("a", [1]);
         await world.PutWellAsync("b", [2]);
 
-        var copy = await world.CopyAsync("a", "b", new ObjectCondition(IfNoneMatch: "*"));
+        var copy = await world.CopyAsync("a", "b", new WriteCondition(IfNoneMatch: "*"));
 
         copy.Error.ShouldBe(ObjectError.PreconditionFailed);
         await world.Store.DeleteObjectAsync(ObjectsWorld.Path("a"), ObjectsWorld.Deletion, default);
@@ -250,16 +250,16 @@ public sealed class ObjectStoreWritingTests
         await using var world = await ObjectsWorld.CreateAsync();
         var put = await world.PutWellAsync("folder/k", RouterWorld.Bytes(2 * Chunk));
 
-        var stored = world.Routing.Peers.Find(put.Entry.Handle.Id).ShouldNotBeNull();
+        var stored = world.Routing.Peers.Find(put.Version.Blob.Id).ShouldNotBeNull();
 
         ObjectBlobMetadata.TryDecode(stored.UserMetadata, out var blobMetadata).ShouldBeTrue();
         blobMetadata!.BucketName.ShouldBe(ObjectsWorld.Bucket);
         blobMetadata.Key.ToArray().ShouldBe(ObjectsWorld.Path("folder/k").Key.ToArray());
-        blobMetadata.ReferenceId.ShouldBe(put.Entry.ReferenceId);
+        blobMetadata.ReferenceId.ShouldBe(put.Version.ReferenceId);
         blobMetadata.PartNumber.ShouldBe(0);
         blobMetadata.Owner.ShouldBe("owner");
-        blobMetadata.Headers.ShouldBe([new NameValue("Content-Type", "text/plain")]);
-        blobMetadata.UserMetadata.ShouldBe([new NameValue("colour", "blue")]);
+        blobMetadata.Headers.ShouldBe([KeyValuePair.Create("Content-Type", "text/plain")]);
+        blobMetadata.UserMetadata.ShouldBe([KeyValuePair.Create("colour", "blue")]);
     }
 
     private static ScriptedStream Unread(byte[] bytes) =>

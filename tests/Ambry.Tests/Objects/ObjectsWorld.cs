@@ -123,13 +123,13 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     public ObjectContent Content(Stream stream, long? length)
     {
         string etag = "etag-" + (++_etags).ToString(CultureInfo.InvariantCulture);
-        return new ObjectContent(stream, length, () => new ContentDigest(etag, [new StoredChecksum("CRC32C", "AAAA")]));
+        return new ObjectContent(stream, length, () => new ContentDigest(etag, [new ObjectChecksum("CRC32C", "AAAA")]));
     }
 
-    public static PutObjectRequest Request(ObjectContent content, ObjectCondition condition = default) => new(
+    public static PutObjectRequest Request(ObjectContent content, WriteCondition condition = default) => new(
         "owner", content, [new("Content-Type", "text/plain")], [new("colour", "blue")], condition);
 
-    public async Task<Outcome<StoredObject>> PutAsync(string key, byte[] bytes, ObjectCondition condition = default) =>
+    public async Task<Outcome<StoredObject>> PutAsync(string key, byte[] bytes, WriteCondition condition = default) =>
         await Store.PutObjectAsync(Path(key), Request(Content(bytes), condition), default);
 
     public async Task<StoredObject> PutWellAsync(string key, byte[] bytes)
@@ -140,11 +140,13 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     }
 
     public async Task<Outcome<StoredObject>> CopyAsync(
-        string source, string target, ObjectCondition condition = default) =>
+        string source, string target, WriteCondition condition = default) =>
         await Store.CopyObjectAsync(
             Path(source),
             Path(target),
-            seen => new CopyObjectRequest("owner", seen.Headers, seen.UserMetadata, seen.Checksum, condition),
+            seen =>
+                new CopyObjectRequest(
+                    "owner", seen.Version.Headers, seen.Version.UserMetadata, seen.Version.Checksum, condition),
             default);
 
     public async Task<byte[]?> ReadAsync(string key)
@@ -156,7 +158,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     public async Task<byte[]> ReadAsync(StoredObject found)
     {
 
-        var opened = await Store.OpenReadAsync(found, 0, found.SizeBytes, default);
+        var opened = await Store.OpenReadAsync(found, 0, found.Version.SizeBytes, default);
         await using var reader = opened.Value.ShouldNotBeNull(opened.Error.ToString());
         var bytes = new MemoryStream();
         while (await reader.ReadAsync(default) is { Length: > 0 } block)
@@ -172,10 +174,10 @@ internal sealed class ObjectsWorld : IAsyncDisposable
         var begun = await Store.CreateUploadAsync(
             Path(key), new CreateUploadRequest("owner", [new("Content-Type", "video/mp4")], [], null, false), default);
         begun.Error.ShouldBe(ObjectError.None);
-        return begun.Value!.UploadId;
+        return UploadIds.Format(begun.Value!.Id);
     }
 
-    public async Task<StoredPart> PutPartAsync(string key, string uploadId, int number, byte[] bytes)
+    public async Task<PartRecord> PutPartAsync(string key, string uploadId, int number, byte[] bytes)
     {
         var part = await Store.PutPartAsync(Path(key), uploadId, number, Content(bytes), default);
         part.Error.ShouldBe(ObjectError.None);
@@ -183,15 +185,15 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     }
 
     public async Task<Outcome<StoredObject>> CompleteAsync(
-        string key, string uploadId, IReadOnlyList<StoredPart> parts, ObjectCondition condition = default) =>
+        string key, string uploadId, IReadOnlyList<PartRecord> parts, WriteCondition condition = default) =>
         await Store.CompleteUploadAsync(
             Path(key), uploadId, new CompleteUploadRequest("owner", parts, "complete-2", null, condition), default);
 
     /// <summary>A part that is all of another object.</summary>
-    public async Task<Outcome<StoredPart>> LendAsync(string source, string key, string uploadId, int number)
+    public async Task<Outcome<PartRecord>> SharePartAsync(string source, string key, string uploadId, int number)
     {
         var found = await Store.FindObjectAsync(Path(source), default);
-        var digest = new ContentDigest("lent", []);
+        var digest = new ContentDigest("share", []);
         return await Store.SharePartAsync(found.Value!, Path(key), uploadId, number, digest, default);
     }
 
@@ -215,7 +217,7 @@ internal sealed class ObjectsWorld : IAsyncDisposable
     /// <summary>
     /// What was left behind is found and taken back, and nothing else: everything there is is old by then.
     /// </summary>
-    public async Task TakeBackAsync()
+    public async Task RepairAsync()
     {
         for (int i = 0; i < 3; i++)
         {

@@ -30,7 +30,7 @@ public sealed class ReferenceScanTests
         {
             "copy" => world.CopyAsync("old", "new"),
             "rename" => world.RenameAsync("old", "new"),
-            _ => world.LendAsync("old", "parts", upload, 1),
+            _ => world.SharePartAsync("old", "parts", upload, 1),
         });
         world.Metadata.Before = null;
         (await world.Store.AbortUploadAsync(ObjectsWorld.Path("parts"), upload, default)).ShouldBe(ObjectError.None);
@@ -38,7 +38,7 @@ public sealed class ReferenceScanTests
         await world.CollectGarbageAsync();
         world.LiveBlobs.Count.ShouldBeGreaterThan(1, "something still holds what was deleted");
 
-        await world.TakeBackAsync();
+        await world.RepairAsync();
 
         world.LiveBlobs.Count.ShouldBe(1);
         (await world.ReadAsync("other")).ShouldBe([1]);
@@ -69,11 +69,11 @@ public sealed class ReferenceScanTests
         await world.PutWellAsync("old", Bytes);
         (await world.CopyAsync("old", "new")).Error.ShouldBe(ObjectError.None);
         world.Age();
-        world.Metadata.HoldFault = () => MetadataError.Unavailable;
+        world.Metadata.UseFault = () => MetadataError.Unavailable;
 
         (await world.ScanAsync()).References.ShouldBeNull();
 
-        world.Metadata.HoldFault = null;
+        world.Metadata.UseFault = null;
         await world.DeleteAsync("old");
         await world.CollectGarbageAsync();
         (await world.ReadAsync("new")).ShouldBe(Bytes);

@@ -17,7 +17,8 @@ using static Ambry.Tests.Objects.ObjectsWorld;
 namespace Ambry.Tests.Objects;
 
 /// <summary>
-/// Objects are written, copied, lent, appended to, renamed and deleted while the shards of their mapping are backed up
+/// Objects are written, copied, shared, appended to, renamed and deleted while the shards of their mapping are backed
+/// up
 /// one after the other. Some names of the backup have lost their blobs by its end; no other one may lose anything when
 /// names and uploads are deleted after a restore.
 /// </summary>
@@ -74,7 +75,7 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
         var former = (await world.ScanAsync(isDryRun: true)).Former;
         former.Count.ShouldBe(1);
         var options = Unpaced(isDryRun: true);
-        options.GivenUp = former.Select(generation => generation.Id).ToHashSet();
+        options.ForcedGenerations = former.Select(generation => generation.Id).ToHashSet();
 
         var told = await world.NewScan().RunAsync(options, new GarbageScanProgress(), default);
         options.IsDryRun = false;
@@ -153,18 +154,19 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
             bucket!, new VersionListQuery(default, default, default, null, 1000), default);
         page.IsTruncated.ShouldBeFalse();
         return page.Items
-            .Where(item => item.Entry!.Kind == EntryKind.Object)
-            .ToDictionary(item => new Name(Encoding.UTF8.GetString(item.Key.Span), item.Entry!.Version), i => i.Entry!);
+            .Where(item => item.Version!.Kind == VersionKind.Object)
+            .ToDictionary(
+                item => new Name(Encoding.UTF8.GetString(item.Key.Span), item.Version!.Number), i => i.Version!);
     }
 
     /// <summary>One version after the other, in any order.</summary>
     private static async Task DeleteAllAsync(ObjectsWorld world, Random random, HashSet<Name> whole)
     {
         var bucket = await world.Metadata.FindBucketAsync(ObjectsWorld.Bucket, default);
-        foreach (var (name, entry) in (await NamesAsync(world)).OrderBy(_ => random.Next()))
+        foreach (var (name, version) in (await NamesAsync(world)).OrderBy(_ => random.Next()))
         {
             var gone = await world.Metadata.DeleteVersionAsync(
-                bucket!, MetadataSamples.Key(name.Key), VersionRef.Of(entry), default, default);
+                bucket!, MetadataSamples.Key(name.Key), VersionRef.Of(version), default, default);
             gone.Error.ShouldBe(MetadataError.None);
             whole.Remove(name);
             await ShouldBeWholeAsync(world, whole, $"{name} was deleted");
@@ -210,7 +212,7 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
                 break;
             case 9 or 10 when isThere && uploads.Count > 0:
                 var into = uploads[^1];
-                await world.LendAsync(key, into.Key, into.Id, 2);
+                await world.SharePartAsync(key, into.Key, into.Id, 2);
                 await CompleteAsync(world, into);
                 break;
             case 11 when uploads.Count > 0:

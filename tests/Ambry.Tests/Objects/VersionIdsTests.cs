@@ -16,29 +16,29 @@ public sealed class VersionIdsTests
     [InlineData(ulong.MaxValue)]
     public void An_id_names_its_version_and_no_other_one_of_the_same_number(ulong number)
     {
-        var entry = _samples.Entry() with { IsNull = false, Version = number };
+        var version = _samples.Version() with { IsNull = false, Number = number };
 
-        string text = VersionIds.Format(entry, VersioningMode.Enabled).ShouldNotBeNull();
+        string text = VersionIds.Format(version, VersioningMode.Enabled).ShouldNotBeNull();
 
         text.Length.ShouldBe(32);
         text.ShouldAllBe(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-' || letter == '_');
         VersionIds.TryParse(text, out var name).ShouldBeTrue();
-        name.Version.ShouldBe(VersionRef.Of(entry));
-        name.Names(entry).ShouldBeTrue();
-        name.Names(_samples.Entry() with { IsNull = false, Version = number }).ShouldBeFalse();
+        name.Version.ShouldBe(VersionRef.Of(version));
+        name.Names(version).ShouldBeTrue();
+        name.Names(_samples.Version() with { IsNull = false, Number = number }).ShouldBeFalse();
     }
 
     [Fact]
     public void The_null_version_has_an_id_once_its_bucket_had_versioning()
     {
-        var entry = _samples.Entry();
+        var version = _samples.Version();
 
-        VersionIds.Format(entry, VersioningMode.Off).ShouldBeNull();
-        VersionIds.Format(entry, VersioningMode.Enabled).ShouldBe("null");
-        VersionIds.Format(entry, VersioningMode.Suspended).ShouldBe("null");
+        VersionIds.Format(version, VersioningMode.Off).ShouldBeNull();
+        VersionIds.Format(version, VersioningMode.Enabled).ShouldBe("null");
+        VersionIds.Format(version, VersioningMode.Suspended).ShouldBe("null");
         VersionIds.TryParse("null", out var name).ShouldBeTrue();
         name.Version.ShouldBe(VersionRef.Null);
-        name.Names(entry).ShouldBeTrue();
+        name.Names(version).ShouldBeTrue();
     }
 
     [Theory]

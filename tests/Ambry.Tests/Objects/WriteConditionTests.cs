@@ -26,14 +26,14 @@ public sealed class WriteConditionTests
     public void A_condition_is_compared_with_the_current_etag(
         string? match, string? noneMatch, string? current, ObjectError expected)
     {
-        var decided = VersionTranslation.ToRecord(new ObjectCondition(match, noneMatch)).Check(Entry(current));
+        var decided = new WriteCondition(match, noneMatch).Check(Version(current));
         ObjectErrorMap.From(decided).ShouldBe(expected);
     }
 
-    private static ObjectVersion? Entry(string? etag) => etag is null ? null : new ObjectVersion
+    private static ObjectVersion? Version(string? etag) => etag is null ? null : new ObjectVersion
     {
         ReferenceId = Guid.Empty,
-        Handle = new BlobReference(default(BlobId)),
+        Blob = new BlobReference(default(BlobId)),
         SizeBytes = 0,
         ETag = etag,
         LastModified = default,

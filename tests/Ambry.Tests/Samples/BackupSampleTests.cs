@@ -21,7 +21,7 @@ public sealed class BackupSampleTests
         var bucket = await BackupTesting.BucketAsync(store, "bucket");
         foreach (var key in Keys)
         {
-            var source = await BackupTesting.CommitAsync(store, bucket, key, samples.Entry("sample"));
+            var source = await BackupTesting.CommitAsync(store, bucket, key, samples.Version("sample"));
             (await store.AddReferenceAsync(bucket, key, source, samples.Id(), default)).ShouldBe(MetadataError.None);
         }
 
@@ -49,8 +49,8 @@ public sealed class BackupSampleTests
         foreach (var key in Keys)
         {
             var found = await store.FindObjectAsync(bucket, key, default);
-            found.Entry.ShouldNotBeNull().ETag.ShouldBe("sample");
-            (await store.ListReferencesAsync(bucket.Id, key, default)).Blobs.ShouldBe([found.Entry.Handle.Id]);
+            found.Version.ShouldNotBeNull().ETag.ShouldBe("sample");
+            (await store.ListReferencesAsync(bucket.Id, key, default)).Blobs.ShouldBe([found.Version.Blob.Id]);
         }
     }
 }

@@ -61,7 +61,7 @@ internal static class SampleWriter
             "samples", "o", "r", 0, SampleBlob.CreatedAt, NoToken);
         foreach (int number in Enumerable.Range(0, SamplesV1.MetadataKeys).Append(0))
         {
-            ObjectVersion entry = samples.Entry(ETag(number));
+            ObjectVersion entry = samples.Version(ETag(number));
             (await metadataStore.CommitObjectAsync(bucket.Bucket!, Key(number), entry, default, NoToken)).Error
                 .ShouldBe(MetadataError.None);
         }

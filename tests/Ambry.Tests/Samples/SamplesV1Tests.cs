@@ -130,7 +130,7 @@ public sealed class SamplesV1Tests
             ObjectResult found = await metadataStore.FindObjectAsync(bucket, SampleWriter.Key(i), default);
             bool deleted = i == SamplesV1.DeletedKey;
             found.Error.ShouldBe(deleted ? MetadataError.NoSuchKey : MetadataError.None);
-            found.Entry?.ETag.ShouldBe(SampleWriter.ETag(i));
+            found.Version?.ETag.ShouldBe(SampleWriter.ETag(i));
         }
     }
 

@@ -27,18 +27,18 @@ internal static class MetadataKeys
     /// <summary>Permutes the numbers below a count, so that a tree gets no locality.</summary>
     public static long Scatter(long step, long count) => (long)((ulong)step * 2_654_435_761UL % (ulong)count);
 
-    public static ObjectVersion Entry(long number)
+    public static ObjectVersion Version(long number)
     {
         var id = IdOf(number);
         return new ObjectVersion
         {
             ReferenceId = id,
-            Handle = new BlobReference(new BlobId(new(1), 1, 1, new PartitionId(1), BlobKind.Simple, id)),
+            Blob = new BlobReference(new BlobId(new(1), 1, 1, new PartitionId(1), BlobKind.Simple, id)),
             SizeBytes = 100_000 + (number % 1_000_000),
             ETag = id.ToString("N"),
             LastModified = Written.AddSeconds(number),
             Owner = "0123456789abcdef",
-            Headers = [new NameValue("Content-Type", "image/jpeg")],
+            Headers = [KeyValuePair.Create("Content-Type", "image/jpeg")],
         };
     }
 

@@ -26,7 +26,7 @@ internal static class MetadataLoad
         IMetadataStore store, BucketRecord bucket, long number, CancellationToken token)
     {
         var result = await store.CommitObjectAsync(
-            bucket, MetadataKeys.Of(number), MetadataKeys.Entry(number), default, token);
+            bucket, MetadataKeys.Of(number), MetadataKeys.Version(number), default, token);
         if (result.Error != MetadataError.None)
         {
             throw new InvalidOperationException($"A commit answered {result.Error}.");
@@ -51,7 +51,7 @@ internal static class MetadataLoad
 
     /// <summary>
     /// Loads sorted keys directly into the shards, bypassing commands, and flushes at the end. The log gets one empty
-    /// entry per few thousand keys. Only for read-only state; concurrent writes are not allowed.
+    /// version per few thousand keys. Only for read-only state; concurrent writes are not allowed.
     /// </summary>
     public static async Task BulkAsync(SingleMember member, BucketRecord bucket, long keys, CancellationToken token)
     {
@@ -61,8 +61,8 @@ internal static class MetadataLoad
         {
             var key = MetadataKeys.Of(number);
             int shard = SlotMap.ShardOf(bucket, key, store.ShardCount);
-            var entry = MetadataKeys.Entry(number) with { Version = (ulong)number };
-            waiting[shard].Add(new ShardChange(StateKeys.Object(bucket.Id, key), VersionCodec.Encode(entry)));
+            var version = MetadataKeys.Version(number) with { Number = (ulong)number };
+            waiting[shard].Add(new ShardChange(StateKeys.Object(bucket.Id, key), VersionCodec.Encode(version)));
             if (waiting[shard].Count == BulkNames)
             {
                 await HandOverAsync(store, shard, waiting[shard], token);

@@ -80,7 +80,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         for (int i = 0; i < 4000; i++)
         {
             var key = new ObjectKey(System.Text.Encoding.UTF8.GetBytes($"name/{i:d6}"));
-            shards[i % 16].Set(StateKeys.Object(ListingModel.Bucket, key), [2, (byte)EntryKind.Object]);
+            shards[i % 16].Set(StateKeys.Object(ListingModel.Bucket, key), [2, (byte)VersionKind.Object]);
         }
 
         var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, default, default);
@@ -99,7 +99,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         for (int i = 0; i < 4000; i++)
         {
             var key = new ObjectKey(System.Text.Encoding.UTF8.GetBytes($"name/{i:d6}"));
-            shards[3].Set(StateKeys.Object(ListingModel.Bucket, key), [2, (byte)EntryKind.Object]);
+            shards[3].Set(StateKeys.Object(ListingModel.Bucket, key), [2, (byte)VersionKind.Object]);
         }
 
         var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, default, default);
@@ -139,7 +139,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
             var listed = await BucketLister.ListAsync([shard], range, 1000, None);
 
             listed.Error.ShouldBe(MetadataError.None);
-            var versions = listed.Names.ConvertAll(name => StoredValues.Version(name.Row.Value!.Value));
+            var versions = listed.Names.ConvertAll(name => StoredValues.VersionNumber(name.Row.Value!.Value));
             versions.ShouldBeUnique($"seed {seed}, round {round}");
             shard.Lasting.Except(versions).ShouldBeEmpty($"seed {seed}, round {round}");
         }

@@ -102,8 +102,8 @@ internal sealed class ChangingVersions(Random random) : IShard, IShardState
     {
         string name = $"n{random.Next(3)}";
         var put = new CommitObjectCommand(
-            Bucket, MetadataSamples.Key(name), _samples.Entry(), default, VersioningMode.Enabled);
-        ulong version = (await ApplyAsync(put))[0].Entry!.Version;
+            Bucket, MetadataSamples.Key(name), _samples.Version(), default, VersioningMode.Enabled);
+        ulong version = (await ApplyAsync(put))[0].Version!.Number;
         if (isLasting)
         {
             Lasting.Add(version);

@@ -15,8 +15,8 @@ namespace Ambry.Tests.Metadata.Listings;
 public sealed class ListingCostTests
 {
     private static readonly BucketId Bucket = new(7);
-    private static readonly ObjectVersion Live = new MetadataSamples(1).Entry();
-    private static readonly ObjectVersion Marker = Live with { Kind = EntryKind.DeleteMarker };
+    private static readonly ObjectVersion Live = new MetadataSamples(1).Version();
+    private static readonly ObjectVersion Marker = Live with { Kind = VersionKind.DeleteMarker };
 
     private static readonly ObjectVersion Large = Live with
     {
@@ -55,7 +55,7 @@ public sealed class ListingCostTests
                 await engine.FlushAsync(default);
             }
 
-            (await ListAsync(engine)).Select(entry => (int)entry.Version).ShouldBe(live);
+            (await ListAsync(engine)).Select(version => (int)version.Number).ShouldBe(live);
         }
     }
 
@@ -65,10 +65,10 @@ public sealed class ListingCostTests
     public async Task Parts_are_read_by_the_first_listing_only_and_passed_on_by_none(bool withVersions)
     {
         await using var engine = await FillAsync(30, _ => Large);
-        (await ListAsync(engine, withVersions)).Select(entry => entry.Parts.Count).ShouldBe(new int[30]);
+        (await ListAsync(engine, withVersions)).Select(version => version.Parts.Count).ShouldBe(new int[30]);
 
         long before = engine.LeavesRead;
-        (await ListAsync(engine, withVersions)).Select(entry => entry.Parts.Count).ShouldBe(new int[30]);
+        (await ListAsync(engine, withVersions)).Select(version => version.Parts.Count).ShouldBe(new int[30]);
         engine.LeavesRead.ShouldBe(before);
     }
 
@@ -77,7 +77,7 @@ public sealed class ListingCostTests
     {
         await using var engine = await FillAsync(3, key => Large with { IsNull = key == 1 });
         await ListAsync(engine);
-        (await ListAsync(engine, withVersions: true)).Select(entry => entry.IsNull).ShouldBe([false, true, false]);
+        (await ListAsync(engine, withVersions: true)).Select(version => version.IsNull).ShouldBe([false, true, false]);
     }
 
     [Fact]
@@ -89,9 +89,9 @@ public sealed class ListingCostTests
         page.Items.SkipLast(1).Sum(item => item.Value.Length).ShouldBeInRange(1, PageScan.BytesMax);
     }
 
-    private static ShardChange Change(int key, ObjectVersion? entry) => new(
+    private static ShardChange Change(int key, ObjectVersion? version) => new(
         StateKeys.Object(Bucket, MetadataSamples.Key($"{key:D6}")),
-        entry is null ? default(ReadOnlyMemory<byte>?) : VersionCodec.Encode(entry with { Version = (ulong)key }));
+        version is null ? default(ReadOnlyMemory<byte>?) : VersionCodec.Encode(version with { Number = (ulong)key }));
 
     private static async Task<List<ObjectVersion>> ListAsync(ShardEngine engine, bool withVersions = false)
     {
@@ -100,7 +100,7 @@ public sealed class ListingCostTests
             StateKeys.ObjectTable, Bucket, from, StateKeys.Successor(from), 0, default, withVersions, 5000);
         var page = await KeyLister.ListAsync(engine, query, ShardQueries.AnswerBytesMax, default);
         page.IsTruncated.ShouldBeFalse();
-        return [.. page.Rows.Select(row => StoredValues.Entry(row.Value!.Value))];
+        return [.. page.Rows.Select(row => StoredValues.Version(row.Value!.Value))];
     }
 
     private async Task<ShardEngine> FillAsync(int keys, Func<int, ObjectVersion> entryOf)

@@ -119,7 +119,7 @@ internal sealed class ListingModel
 
     /// <summary>As much of an entry as a listing looks at.</summary>
     private static byte[] Value(bool isMarker, int version) =>
-        [2, (byte)(isMarker ? EntryKind.DeleteMarker : EntryKind.Object), (byte)version];
+        [2, (byte)(isMarker ? VersionKind.DeleteMarker : VersionKind.Object), (byte)version];
 
     private byte[] RandomMarker() => _random.Next(3) switch
     {

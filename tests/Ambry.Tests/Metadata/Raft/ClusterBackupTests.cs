@@ -27,10 +27,10 @@ public sealed class ClusterBackupTests
             await using var client = await ClientAsync(cluster);
             bucket = await BackupTesting.FillAsync(client, client.Settings, 21, 60);
             last = await BackupTesting.CommitAsync(
-                client, bucket, MetadataSamples.Key("last"), new MetadataSamples(5).Entry());
+                client, bucket, MetadataSamples.Key("last"), new MetadataSamples(5).Version());
             backup = await BackupTesting.BackupAsync(client);
             await BackupTesting.CommitAsync(
-                client, bucket, MetadataSamples.Key("too late"), new MetadataSamples(6).Entry());
+                client, bucket, MetadataSamples.Key("too late"), new MetadataSamples(6).Version());
         }
 
         var disk = new SimDisk();
@@ -47,7 +47,7 @@ public sealed class ClusterBackupTests
         await using var client = await ClientAsync(cluster);
         var bucket = await BackupTesting.FillAsync(client, client.Settings, 22, 30);
         var last = await BackupTesting.CommitAsync(
-            client, bucket, MetadataSamples.Key("last"), new MetadataSamples(5).Entry());
+            client, bucket, MetadataSamples.Key("last"), new MetadataSamples(5).Version());
         await cluster.KillAsync((await cluster.LeaderAsync(0)).Self, seed: 1);
         await cluster.LeaderAsync(0);
         await cluster.LeaderAsync(1);
@@ -58,7 +58,7 @@ public sealed class ClusterBackupTests
         await BackupTesting.RestoreAsync(disk, backup);
         await using var alone = await BackupTesting.OpenAsync(disk);
         (await alone.FindBucketAsync("bucket", None))!.Id.ShouldBe(bucket.Id);
-        (await alone.FindObjectAsync(bucket, MetadataSamples.Key("last"), None)).Entry!.ReferenceId
+        (await alone.FindObjectAsync(bucket, MetadataSamples.Key("last"), None)).Version!.ReferenceId
             .ShouldBe(last.ReferenceId);
     }
 
@@ -80,11 +80,11 @@ public sealed class ClusterBackupTests
     {
         (await store.FindBucketAsync("bucket", None))!.Id.ShouldBe(bucket.Id);
         var found = await store.FindObjectAsync(bucket, MetadataSamples.Key("last"), None);
-        (found.Entry!.ReferenceId, found.Entry.Version).ShouldBe((last.ReferenceId, last.Version));
+        (found.Version!.ReferenceId, found.Version.Number).ShouldBe((last.ReferenceId, last.Number));
         (await store.FindObjectAsync(bucket, MetadataSamples.Key("too late"), None)).Error
             .ShouldBe(MetadataError.NoSuchKey);
         var next = await BackupTesting.CommitAsync(
-            store, bucket, MetadataSamples.Key("next"), new MetadataSamples(8).Entry());
-        next.Version.ShouldBeGreaterThan(last.Version);
+            store, bucket, MetadataSamples.Key("next"), new MetadataSamples(8).Version());
+        next.Number.ShouldBeGreaterThan(last.Number);
     }
 }

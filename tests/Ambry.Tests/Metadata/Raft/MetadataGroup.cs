@@ -90,7 +90,7 @@ public sealed class MetadataGroup : IAsyncLifetime
         while (await _store!.ListVersionsAsync(bucket, AllVersions, None) is { Items.Count: > 0 } page)
         {
             await Task.WhenAll(page.Items.Select(item => _store.DeleteVersionAsync(
-                bucket, new ObjectKey(item.Key), VersionRef.Of(item.Entry!), default, None).AsTask()));
+                bucket, new ObjectKey(item.Key), VersionRef.Of(item.Version!), default, None).AsTask()));
         }
 
         while (await _store.ListUploadsAsync(bucket, AllUploads, None) is { Items.Count: > 0 } page)

@@ -41,11 +41,11 @@ public sealed class RestoredMetadataTests
 
         await using var later = await ClientAsync(cluster, MetadataCluster.Name(2));
         (await later.FindBucketAsync("bucket", None))!.Id.ShouldBe(bucket.Id);
-        (await later.FindObjectAsync(bucket, MetadataSamples.Key("last"), None)).Entry!.Version
-            .ShouldBe(last.Version);
+        (await later.FindObjectAsync(bucket, MetadataSamples.Key("last"), None)).Version!.Number
+            .ShouldBe(last.Number);
         (await BackupTesting.CommitAsync(
-            later, bucket, MetadataSamples.Key("next"), new MetadataSamples(8).Entry())).Version
-            .ShouldBeGreaterThan(last.Version);
+            later, bucket, MetadataSamples.Key("next"), new MetadataSamples(8).Version())).Number
+            .ShouldBeGreaterThan(last.Number);
     }
 
     /// <summary>A folder of a single process where the first member will be.</summary>
@@ -57,7 +57,7 @@ public sealed class RestoredMetadataTests
             disk, "mapping", cluster.Options, TimeProvider.System, NullLoggerFactory.Instance, None);
         var bucket = await BackupTesting.FillAsync(single, single.Settings, 31, 60);
         var last = await BackupTesting.CommitAsync(
-            single, bucket, MetadataSamples.Key("last"), new MetadataSamples(5).Entry());
+            single, bucket, MetadataSamples.Key("last"), new MetadataSamples(5).Version());
         if (isRestored)
         {
             await BackupTesting.RestoreAsync(

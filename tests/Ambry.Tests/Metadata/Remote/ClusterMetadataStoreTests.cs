@@ -60,12 +60,12 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreBehaviour
         var anew = await CreateBucketAsync(Bucket.Name);
 
         // Its copy still has the old one, whose shards say that it is gone.
-        var entry = new MetadataSamples(1).Entry();
-        (await other.CommitObjectAsync(old, MetadataSamples.Key("k"), entry, default, Token)).Error
+        var version = new MetadataSamples(1).Version();
+        (await other.CommitObjectAsync(old, MetadataSamples.Key("k"), version, default, Token)).Error
             .ShouldBe(MetadataError.NoSuchBucket);
 
         (await other.FindBucketAsync(Bucket.Name, Token)).ShouldBe(anew);
-        (await other.CommitObjectAsync(anew, MetadataSamples.Key("k"), entry, default, Token)).Error
+        (await other.CommitObjectAsync(anew, MetadataSamples.Key("k"), version, default, Token)).Error
             .ShouldBe(MetadataError.None);
     }
 
@@ -106,13 +106,13 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreBehaviour
         var (samples, key) = (new MetadataSamples(1), MetadataSamples.Key("k"));
         var set = await Store.SetBucketSettingAsync(
             Bucket, BucketSettings.Versioning, BucketSettings.ToBytes(VersioningMode.Enabled), Token);
-        var kept = await Store.CommitObjectAsync(set.Bucket!, key, samples.Entry("one"), default, Token);
+        var kept = await Store.CommitObjectAsync(set.Bucket!, key, samples.Version("one"), default, Token);
 
         (await other.DeleteObjectAsync(Bucket, key, default, Token)).Error.ShouldBe(MetadataError.Busy);
-        (await other.CommitObjectAsync(Bucket, key, samples.Entry("two"), default, Token)).Error
+        (await other.CommitObjectAsync(Bucket, key, samples.Version("two"), default, Token)).Error
             .ShouldBe(MetadataError.None);
 
-        (await Store.FindVersionAsync(set.Bucket!, key, VersionRef.Of(kept.Entry!), Token)).Error
+        (await Store.FindVersionAsync(set.Bucket!, key, VersionRef.Of(kept.Version!), Token)).Error
             .ShouldBe(MetadataError.None);
     }
 
@@ -332,7 +332,7 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreBehaviour
     {
         var begun = await SubmitAsync(0, new BeginDeletionCommand(bucket.Id, bucket.Name, OnlyIfBegun: false));
         begun.Error.ShouldBe(MetadataError.None);
-        return begun.Version;
+        return begun.Number;
     }
 
     private ValueTask<CommandOutcome> SubmitAsync(int shard, Command command) =>

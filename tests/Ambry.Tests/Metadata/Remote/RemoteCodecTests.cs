@@ -129,8 +129,8 @@ public sealed class RemoteCodecTests
                 0x10, bucket, new byte[] { 1 }, new byte[] { 2 }, 3, new byte[] { 0x2F }, WithVersions: true, 1001),
             new VersionQuery(bucket, key, 1UL << 60),
             new VersionQuery(bucket, key, null),
-            new HoldsQuery(bucket, key, samples.Blob(), new byte[] { 7 }),
-            new HoldsQuery(bucket, key, null, ReadOnlyMemory<byte>.Empty),
+            new BlobUseQuery(bucket, key, samples.Blob(), new byte[] { 7 }),
+            new BlobUseQuery(bucket, key, null, ReadOnlyMemory<byte>.Empty),
         ];
         MetadataRequest[] requests =
         [
@@ -174,7 +174,7 @@ public sealed class RemoteCodecTests
         yield return new RemoteSample(
             "outcome",
             ReplyCodec.Write(
-                new CommandOutcome(MetadataError.None, samples.FullEntry(owningKey), owningKey, 77)).ToArray(),
+                new CommandOutcome(MetadataError.None, samples.FullVersion(owningKey), owningKey, 77)).ToArray(),
             bytes => ReplyCodec.TryReadOutcome(bytes) is { } read ? ReplyCodec.Write(read).ToArray() : null);
         ShardRow[] rows = [new(new byte[] { 1 }, new byte[] { 2, 3 }), new(new byte[] { 4 }, null)];
         yield return new RemoteSample(

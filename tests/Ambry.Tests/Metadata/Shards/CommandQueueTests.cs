@@ -33,7 +33,7 @@ public sealed class CommandQueueTests
     private static AbortUploadCommand Abort() => new(new BucketId(1), MetadataSamples.Key("k"), Guid.Empty);
 
     private CompleteUploadCommand Complete() =>
-        new(new BucketId(1), MetadataSamples.Key("k"), Guid.Empty, [], _samples.Entry(), default);
+        new(new BucketId(1), MetadataSamples.Key("k"), Guid.Empty, [], _samples.Version(), default);
 
     /// <summary>Nobody waits for the outcomes.</summary>
     private void Submit(params Command[] commands)

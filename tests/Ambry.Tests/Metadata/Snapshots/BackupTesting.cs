@@ -64,7 +64,7 @@ internal static class BackupTesting
                     await store.CreateUploadAsync(bucket, samples.Upload($"u{i}"), CancellationToken.None);
                     break;
                 default:
-                    await CommitAsync(store, bucket, key, samples.Entry($"e{i}"));
+                    await CommitAsync(store, bucket, key, samples.Version($"e{i}"));
                     break;
             }
         }
@@ -80,11 +80,11 @@ internal static class BackupTesting
     }
 
     public static async Task<ObjectVersion> CommitAsync(
-        IMetadataStore store, BucketRecord bucket, ObjectKey key, ObjectVersion entry)
+        IMetadataStore store, BucketRecord bucket, ObjectKey key, ObjectVersion version)
     {
-        var committed = await store.CommitObjectAsync(bucket, key, entry, default, CancellationToken.None);
+        var committed = await store.CommitObjectAsync(bucket, key, version, default, CancellationToken.None);
         committed.Error.ShouldBe(MetadataError.None);
-        return committed.Entry!;
+        return committed.Version!;
     }
 
     /// <summary>Every row of every shard.</summary>
@@ -106,5 +106,5 @@ internal static class BackupTesting
 
     private static bool IsDeletion(ShardItem item) =>
         item.Key.Span[0] == StateKeys.GarbageTable
-        && GarbageCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
+        && GarbageCodec.TryDecode(item.Value.Span, 0, 0, out var version) && version.DeleteBlob is not null;
 }

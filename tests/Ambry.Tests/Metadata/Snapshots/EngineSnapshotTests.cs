@@ -118,7 +118,7 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
         await using var snapshot = await engine.TakeAsync(None);
         model.ApplyRandom(engine, 2000, 4000);
         await engine.FlushAsync(None);
-        engine.KeptLeaves.Held.ShouldBeGreaterThan(20);
+        engine.KeptLeaves.Pinned.ShouldBeGreaterThan(20);
         await engine.CloseAsync();
         disk.PowerCycle(random);
 

@@ -23,7 +23,7 @@ public sealed class MetadataBackupTests(ITestOutputHelper output)
         await using var first = await BackupTesting.OpenAsync(new SimDisk());
         var bucket = await BackupTesting.FillAsync(first, first.Settings, seed, steps);
         var last = await BackupTesting.CommitAsync(
-            first, bucket, MetadataSamples.Key("last"), new MetadataSamples(seed).Entry());
+            first, bucket, MetadataSamples.Key("last"), new MetadataSamples(seed).Version());
         byte[] backup = await BackupTesting.BackupAsync(first);
         var expected = await BackupTesting.RowsAsync(first, withDeletions: false);
         int deletions = (await BackupTesting.RowsAsync(first)).Count - expected.Count;
@@ -40,9 +40,9 @@ public sealed class MetadataBackupTests(ITestOutputHelper output)
         (await BackupTesting.BucketAsync(second, "next")).Id.Value.ShouldBeGreaterThan(bucket.Id.Value);
         for (int i = 0; i < 20; i++)
         {
-            var entry = await BackupTesting.CommitAsync(
-                second, bucket, MetadataSamples.Key($"new{i}"), new MetadataSamples(i).Entry());
-            entry.Version.ShouldBeGreaterThan(last.Version);
+            var version = await BackupTesting.CommitAsync(
+                second, bucket, MetadataSamples.Key($"new{i}"), new MetadataSamples(i).Version());
+            version.Number.ShouldBeGreaterThan(last.Number);
         }
     }
 
@@ -63,7 +63,7 @@ public sealed class MetadataBackupTests(ITestOutputHelper output)
             {
                 var bucket = (await store.FindBucketAsync("bucket", None))!;
                 await BackupTesting.CommitAsync(
-                    store, bucket, MetadataSamples.Key($"round{round}"), new MetadataSamples(round).Entry());
+                    store, bucket, MetadataSamples.Key($"round{round}"), new MetadataSamples(round).Version());
                 backup = await BackupTesting.BackupAsync(store);
                 rows = await BackupTesting.RowsAsync(store, withDeletions: false);
             }
@@ -89,7 +89,7 @@ public sealed class MetadataBackupTests(ITestOutputHelper output)
             while (!stop.IsCancellationRequested)
             {
                 written.Add(await BackupTesting.CommitAsync(
-                    first, bucket, MetadataSamples.Key($"beside{written.Count}"), samples.Entry()));
+                    first, bucket, MetadataSamples.Key($"beside{written.Count}"), samples.Version()));
             }
         });
         byte[] backup = await BackupTesting.BackupAsync(first);
@@ -101,13 +101,13 @@ public sealed class MetadataBackupTests(ITestOutputHelper output)
 
         var after = await FindAllAsync(second, bucket);
 
-        foreach (var (key, entry) in before)
+        foreach (var (key, version) in before)
         {
-            after[key].ReferenceId.ShouldBe(entry.ReferenceId);
-            after[key].Version.ShouldBe(entry.Version);
+            after[key].ReferenceId.ShouldBe(version.ReferenceId);
+            after[key].Number.ShouldBe(version.Number);
         }
 
-        var known = written.Select(entry => entry.ReferenceId).ToHashSet();
+        var known = written.Select(version => version.ReferenceId).ToHashSet();
         after.Where(one => !before.ContainsKey(one.Key)).ShouldAllBe(one => known.Contains(one.Value.ReferenceId));
     }
 
@@ -121,7 +121,7 @@ public sealed class MetadataBackupTests(ITestOutputHelper output)
 
         await Should.ThrowAsync<NotSupportedException>(async () => await store.BackupAsync(target, null, None));
 
-        await BackupTesting.CommitAsync(store, bucket, MetadataSamples.Key("after"), new MetadataSamples(1).Entry());
+        await BackupTesting.CommitAsync(store, bucket, MetadataSamples.Key("after"), new MetadataSamples(1).Version());
         (await BackupTesting.BackupAsync(store)).Length.ShouldBeGreaterThan(2000);
     }
 
@@ -156,10 +156,10 @@ public sealed class MetadataBackupTests(ITestOutputHelper output)
             for (int i = 0; misses < 1500; i++)
             {
                 var found = await store.FindObjectAsync(bucket, MetadataSamples.Key($"{prefix}{i}"), None);
-                misses = found.Entry is null ? misses + 1 : 0;
-                if (found.Entry is { } entry)
+                misses = found.Version is null ? misses + 1 : 0;
+                if (found.Version is { } version)
                 {
-                    all.Add(MetadataSamples.Key($"{prefix}{i}"), entry);
+                    all.Add(MetadataSamples.Key($"{prefix}{i}"), version);
                 }
             }
         }

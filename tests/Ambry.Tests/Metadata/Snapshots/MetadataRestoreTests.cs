@@ -176,7 +176,7 @@ public sealed class MetadataRestoreTests(ITestOutputHelper output)
         for (int i = 0; i < 4; i++)
         {
             var key = MetadataSamples.Key($"shared{i}");
-            var source = await BackupTesting.CommitAsync(store, bucket, key, samples.Entry());
+            var source = await BackupTesting.CommitAsync(store, bucket, key, samples.Version());
             (await store.AddReferenceAsync(bucket, key, source, samples.Id(), default)).ShouldBe(MetadataError.None);
         }
 

@@ -37,9 +37,9 @@ public sealed class ReferenceRepairTests
         int there = 0;
         for (int i = 0; i < Count; i++)
         {
-            var blob = sources[i].Handle.Id;
+            var blob = sources[i].Blob.Id;
             await second.DeleteObjectAsync(bucket, Source(i), default, null, None);
-            if ((await second.FindObjectAsync(bucket, Copy(i), None)).Entry is null)
+            if ((await second.FindObjectAsync(bucket, Copy(i), None)).Version is null)
             {
                 continue;
             }
@@ -60,7 +60,7 @@ public sealed class ReferenceRepairTests
         var (bucket, sources) = await FillAsync(first);
         var sharedParts = sources.ConvertAll(_ => _samples.Id());
 
-        // Only the list that is lent says whose holder it is: no name of the backup does.
+        // Only the list that is shared says whose holder it is: no name of the backup does.
         var (second, _) = await RestoreAsync(first, async () =>
         {
             for (int i = 0; i < Count; i++)
@@ -73,7 +73,7 @@ public sealed class ReferenceRepairTests
         await using var restored = second;
         for (int i = 0; i < Count; i++)
         {
-            var blob = sources[i].Handle.Id;
+            var blob = sources[i].Blob.Id;
             await second.DeleteObjectAsync(bucket, Source(i), default, null, None);
             (await CollectGarbageAsync(second)).ShouldBeEmpty();
             var owningKey = new OwningKey(bucket, Source(i), sources[i].ReferenceId);
@@ -103,11 +103,11 @@ public sealed class ReferenceRepairTests
             {
                 var appended = await first.ExchangeObjectAsync(
                     bucket, Source(i), sources[i].ReferenceId, Composite(), absorbs: true, keepsTags: true, None);
-                await CopyAsync(first, bucket, i, appended.Entry!);
+                await CopyAsync(first, bucket, i, appended.Version!);
                 var (upload, part) = uploads[i];
                 var completed = await first.CompleteUploadAsync(
                     bucket, upload.Key, upload.Id, [part], Composite(), default, None);
-                (await first.AddReferenceAsync(bucket, upload.Key, completed.Entry!, _samples.Id(), None))
+                (await first.AddReferenceAsync(bucket, upload.Key, completed.Version!, _samples.Id(), None))
                     .ShouldBe(MetadataError.None);
             }
         });
@@ -126,13 +126,13 @@ public sealed class ReferenceRepairTests
         }
 
         var deleted = await CollectGarbageAsync(second);
-        deleted.Intersect(sources.Select(source => source.Handle.Id)).ShouldBeEmpty();
+        deleted.Intersect(sources.Select(source => source.Blob.Id)).ShouldBeEmpty();
         deleted.Intersect(uploads.Select(upload => upload.Part.Blob)).ShouldBeEmpty();
 
         ObjectVersion Composite()
         {
             var blob = _samples.Blob();
-            return _samples.Entry("composite", new BlobReference(new BlobId(
+            return _samples.Version("composite", new BlobReference(new BlobId(
                 blob.Origin, blob.Account, blob.Container, blob.Partition, BlobKind.Composite, blob.Uuid)));
         }
     }
@@ -147,7 +147,7 @@ public sealed class ReferenceRepairTests
         var sources = new List<ObjectVersion>();
         for (int i = 0; i < Count; i++)
         {
-            sources.Add(await BackupTesting.CommitAsync(store, bucket, Source(i), _samples.Entry()));
+            sources.Add(await BackupTesting.CommitAsync(store, bucket, Source(i), _samples.Version()));
         }
 
         return (bucket, sources);
@@ -176,7 +176,7 @@ public sealed class ReferenceRepairTests
     private async Task CopyAsync(LocalMetadataStore store, BucketRecord bucket, int i, ObjectVersion source)
     {
         var owningKey = new OwningKey(bucket, Source(i), source.ReferenceId);
-        var copy = _samples.Entry("copy", new BlobReference(source.Handle.Id, owningKey));
+        var copy = _samples.Version("copy", new BlobReference(source.Blob.Id, owningKey));
         (await store.AddReferenceAsync(bucket, Source(i), source, copy.ReferenceId, None)).ShouldBe(MetadataError.None);
         await BackupTesting.CommitAsync(store, bucket, Copy(i), copy);
     }

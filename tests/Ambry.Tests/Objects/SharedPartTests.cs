@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Ambry.Tests.Objects;
 
-public sealed class ObjectStoreLendingTests
+public sealed class SharedPartTests
 {
     private const int Chunk = RouterWorld.ChunkBytes;
 
@@ -28,7 +28,7 @@ public sealed class ObjectStoreLendingTests
         world.LiveBlobs.Count.ShouldBe(blobs + 4);
         await world.DeleteAsync("small");
         await world.PutWellAsync("large", [1]);
-        await world.TakeBackAsync();
+        await world.RepairAsync();
         (await world.ReadAsync("whole")).ShouldBe([.. Large, .. Small, .. Large]);
         await world.DeleteAsync("whole");
         await world.DeleteAsync("large");
@@ -47,7 +47,7 @@ public sealed class ObjectStoreLendingTests
         {
             await AssembleAsync(world, $"{i + 1}", $"{i}", "small");
             await world.DeleteAsync($"{i}");
-            await world.TakeBackAsync();
+            await world.RepairAsync();
             expected = [.. expected, .. Small];
             (await world.ReadAsync($"{i + 1}")).ShouldBe(expected);
         }
@@ -66,7 +66,7 @@ public sealed class ObjectStoreLendingTests
         string upload = await world.BeginUploadAsync("k");
         for (int i = 0; i < 2; i++)
         {
-            (await world.LendAsync("source", "k", upload, 1)).Error.ShouldBe(ObjectError.None);
+            (await world.SharePartAsync("source", "k", upload, 1)).Error.ShouldBe(ObjectError.None);
         }
 
         (await world.Store.AbortUploadAsync(ObjectsWorld.Path("k"), upload, default)).ShouldBe(ObjectError.None);
@@ -85,10 +85,10 @@ public sealed class ObjectStoreLendingTests
         await world.PutWellAsync("source", Large);
         string upload = await world.BeginUploadAsync("k");
 
-        var lent = await world.Store.SharePartAsync(
+        var share = await world.Store.SharePartAsync(
             seen, ObjectsWorld.Path("k"), upload, 1, new ContentDigest("e", []), default);
 
-        lent.Error.ShouldBe(ObjectError.Conflict);
+        share.Error.ShouldBe(ObjectError.Conflict);
     }
 
     [Fact]
@@ -97,10 +97,10 @@ public sealed class ObjectStoreLendingTests
         await using var world = await ObjectsWorld.CreateAsync();
         await world.PutWellAsync("small", [1]);
         string many = await world.BeginUploadAsync("many");
-        var parts = new List<StoredPart>();
+        var parts = new List<PartRecord>();
         for (int i = 0; i < 100; i++)
         {
-            parts.Add((await world.LendAsync("small", "many", many, i + 1)).Value!);
+            parts.Add((await world.SharePartAsync("small", "many", many, i + 1)).Value!);
         }
 
         (await world.CompleteAsync("many", many, parts)).Error.ShouldBe(ObjectError.None);
@@ -108,13 +108,13 @@ public sealed class ObjectStoreLendingTests
         string upload = await world.BeginUploadAsync("k");
         parts =
         [
-            (await world.LendAsync("twice", "k", upload, 1)).Value!,
-            (await world.LendAsync("many", "k", upload, 2)).Value!,
+            (await world.SharePartAsync("twice", "k", upload, 1)).Value!,
+            (await world.SharePartAsync("many", "k", upload, 2)).Value!,
         ];
         (await world.CompleteAsync("k", upload, parts)).Error.ShouldBe(ObjectError.None);
         string last = await world.BeginUploadAsync("last");
 
-        (await world.LendAsync("k", "last", last, 1)).Error.ShouldBe(ObjectError.Conflict);
+        (await world.SharePartAsync("k", "last", last, 1)).Error.ShouldBe(ObjectError.Conflict);
 
         foreach (string key in new[] { "small", "many", "twice", "k" })
         {
@@ -134,13 +134,13 @@ public sealed class ObjectStoreLendingTests
         world.Metadata.Before = name => name == nameof(IMetadataStore.PutPartAsync)
             ? throw new IOException("The process is gone.")
             : Task.CompletedTask;
-        await Should.ThrowAsync<IOException>(() => world.LendAsync("source", "k", upload, 1));
+        await Should.ThrowAsync<IOException>(() => world.SharePartAsync("source", "k", upload, 1));
         world.Metadata.Before = null;
         await world.DeleteAsync("source");
         await world.CollectGarbageAsync();
         world.LiveBlobs.ShouldNotBeEmpty();
 
-        await world.TakeBackAsync();
+        await world.RepairAsync();
 
         world.LiveBlobs.ShouldBeEmpty();
     }
@@ -168,12 +168,12 @@ public sealed class ObjectStoreLendingTests
     private static async Task AssembleAsync(ObjectsWorld world, string key, params string[] sources)
     {
         string upload = await world.BeginUploadAsync(key);
-        var parts = new List<StoredPart>();
+        var parts = new List<PartRecord>();
         foreach (string source in sources)
         {
-            var lent = await world.LendAsync(source, key, upload, parts.Count + 1);
-            lent.Error.ShouldBe(ObjectError.None);
-            parts.Add(lent.Value!);
+            var share = await world.SharePartAsync(source, key, upload, parts.Count + 1);
+            share.Error.ShouldBe(ObjectError.None);
+            parts.Add(share.Value!);
         }
 
         (await world.CompleteAsync(key, upload, parts)).Error.ShouldBe(ObjectError.None);

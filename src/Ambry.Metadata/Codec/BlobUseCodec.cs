@@ -3,9 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Metadata.Codec;
 
 /// <summary>Rows that list the blobs referenced at a key: a kind byte and a blob id. Never stored.</summary>
-internal static class HoldCodec
+internal static class BlobUseCodec
 {
-    public static byte[] Encode(HoldKind kind, BlobId blob)
+    public static byte[] Encode(BlobUse kind, BlobId blob)
     {
         var writer = new RecordWriter();
         writer.Byte((byte)kind);
@@ -13,11 +13,11 @@ internal static class HoldCodec
         return writer.ToArray();
     }
 
-    public static bool TryDecode(ReadOnlySpan<byte> source, out HoldKind kind, out BlobId blob)
+    public static bool TryDecode(ReadOnlySpan<byte> source, out BlobUse kind, out BlobId blob)
     {
         var reader = new RecordReader(source);
-        kind = (HoldKind)reader.Byte();
+        kind = (BlobUse)reader.Byte();
         blob = reader.Blob();
-        return reader.AtEnd && kind is HoldKind.Version or HoldKind.Part or HoldKind.ReferenceSet;
+        return reader.AtEnd && kind is BlobUse.Version or BlobUse.Part or BlobUse.ReferenceSet;
     }
 }

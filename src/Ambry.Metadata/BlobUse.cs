@@ -3,7 +3,7 @@ using Ambry.Protocol;
 namespace Ambry.Metadata;
 
 /// <summary>The kind of record that references a blob.</summary>
-public enum HoldKind
+public enum BlobUse
 {
     /// <summary>No version, upload, reference set or garbage queue entry at the owning key.</summary>
     Free,
@@ -22,7 +22,7 @@ public enum HoldKind
 }
 
 /// <param name="Kind">Valid only without an error. After an error, treat the blob as referenced.</param>
-public readonly record struct HoldResult(MetadataError Error, HoldKind Kind);
+public readonly record struct BlobUseResult(MetadataError Error, BlobUse Kind);
 
 /// <param name="Blobs">The distinct blobs of the key's versions, upload parts and reference sets.</param>
 public sealed record ReferencesResult(MetadataError Error, IReadOnlyList<BlobId> Blobs);

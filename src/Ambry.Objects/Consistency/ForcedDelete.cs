@@ -6,7 +6,7 @@ namespace Ambry.Objects.Consistency;
 /// Guards the forced delete, which treats blobs of former generations as this store's own. Their keys may exist only in
 /// the store from before the restore, so the operator needs time to return to it. Pure.
 /// </summary>
-internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity identity, DateTimeOffset now)
+internal sealed class ForcedDelete(GarbageScanOptions options, MetadataIdentity identity, DateTimeOffset now)
 {
     /// <summary>
     /// Another metadata store on the same data nodes is presumed gone after this long without a write.
@@ -57,7 +57,7 @@ internal sealed class GivingUp(GarbageScanOptions options, MetadataIdentity iden
                 + "because who still writes is not known");
         }
 
-        foreach (var id in options.GivenUp)
+        foreach (var id in options.ForcedGenerations)
         {
             var generation = found.Former.FirstOrDefault(former => former.Id == id);
             if (generation.Id != id || id == Guid.Empty)

@@ -1,7 +1,7 @@
 namespace Ambry.Metadata;
 
 /// <summary>S3's limits on the tags of a version.</summary>
-public static class ObjectTags
+public static class TagLimits
 {
     public const int MaxCount = 10;
 
@@ -11,8 +11,8 @@ public static class ObjectTags
     public const int MaxValueChars = 256;
 
     /// <summary>Whether count and lengths are within the limits and no name is empty or repeated.</summary>
-    internal static bool AreInBounds(IReadOnlyList<NameValue> tags) =>
+    internal static bool AreInBounds(IReadOnlyList<KeyValuePair<string, string>> tags) =>
         tags.Count <= MaxCount
-        && tags.All(tag => tag.Name.Length is > 0 and <= MaxNameChars && tag.Value.Length <= MaxValueChars)
-        && tags.Select(tag => tag.Name).Distinct(StringComparer.Ordinal).Count() == tags.Count;
+        && tags.All(tag => tag.Key.Length is > 0 and <= MaxNameChars && tag.Value.Length <= MaxValueChars)
+        && tags.Select(tag => tag.Key).Distinct(StringComparer.Ordinal).Count() == tags.Count;
 }

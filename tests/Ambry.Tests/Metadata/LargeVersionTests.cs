@@ -9,7 +9,7 @@ using Xunit;
 namespace Ambry.Tests.Metadata;
 
 /// <summary>Objects of thousands of parts, and names of thousands of versions: who needs little pays little.</summary>
-public sealed class LargeEntryTests
+public sealed class LargeVersionTests
 {
     private static readonly BucketRecord OwningKey = new(
         new BucketId(7), "home", MetadataSamples.Time, "owner", "region", 4);
@@ -17,32 +17,32 @@ public sealed class LargeEntryTests
     [Fact]
     public void A_listing_gets_what_it_shows_and_no_parts()
     {
-        var entry = Entry(parts: 2000);
-        byte[] stored = VersionCodec.Encode(entry);
+        var version = Version(parts: 2000);
+        byte[] stored = VersionCodec.Encode(version);
         var listed = VersionCodec.ForListing(stored);
         listed.Length.ShouldBeLessThan(400);
         stored.Length.ShouldBeGreaterThan(20_000);
 
         VersionCodec.TryDecode(listed.Span, out var read).ShouldBeTrue();
-        read.ShouldBe(entry with
+        read.ShouldBe(version with
         {
             Headers = read.Headers,
             UserMetadata = read.UserMetadata,
-            Handle = read.Handle,
+            Blob = read.Blob,
             Parts = [],
             Tags = read.Tags,
             Fields = read.Fields,
             UploadId = null,
             IsNull = true,
         });
-        read.Headers.ShouldBe(entry.Headers);
-        read.Handle.Id.ShouldBe(entry.Handle.Id);
+        read.Headers.ShouldBe(version.Headers);
+        read.Blob.Id.ShouldBe(version.Blob.Id);
     }
 
     [Fact]
     public void What_is_cut_short_is_left_to_others()
     {
-        byte[] stored = VersionCodec.Encode(Entry(parts: 3));
+        byte[] stored = VersionCodec.Encode(Version(parts: 3));
         for (int length = 0; length < stored.Length; length++)
         {
             var cut = stored.AsMemory(0, length);
@@ -54,27 +54,27 @@ public sealed class LargeEntryTests
     [Fact]
     public void Parts_are_decoded_when_somebody_looks()
     {
-        var entry = Entry(parts: 2000);
-        byte[] stored = VersionCodec.Encode(entry);
+        var version = Version(parts: 2000);
+        byte[] stored = VersionCodec.Encode(version);
         VersionCodec.TryDecode(stored, out _).ShouldBeTrue();
         long before = GC.GetAllocatedBytesForCurrentThread();
         VersionCodec.TryDecode(stored, out var read).ShouldBeTrue();
         read.Parts.Count.ShouldBe(2000);
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(stored.Length + 4096);
-        read.Parts.ShouldBe(entry.Parts);
+        read.Parts.ShouldBe(version.Parts);
         VersionCodec.Encode(read).ShouldBe(stored);
     }
 
     [Fact]
     public void A_look_up_does_not_copy_the_parts()
     {
-        var entry = Entry(parts: 10_000);
-        byte[] stored = VersionCodec.Encode(entry);
-        StoredValues.Entry(stored);
+        var version = Version(parts: 10_000);
+        byte[] stored = VersionCodec.Encode(version);
+        StoredValues.Version(stored);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        var read = StoredValues.Entry(stored);
+        var read = StoredValues.Version(stored);
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(4096);
-        read.Parts.ShouldBe(entry.Parts);
+        read.Parts.ShouldBe(version.Parts);
         VersionCodec.Encode(read).ShouldBe(stored);
     }
 
@@ -93,7 +93,7 @@ public sealed class LargeEntryTests
                     .Select(number => new PartSummary(number, size + random.Next(9), checksum)));
             }
 
-            var read = StoredValues.Entry(VersionCodec.Encode(Entry(parts: 0) with { Parts = parts }));
+            var read = StoredValues.Version(VersionCodec.Encode(Version(parts: 0) with { Parts = parts }));
             read.Parts.SequenceEqual(parts).ShouldBeTrue($"seed {seed}");
         }
     }
@@ -102,8 +102,8 @@ public sealed class LargeEntryTests
     public void Decoding_in_place_refuses_every_prefix()
     {
         PartSummary[] parts = [new(1, 0, null), new(200, 1L << 32, new string('c', 200)), new(10_000, 1, "")];
-        byte[] stored = VersionCodec.Encode(Entry(parts: 0) with { Parts = parts });
-        StoredValues.Entry(stored).Parts.ShouldBe(parts);
+        byte[] stored = VersionCodec.Encode(Version(parts: 0) with { Parts = parts });
+        StoredValues.Version(stored).Parts.ShouldBe(parts);
         for (int length = 0; length < stored.Length; length++)
         {
             VersionCodec.TryDecodeInPlace(stored.AsMemory(0, length), out _).ShouldBeFalse();
@@ -129,8 +129,8 @@ public sealed class LargeEntryTests
         for (int i = 0; i < versions; i++)
         {
             var put = new CommitObjectCommand(
-                OwningKey.Id, key, samples.Entry(), default, VersioningMode.Enabled);
-            numbers.Add((await ApplyAsync(machine, i + 1, put))[0].Entry!.Version);
+                OwningKey.Id, key, samples.Version(), default, VersioningMode.Enabled);
+            numbers.Add((await ApplyAsync(machine, i + 1, put))[0].Version!.Number);
         }
 
         numbers.Reverse();
@@ -150,7 +150,7 @@ public sealed class LargeEntryTests
         return machine.ApplyAsync(index, batch, default);
     }
 
-    private static ObjectVersion Entry(int parts) => new MetadataSamples(1).FullEntry(OwningKey) with
+    private static ObjectVersion Version(int parts) => new MetadataSamples(1).FullVersion(OwningKey) with
     {
         Parts =
         [

@@ -14,22 +14,22 @@ internal enum ETagSource
     Unknown,
 }
 
-/// <param name="Entry">Null when the blob could not be read.</param>
-internal readonly record struct RebuiltEntry(RouterError Error, ObjectVersion? Entry, ETagSource ETag);
+/// <param name="Version">Null when the blob could not be read.</param>
+internal readonly record struct RebuiltVersion(RouterError Error, ObjectVersion? Version, ETagSource ETag);
 
 /// <summary>Rebuilds an object version from its blob. Stateless.</summary>
-internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
+internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
 {
     private const int HashBlockBytes = 4 * 1024 * 1024;
 
-    public async ValueTask<RebuiltEntry> MakeAsync(
+    public async ValueTask<RebuiltVersion> MakeAsync(
         BlobId blob, ObjectBlobMetadata blobMetadata, BlobProperties properties, CancellationToken token)
     {
         var checksum = blobMetadata.Checksums.Count > 0 ? blobMetadata.Checksums[0] : null;
         var (error, parts) = await PartsOfAsync(blob, checksum?.Algorithm, token);
         if (error != RouterError.None)
         {
-            return new RebuiltEntry(error, null, ETagSource.Unknown);
+            return new RebuiltVersion(error, null, ETagSource.Unknown);
         }
 
         string etag = blobMetadata.ETag;
@@ -39,10 +39,10 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
             (error, etag, source) = await ComputeETagAsync(blob, properties.SizeBytes, token);
         }
 
-        var entry = new ObjectVersion
+        var version = new ObjectVersion
         {
             ReferenceId = blobMetadata.ReferenceId,
-            Handle = new BlobReference(blob),
+            Blob = new BlobReference(blob),
             SizeBytes = properties.SizeBytes,
             ETag = etag,
             LastModified = blobMetadata.LastModified == default ? properties.CreatedAt : blobMetadata.LastModified,
@@ -54,8 +54,8 @@ internal sealed class RebuildEntry(IBlobRouter router, long etagBytesMax)
             UploadId = blobMetadata.UploadId == Guid.Empty ? null : blobMetadata.UploadId,
         };
         return error == RouterError.None
-            ? new RebuiltEntry(RouterError.None, entry, source)
-            : new RebuiltEntry(error, null, source);
+            ? new RebuiltVersion(RouterError.None, version, source)
+            : new RebuiltVersion(error, null, source);
     }
 
     /// <summary>A blob from a single put has chunks but no parts.</summary>

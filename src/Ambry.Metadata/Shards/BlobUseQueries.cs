@@ -10,14 +10,14 @@ namespace Ambry.Metadata.Shards;
 /// that order, so the scan cannot miss it. However, an older version may become current and move before the cursor, so
 /// the caller compares the current version before and after. Stateless.
 /// </summary>
-internal static class HoldQueries
+internal static class BlobUseQueries
 {
     private const int ScanPage = 128;
 
     /// <summary>The most rows that one query examines.</summary>
     private const int LooksMax = 4096;
 
-    public static async ValueTask<ShardPage> ListAsync(IShardState state, HoldsQuery query, CancellationToken token)
+    public static async ValueTask<ShardPage> ListAsync(IShardState state, BlobUseQuery query, CancellationToken token)
     {
         var phases = Phases(query);
         int phase = query.From.IsEmpty ? 0 : Array.FindIndex(phases, p => p.From.Span[0] == query.From.Span[0]);
@@ -29,10 +29,10 @@ internal static class HoldQueries
             var (items, isTruncated) = await state.ScanPageAsync(new PageScan(next, phases[phase].To, ScanPage), token);
             foreach (var item in items)
             {
-                var held = phases[phase].Read(item);
-                if (held is { } blob && (query.Blob is null || query.Blob == blob))
+                var used = phases[phase].Read(item);
+                if (used is { } blob && (query.Blob is null || query.Blob == blob))
                 {
-                    rows.Add(new ShardRow(item.Key, HoldCodec.Encode(phases[phase].Kind, blob)));
+                    rows.Add(new ShardRow(item.Key, BlobUseCodec.Encode(phases[phase].Kind, blob)));
                 }
             }
 
@@ -56,24 +56,24 @@ internal static class HoldQueries
         return new ShardPage(MetadataError.None, rows, IsTruncated: false);
     }
 
-    private static Phase[] Phases(HoldsQuery query)
+    private static Phase[] Phases(BlobUseQuery query)
     {
         var behind = (byte[])[.. query.Key.Span, 0];
         var sets = query.Blob is { } blob
             ? new Phase(
-                HoldKind.ReferenceSet,
+                BlobUse.ReferenceSet,
                 StateKeys.ReferencePrefix(blob),
                 StateKeys.Successor(StateKeys.ReferencePrefix(blob))!,
                 _ => blob)
-            : Of(StateKeys.OwningKeyTable, HoldKind.ReferenceSet, ReadOwningKey);
+            : Of(StateKeys.OwningKeyTable, BlobUse.ReferenceSet, ReadOwningKey);
         return
         [
-            Of(StateKeys.PartTable, HoldKind.Part, item => StoredValues.Part(item.Value).Blob),
-            Of(StateKeys.ObjectTable, HoldKind.Version, ReadVersion),
+            Of(StateKeys.PartTable, BlobUse.Part, item => StoredValues.Part(item.Value).Blob),
+            Of(StateKeys.ObjectTable, BlobUse.Version, ReadVersion),
             sets,
         ];
 
-        Phase Of(byte table, HoldKind kind, Func<ShardItem, BlobId?> read) => new(
+        Phase Of(byte table, BlobUse kind, Func<ShardItem, BlobId?> read) => new(
             kind,
             StateKeys.Name(table, query.Owner, query.Key.Span),
             StateKeys.Name(table, query.Owner, behind),
@@ -91,5 +91,5 @@ internal static class HoldQueries
             : throw new CorruptRecordException("A key of a reference set's owning key holds no blob.");
 
     private sealed record Phase(
-        HoldKind Kind, ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> To, Func<ShardItem, BlobId?> Read);
+        BlobUse Kind, ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> To, Func<ShardItem, BlobId?> Read);
 }

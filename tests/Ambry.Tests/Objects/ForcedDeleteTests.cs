@@ -8,7 +8,7 @@ using static Ambry.Tests.Objects.ObjectsWorld;
 namespace Ambry.Tests.Objects;
 
 /// <summary>What was written before a mapping was restored, and has no name in it.</summary>
-public sealed class GivingUpTests
+public sealed class ForcedDeleteTests
 {
     private static readonly byte[] Small = RouterWorld.Bytes(100, seed: 1);
     private static readonly byte[] Large = RouterWorld.Bytes((3 * RouterWorld.ChunkBytes) + 10, seed: 2);
@@ -72,7 +72,7 @@ public sealed class GivingUpTests
     private static GarbageScanOptions GiveUp(Guid generation)
     {
         var options = Unpaced();
-        options.GivenUp = new HashSet<Guid> { generation };
+        options.ForcedGenerations = new HashSet<Guid> { generation };
         return options;
     }
 
