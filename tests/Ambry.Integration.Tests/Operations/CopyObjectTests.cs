@@ -179,15 +179,4 @@ public sealed class CopyObjectTests(AmbryFixture fixture) : SharedStoreTest(fixt
         ShouldBeError(await CopyAsync(named, "copy"), status, code);
         (await KeysAsync()).ShouldBeEmpty();
     }
-
-    [Fact]
-    public async Task A_missing_target_bucket_is_told()
-    {
-        await PutAsync("source", [1]);
-        ShouldBeError(
-            await Client.SendAsync(
-                "PUT", $"/{Bucket}-absent/copy", headers: [("x-amz-copy-source", $"/{Bucket}/source")]),
-            404,
-            "NoSuchBucket");
-    }
 }

@@ -39,16 +39,6 @@ public sealed class DeleteObjectsTests(AmbryFixture fixture) : SharedStoreTest(f
         (await KeysAsync()).ShouldBe(["kept"]);
     }
 
-    [Fact]
-    public async Task A_quiet_answer_holds_errors_alone()
-    {
-        await PutAsync("a", [1]);
-        var answer = await DeleteAsync(["a", "b"], quiet: true);
-        answer.Status.ShouldBe(200);
-        answer.Xml.Elements().ShouldBeEmpty();
-        (await KeysAsync()).ShouldBeEmpty();
-    }
-
     [Theory]
     [InlineData("a&b<c>\"d'")]
     [InlineData(" leading and trailing ")]

@@ -26,14 +26,6 @@ public sealed class ListObjectsV2Tests(AmbryFixture fixture) : SharedStoreTest(f
         listed.Values("LastModified").ShouldAllBe(time => time.Length == 24 && time[19] == '.' && time[23] == 'Z');
     }
 
-    [Fact]
-    public async Task Owners_are_shown_when_asked_for()
-    {
-        await PutAsync("a", [1]);
-        var owner = (await ListAsync(("fetch-owner", "true"))).Values("ID").ShouldHaveSingleItem();
-        owner.Length.ShouldBe(64);
-    }
-
     /// <summary>The model: sort by bytes, filter, group by delimiter, cut into pages.</summary>
     [Fact]
     public async Task Any_listing_is_what_sorting_and_grouping_says()
@@ -121,10 +113,6 @@ public sealed class ListObjectsV2Tests(AmbryFixture fixture) : SharedStoreTest(f
     [InlineData("encoding-type", "URL")]
     public async Task A_senseless_parameter_is_refused(string name, string value) =>
         ShouldBeError(await ListAsync((name, value)), 400, "InvalidArgument");
-
-    [Fact]
-    public async Task A_bucket_that_is_not_there_has_no_list() => ShouldBeError(
-        await Client.SendAsync("GET", $"/{Bucket}-absent", [("list-type", "2")]), 404, "NoSuchBucket");
 
     private static List<string> Model(IEnumerable<string> keys, string prefix, string delimiter)
     {

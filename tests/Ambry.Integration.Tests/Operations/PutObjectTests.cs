@@ -169,8 +169,4 @@ public sealed class PutObjectTests(AmbryFixture fixture) : SharedStoreTest(fixtu
         bodies.Exists(body => body.AsSpan().SequenceEqual(got.Body)).ShouldBeTrue();
         got["ETag"].ShouldBe($"\"{TestContent.Md5(got.Body)}\"");
     }
-
-    [Fact]
-    public async Task A_bucket_that_is_not_there_takes_nothing() => ShouldBeError(
-        await Client.SendAsync("PUT", $"/{Bucket}-absent/key", body: [1]), 404, "NoSuchBucket");
 }

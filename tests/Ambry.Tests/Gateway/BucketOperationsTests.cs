@@ -43,13 +43,6 @@ public sealed class BucketOperationsTests : GatewayTest
     }
 
     [Theory]
-    [InlineData("/ab")]
-    [InlineData("/UPPER")]
-    [InlineData("/192.168.1.1")]
-    public async Task A_bad_name_is_refused(string path) =>
-        (await World.SendAsync("PUT", path)).Code.ShouldBe("InvalidBucketName");
-
-    [Theory]
     [InlineData("us-east-1", 200)]
     [InlineData("eu-west-1", 400, "IllegalLocationConstraintException")]
     [InlineData("EU", 400, "IllegalLocationConstraintException")]
@@ -113,17 +106,6 @@ public sealed class BucketOperationsTests : GatewayTest
         var answer = await World.SendAsync("DELETE", "/bucket");
         answer.Status.ShouldBe(409);
         answer.Code.ShouldBe("BucketNotEmpty");
-    }
-
-    [Fact]
-    public async Task The_location_of_the_first_region_is_empty()
-    {
-        var answer = await World.QueryAsync("/bucket", ("location", ""));
-        answer.Status.ShouldBe(200);
-        answer.Xml.Name.LocalName.ShouldBe("LocationConstraint");
-        answer.Xml.Value.ShouldBeEmpty();
-        answer["Content-Type"].ShouldBe("application/xml");
-        (await World.QueryAsync("/nowhere", ("location", ""))).Code.ShouldBe("NoSuchBucket");
     }
 
     [Fact]

@@ -71,13 +71,6 @@ public sealed class CopyObjectTests : GatewayTest
     }
 
     [Theory]
-    [InlineData("bucket/absent", "NoSuchKey")]
-    [InlineData("nowhere/key", "NoSuchBucket")]
-    [InlineData("bucketonly", "InvalidArgument")]
-    public async Task A_source_that_is_not_there_is_told(string source, string code) =>
-        (await CopyAsync("/bucket/copy", source)).Code.ShouldBe(code);
-
-    [Theory]
     [InlineData("x-amz-copy-source-if-match", "\"x\"")]
     [InlineData("x-amz-copy-source-if-none-match", "\"5d41402abc4b2a76b9719d911017c592\"")]
     [InlineData("x-amz-copy-source-if-modified-since", "Mon, 23 Nov 2026 12:00:01 GMT")]

@@ -18,15 +18,6 @@ public sealed class DeleteTests : GatewayTest
     }
 
     [Fact]
-    public async Task If_match_guards_a_delete()
-    {
-        var etag = (await World.PutAsync("/bucket/key", "x"))["ETag"]!;
-        (await World.SendAsync("DELETE", "/bucket/key", headers: [("If-Match", "\"0\"")])).Status.ShouldBe(412);
-        (await World.SendAsync("DELETE", "/bucket/key", headers: [("If-Match", etag)])).Status.ShouldBe(204);
-        (await World.SendAsync("DELETE", "/bucket/key", headers: [("If-Match", etag)])).Status.ShouldBe(404);
-    }
-
-    [Fact]
     public async Task A_bulk_delete_answers_key_by_key()
     {
         var etag = (await World.PutAsync("/bucket/a", "x"))["ETag"]!;

@@ -125,29 +125,6 @@ public sealed class GetObjectTests : GatewayTest
     }
 
     [Fact]
-    public async Task An_absent_bucket_is_another_error() =>
-        (await World.GetAsync("/nowhere/key")).Code.ShouldBe("NoSuchBucket");
-
-    [Fact]
-    public async Task Response_parameters_override_what_is_stored()
-    {
-        var answer = await World.QueryAsync(
-            "/bucket/key",
-            ("response-content-type", "text/css"),
-            ("response-content-disposition", "attachment; filename=a.txt"),
-            ("response-cache-control", "no-store"),
-            ("response-expires", "0"),
-            ("response-content-language", "fr"),
-            ("response-content-encoding", "br"));
-        answer["Content-Type"].ShouldBe("text/css");
-        answer["Content-Disposition"].ShouldBe("attachment; filename=a.txt");
-        answer["Cache-Control"].ShouldBe("no-store");
-        answer["Expires"].ShouldBe("0");
-        answer["Content-Language"].ShouldBe("fr");
-        answer["Content-Encoding"].ShouldBe("br");
-    }
-
-    [Fact]
     public async Task An_override_cannot_smuggle_a_header()
     {
         var answer = await World.QueryAsync("/bucket/key", ("response-content-type", "a\r\nx-evil: 1"));

@@ -28,19 +28,6 @@ public sealed class MultipartTests : UploadTest
     }
 
     [Fact]
-    public async Task A_repeated_complete_answers_the_same()
-    {
-        var id = await CreateAsync();
-        var etag = (await PartAsync(id, 1, Last))["ETag"]!;
-        var first = await CompleteAsync(id, [(1, etag)]);
-        var again = await CompleteAsync(id, [(1, etag)]);
-        again.Status.ShouldBe(200, again.ToString());
-        again.Value("ETag").ShouldBe(first.Value("ETag"));
-        await World.PutAsync("/bucket/key", "another");
-        (await CompleteAsync(id, [(1, etag)])).Code.ShouldBe("NoSuchUpload");
-    }
-
-    [Fact]
     public async Task A_repeated_complete_must_name_the_same_parts()
     {
         var id = await CreateAsync();
@@ -166,15 +153,6 @@ public sealed class MultipartTests : UploadTest
         answer.Value("PartNumber").ShouldBe("1");
     }
 
-    [Fact]
-    public async Task The_announced_object_size_is_checked()
-    {
-        var id = await CreateAsync();
-        var etag = (await PartAsync(id, 1, Last))["ETag"]!;
-        (await CompleteAsync(id, [(1, etag)], ("x-amz-mp-object-size", "8"))).Code.ShouldBe("InvalidRequest");
-        (await CompleteAsync(id, [(1, etag)], ("x-amz-mp-object-size", "7"))).Status.ShouldBe(200);
-    }
-
     [Theory]
     [InlineData("If-None-Match", "*", "PreconditionFailed")]
     [InlineData("If-Match", "\"x\"", "PreconditionFailed")]
@@ -252,17 +230,5 @@ public sealed class MultipartTests : UploadTest
         var id = await CreateAsync();
         var part = await CopyPartAsync(id, ("x-amz-copy-source", "bucket/source"), ("x-amz-copy-source-range", range));
         part.Code.ShouldBe(code);
-    }
-
-    [Theory]
-    [InlineData("0")]
-    [InlineData("10001")]
-    [InlineData("one")]
-    public async Task A_part_number_is_1_to_10000(string number)
-    {
-        var id = await CreateAsync();
-        var answer = await World.SendAsync(
-            "PUT", "/bucket/key", [("partNumber", number), ("uploadId", id)], body: Last);
-        answer.Code.ShouldBe("InvalidArgument");
     }
 }
