@@ -1,6 +1,5 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
-using Ambry.Store;
 
 namespace Ambry.Replication;
 

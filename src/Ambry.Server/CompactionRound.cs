@@ -1,5 +1,4 @@
 using Ambry.Protocol;
-using Ambry.Store;
 
 namespace Ambry.Server;
 

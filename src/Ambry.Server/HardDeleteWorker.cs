@@ -1,5 +1,4 @@
 using Ambry.Protocol;
-using Ambry.Store;
 using Ambry.Store.Compaction;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,4 @@
 using Ambry.Protocol;
-using Ambry.Store;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
