@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
+using static Ambry.Testing.Simulation.SimSession;
 
 namespace Ambry.Testing.Simulation;
 
@@ -10,7 +11,7 @@ internal sealed partial class SimClient
     /// <summary>For the end of a run: everything away, and the buckets too, which must then be empty.</summary>
     public async Task RemoveEverythingAsync()
     {
-        _current = model.NextOperation();
+        _session.Operation = model.NextOperation();
         foreach (var (bucket, keys) in model.Keys)
         {
             foreach (string key in keys.Keys)
@@ -26,7 +27,7 @@ internal sealed partial class SimClient
 
         foreach (var upload in model.Uploads)
         {
-            await AbortAsync(upload);
+            await Uploads.AbortAsync(upload);
         }
 
         foreach (string bucket in model.Buckets.Keys)
@@ -43,8 +44,8 @@ internal sealed partial class SimClient
         var register = model.Bucket(name);
         long start = model.Tick();
         var write = register.Begin(start, SimModel.There);
-        var answer = await CallAsync(
-            $"create bucket {name}", () => world.Objects.CreateBucketAsync(name, Owner, "here", _token));
+        var answer = await _session.CallAsync(
+            $"create bucket {name}", () => world.Objects.CreateBucketAsync(name, Owner, "here", _session.Token));
         if (answer.IsOpen)
         {
             return;
@@ -53,7 +54,7 @@ internal sealed partial class SimClient
         if (answer.Error == ObjectError.None)
         {
             write.Acknowledge(model.Tick());
-            CheckSeen(register, null, start, $"bucket {name} created");
+            _session.CheckSeen(register, null, start, $"bucket {name} created");
             return;
         }
 
@@ -65,12 +66,12 @@ internal sealed partial class SimClient
 
         if (answer.Error == ObjectError.Busy)
         {
-            CheckSeen(register, null, start, $"bucket {name} is being deleted");
+            _session.CheckSeen(register, null, start, $"bucket {name} is being deleted");
             return;
         }
 
         SimModel.Demand(answer.Error == ObjectError.BucketExists, $"create bucket {name} answers {answer.Error}");
-        CheckSeen(register, SimModel.There, start, $"create bucket {name}");
+        _session.CheckSeen(register, SimModel.There, start, $"create bucket {name}");
     }
 
     private async Task<ObjectError?> DeleteBucketAsync(string name)
@@ -79,9 +80,9 @@ internal sealed partial class SimClient
         long start = model.Tick();
         var write = register.Begin(start, null);
         var aborts = BeginAborts(name, start);
-        var answer = await CallAsync(
+        var answer = await _session.CallAsync(
             $"delete bucket {name}",
-            async () => new Outcome<BucketRecord>(await world.Objects.DeleteBucketAsync(name, _token), null));
+            async () => new Outcome<BucketRecord>(await world.Objects.DeleteBucketAsync(name, _session.Token), null));
         if (answer.IsOpen)
         {
             return null;
@@ -104,7 +105,7 @@ internal sealed partial class SimClient
             case ObjectError.NoSuchBucket:
                 register.Withdraw(write);
                 aborts.ForEach(abort => abort.Upload.State.Withdraw(abort.Write));
-                CheckSeen(register, null, start, $"delete bucket {name}");
+                _session.CheckSeen(register, null, start, $"delete bucket {name}");
                 break;
             default:
                 // While it was tried the bucket was not there for others.
@@ -132,7 +133,7 @@ internal sealed partial class SimClient
 
         foreach (var upload in model.Uploads.Where(upload => upload.Bucket == name).ToList())
         {
-            await AbortAsync(upload);
+            await Uploads.AbortAsync(upload);
         }
 
         await DeleteBucketAsync(name);
@@ -154,7 +155,7 @@ internal sealed partial class SimClient
     /// <summary>A listing page by page: each name as it was at some moment between begin and end.</summary>
     private async Task ListAsync()
     {
-        string bucket = PickBucket();
+        string bucket = _session.PickBucket();
         long start = model.Tick();
         var seen = new Dictionary<string, StoredObject>(StringComparer.Ordinal);
         ReadOnlyMemory<byte> after = default;
@@ -162,9 +163,9 @@ internal sealed partial class SimClient
         while (more)
         {
             var request = new ListQuery(default, default, after, 1 + random.Next(4));
-            var answer = await CallAsync(
-                $"list {bucket}", () => world.Objects.ListObjectsAsync(bucket, request, _token));
-            if (!answer.IsAnswer || CheckNoBucket(answer.Error, bucket, start))
+            var answer = await _session.CallAsync(
+                $"list {bucket}", () => world.Objects.ListObjectsAsync(bucket, request, _session.Token));
+            if (!answer.IsAnswer || _session.CheckNoBucket(answer.Error, bucket, start))
             {
                 return;
             }

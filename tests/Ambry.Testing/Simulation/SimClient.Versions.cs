@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects;
+using static Ambry.Testing.Simulation.SimSession;
 
 namespace Ambry.Testing.Simulation;
 
@@ -10,7 +11,8 @@ internal sealed partial class SimClient
     private async Task KeepVersionsAsync()
     {
         var set = await world.Objects.SetBucketSettingAsync(
-            SimVersions.Bucket, BucketSettingNames.Versioning, BucketSettings.ToBytes(VersioningMode.Enabled), _token);
+            SimVersions.Bucket, BucketSettingNames.Versioning, BucketSettings.ToBytes(
+                VersioningMode.Enabled), _session.Token);
         SimModel.Demand(set.Error == ObjectError.None, $"enabling versioning answers {set.Error}");
     }
 
@@ -21,22 +23,22 @@ internal sealed partial class SimClient
     private async Task DeleteOlderVersionAsync()
     {
         var request = new VersionListQuery(default, default, default, null, 1000);
-        var listed = await CallAsync(
-            "list versions", () => world.Objects.ListVersionsAsync(SimVersions.Bucket, request, _token));
+        var listed = await _session.CallAsync(
+            "list versions", () => world.Objects.ListVersionsAsync(SimVersions.Bucket, request, _session.Token));
         var older = listed.Value?.Items.Where(item => !item.IsLatest).Select(SimVersions.Locate).ToList();
         if (older is { Count: > 0 })
         {
-            await DeleteVersionAsync(Pick(older));
+            await DeleteVersionAsync(_session.Pick(older));
         }
     }
 
     private async Task DeleteVersionAsync(StoredObject version)
     {
         model.Versions.BeginDeletion(version);
-        var answer = await CallAsync(
+        var answer = await _session.CallAsync(
             $"delete a version of {version.Version.ETag}",
             () => world.Objects.DeleteObjectAsync(
-                version.Path, new DeleteObjectRequest(Owner, version.VersionId, default), _token));
+                version.Path, new DeleteObjectRequest(Owner, version.VersionId, default), _session.Token));
         if (!answer.IsAnswer)
         {
             return;

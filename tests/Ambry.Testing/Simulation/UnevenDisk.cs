@@ -1,5 +1,3 @@
-using Ambry.Disks;
-
 namespace Ambry.Testing.Simulation;
 
 /// <summary>

@@ -1,10 +1,11 @@
 using Ambry.Metadata;
 using Ambry.Objects;
+using static Ambry.Testing.Simulation.SimSession;
 
 namespace Ambry.Testing.Simulation;
 
-/// <content>Multipart uploads, which clients share: parts are sent again, and completions race.</content>
-internal sealed partial class SimClient
+/// <summary>Multipart uploads, which clients share: parts are sent again, and completions race.</summary>
+internal sealed class SimUploadClient(SimWorld world, SimModel model, SimSession session, Random random)
 {
     private const int PartNumbers = 4;
 
@@ -12,20 +13,20 @@ internal sealed partial class SimClient
     private SimUpload? PickUpload() =>
         model.Uploads.Count == 0 ? null : model.Uploads[^(1 + random.Next(Math.Min(3, model.Uploads.Count)))];
 
-    private async Task CreateUploadAsync(int operation)
+    public async Task CreateUploadAsync(int operation)
     {
-        string bucket = PickBucket();
-        string key = random.Next(4) == 0 && bucket == Lasting[0] ? Pick(OnceNames) : Pick(Names);
+        string bucket = session.PickBucket();
+        string key = random.Next(4) == 0 && bucket == Lasting[0] ? session.Pick(OnceNames) : session.Pick(Names);
         var request = new CreateUploadRequest(Owner, HeadersOf(operation), MetadataOf(operation), null, false);
         long start = model.Tick();
-        var answer = await CallAsync(
+        var answer = await session.CallAsync(
             $"begin upload of {bucket}/{key}",
-            () => world.Objects.CreateUploadAsync(Path(bucket, key), request, _token));
+            () => world.Objects.CreateUploadAsync(PathOf(bucket, key), request, session.Token));
         if (answer.IsOpen)
         {
             model.OpenCreations.Add((bucket, key));
         }
-        else if (answer.IsAnswer && !CheckNoBucket(answer.Error, bucket, start))
+        else if (answer.IsAnswer && !session.CheckNoBucket(answer.Error, bucket, start))
         {
             var upload = new SimUpload(UploadIds.Format(answer.Value!.Id), bucket, key, operation);
             long end = model.Tick();
@@ -40,7 +41,7 @@ internal sealed partial class SimClient
         }
     }
 
-    private async Task PutPartAsync(int operation)
+    public async Task PutPartAsync(int operation)
     {
         if (PickUpload() is not { } upload)
         {
@@ -48,17 +49,17 @@ internal sealed partial class SimClient
         }
 
         int number = 1 + random.Next(PartNumbers);
-        byte[] content = NewContent(operation, out string etag);
+        byte[] content = session.NewContent(operation, out string etag);
         int? breaksAt = random.Next(12) == 0 && content.Length > 0 ? random.Next(content.Length) : null;
         var body = new ObjectContent(
             new SimBody(content, breaksAt, random), content.Length, () => new ContentDigest(etag, []));
         var register = upload.Part(number);
         long start = model.Tick();
         var write = register.Begin(start, etag);
-        var answer = await CallAsync(
+        var answer = await session.CallAsync(
             $"part {number} of {upload.Bucket}/{upload.Key} {upload.Operation}",
             () => world.Objects.PutPartAsync(
-                Path(upload.Bucket, upload.Key), upload.Id, number, body, _token));
+                PathOf(upload.Bucket, upload.Key), upload.Id, number, body, session.Token));
         if (answer.IsOpen)
         {
             return;
@@ -67,7 +68,7 @@ internal sealed partial class SimClient
         if (answer.Error == ObjectError.None)
         {
             write.Acknowledge(model.Tick());
-            CheckSeen(upload.State, SimModel.There, start, "a part was taken");
+            session.CheckSeen(upload.State, SimModel.There, start, "a part was taken");
             return;
         }
 
@@ -78,7 +79,7 @@ internal sealed partial class SimClient
         }
     }
 
-    private async Task CompleteAsync(int operation)
+    public async Task CompleteAsync(int operation)
     {
         if (PickUpload() is not { } upload || await ListPartsAsync(upload) is not { Count: > 0 } listed)
         {
@@ -105,10 +106,10 @@ internal sealed partial class SimClient
         long start = model.Tick();
         var write = register.Begin(start, identity);
         var end = upload.State.Begin(start, null);
-        var answer = await CallAsync(
+        var answer = await session.CallAsync(
             $"complete {upload.Bucket}/{upload.Key} {upload.Operation}",
             () => world.Objects.CompleteUploadAsync(
-                Path(upload.Bucket, upload.Key), upload.Id, request, _token));
+                PathOf(upload.Bucket, upload.Key), upload.Id, request, session.Token));
         if (answer.IsOpen)
         {
             return;
@@ -133,19 +134,19 @@ internal sealed partial class SimClient
         {
             // Another Complete of the same upload was first: what it made is the answer.
             register.Withdraw(write);
-            CheckSeen(register, SimModel.Identity(answer.Value), start, "a second Complete");
-            CheckSeen(upload.State, null, start, "a second Complete");
+            session.CheckSeen(register, SimModel.Identity(answer.Value), start, "a second Complete");
+            session.CheckSeen(upload.State, null, start, "a second Complete");
             return;
         }
 
-        EndWrite(register, write, answer, start, upload.Bucket, request.Condition);
+        session.EndWrite(register, write, answer, start, upload.Bucket, request.Condition);
         if (answer.Error == ObjectError.NoSuchUpload)
         {
             CheckUploadGone(upload, answer.Error, start);
         }
     }
 
-    private async Task AbortAsync()
+    public async Task AbortAsync()
     {
         if (PickUpload() is { } upload)
         {
@@ -153,14 +154,15 @@ internal sealed partial class SimClient
         }
     }
 
-    private async Task AbortAsync(SimUpload upload)
+    public async Task AbortAsync(SimUpload upload)
     {
         long start = model.Tick();
         var end = upload.State.Begin(start, null);
-        var answer = await CallAsync(
+        var answer = await session.CallAsync(
             $"abort {upload.Bucket}/{upload.Key} {upload.Operation}",
             async () => new Outcome<StoredObject>(
-                await world.Objects.AbortUploadAsync(Path(upload.Bucket, upload.Key), upload.Id, _token), null));
+                await world.Objects.AbortUploadAsync(
+                    PathOf(upload.Bucket, upload.Key), upload.Id, session.Token), null));
         if (answer is { IsOpen: false, Error: ObjectError.None })
         {
             end.Acknowledge(model.Tick());
@@ -179,10 +181,10 @@ internal sealed partial class SimClient
     private async Task<List<PartRecord>?> ListPartsAsync(SimUpload upload)
     {
         long start = model.Tick();
-        var answer = await CallAsync(
+        var answer = await session.CallAsync(
             $"list parts of {upload.Bucket}/{upload.Key} {upload.Operation}",
             () => world.Objects.ListPartsAsync(
-                Path(upload.Bucket, upload.Key), upload.Id, 0, PartNumbers + 1, _token));
+                PathOf(upload.Bucket, upload.Key), upload.Id, 0, PartNumbers + 1, session.Token));
         if (!answer.IsAnswer)
         {
             return null;
@@ -211,9 +213,9 @@ internal sealed partial class SimClient
 
     private void CheckUploadGone(SimUpload upload, ObjectError error, long start)
     {
-        if (!CheckNoBucket(error, upload.Bucket, start) && error == ObjectError.NoSuchUpload)
+        if (!session.CheckNoBucket(error, upload.Bucket, start) && error == ObjectError.NoSuchUpload)
         {
-            CheckSeen(upload.State, null, start, $"{model.LastEvent}: upload {upload.Operation}");
+            session.CheckSeen(upload.State, null, start, $"{model.LastEvent}: upload {upload.Operation}");
         }
     }
 }
