@@ -6,7 +6,6 @@ using Ambry.Host.Handles;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Ambry.Testing.Peers;
-using Microsoft.Extensions.Logging;
 
 namespace Ambry.Integration.Tests.Handles;
 

@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using Ambry.Host;
 using Ambry.Testing;
-using Microsoft.Extensions.Logging;
 
 namespace Ambry.Integration.Tests.Host;
 

@@ -4,7 +4,6 @@ using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Testing;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;

@@ -1,7 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
 using Ambry.Replication;
-using Ambry.Store;
 using Ambry.Testing.Replication;
 using Shouldly;
 using Xunit;

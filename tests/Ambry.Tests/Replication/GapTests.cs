@@ -1,7 +1,6 @@
 using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Replication;
-using Ambry.Store;
 using Ambry.Testing;
 using Ambry.Testing.Replication;
 using Shouldly;

@@ -2,7 +2,6 @@ using Ambry.ClusterMap;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Replication;
-using Ambry.Store;
 using Ambry.Testing.Replication;
 using Shouldly;
 using Xunit;

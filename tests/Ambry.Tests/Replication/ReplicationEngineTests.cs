@@ -1,5 +1,4 @@
 using Ambry.Protocol;
-using Ambry.Store;
 using Ambry.Testing.Replication;
 using Shouldly;
 using Xunit;

@@ -4,7 +4,6 @@ using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Server;
-using Ambry.Store;
 using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
