@@ -42,7 +42,7 @@ internal sealed class CompositeSearch(BlobFacts facts)
 
         var nested = parts.Where(part => part.Id.Kind == BlobKind.Composite).ToList();
         return nested.Count == 0 ? Containment.No
-            : made is { IsAppended: true } ? await FindInAnyAsync(nested, blob, wanted, token)
+            : made is null or { IsAppended: true } ? await FindInAnyAsync(nested, blob, wanted, token)
             : wanted.PartNumber > 0 ? await FindNestedAsync(parts, blob, wanted.PartNumber, token)
             : Containment.No;
     }
