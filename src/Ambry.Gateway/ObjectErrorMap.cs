@@ -29,10 +29,17 @@ internal static class ObjectErrorMap
         ObjectError.ParametersDiffer => S3Errors.IdempotencyParameterMismatch,
         ObjectError.Conflict => S3Errors.ConditionalRequestConflict,
         ObjectError.Busy => S3Errors.SlowDown,
-        ObjectError.Unavailable => S3Errors.ServiceUnavailable,
+        ObjectError.Unavailable or ObjectError.NotUpgraded => S3Errors.ServiceUnavailable,
         ObjectError.InsufficientCapacity => S3Errors.ServiceUnavailable,
         ObjectError.None or ObjectError.Corrupt or ObjectError.Internal => S3Errors.InternalError,
         _ => S3Errors.InternalError,
+    };
+
+    public static string MessageOf(ObjectError error) => error switch
+    {
+        ObjectError.NotUpgraded =>
+            "The first use of this feature needs every metadata replica to be up and to run a release that has it.",
+        _ => ToS3Error(error).Message,
     };
 
     /// <summary>
@@ -68,7 +75,7 @@ internal static class ObjectErrorMap
         var shown = ToS3Error(error);
         return shown == S3Errors.InternalError
             ? new ObjectFailureException(error)
-            : new S3Exception(shown)
+            : new S3Exception(shown, MessageOf(error))
             {
                 Extras = Extras(error, call),
                 Headers = VersionHeaders.OfError(error, marker),

@@ -115,8 +115,21 @@ public interface IMetadataStore
         IReadOnlyList<KeyValuePair<string, string>> tags,
         CancellationToken token);
 
+    /// <summary>
+    /// Sets a field of exactly this version in place; an empty value removes it. Returns NoSuchVersion if the version
+    /// is gone, and TooLarge for too much data or for the lock field.
+    /// </summary>
+    ValueTask<ObjectResult> SetFieldAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, VersionField field, CancellationToken token);
+
+    /// <summary>
+    /// Permanently bars metadata replicas of releases without version fields, or returns NotUpgraded. Writes with such
+    /// fields call it themselves. Free after the first success.
+    /// </summary>
+    ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token);
+
     /// <summary>Lists the keys whose current version is an object. The cost is proportional to the page.</summary>
-    /// <remarks>Large version records omit everything after the checksum: upload, parts, tags and fields.</remarks>
+    /// <remarks>Large version records omit their upload, parts and tags.</remarks>
     ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token);
 
     /// <summary>Lists all versions and delete markers, by key and then newest first.</summary>

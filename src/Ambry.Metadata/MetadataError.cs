@@ -42,4 +42,7 @@ public enum MetadataError
 
     /// <summary>The owner has reached the bucket limit.</summary>
     TooManyBuckets,
+
+    /// <summary>A metadata replica is down or runs a release that lacks the feature. Nothing changed.</summary>
+    NotUpgraded,
 }

@@ -84,6 +84,12 @@ public abstract partial class ShardedMetadataStore
     private async ValueTask<ObjectResult> ChangeObjectAsync(
         BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
     {
+        if (CommandLevel.Of(command) is > CommandLevel.First and var level
+            && await _settings.RaiseLevelAsync(level, token) is not MetadataError.None and var refusal)
+        {
+            return new ObjectResult(refusal, null);
+        }
+
         var outcome = _bucketCache.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);

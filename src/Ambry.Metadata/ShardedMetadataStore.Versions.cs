@@ -1,3 +1,4 @@
+using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Listings;
 using Ambry.Metadata.Shards;
@@ -39,6 +40,15 @@ public abstract partial class ShardedMetadataStore
     {
         return TagLimits.AreInBounds(tags)
             ? await ChangeObjectAsync(bucket, key, new SetTagsCommand(bucket.Id, key, version, tags), token)
+            : new ObjectResult(MetadataError.TooLarge, null);
+    }
+
+    public async ValueTask<ObjectResult> SetFieldAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, VersionField field, CancellationToken token)
+    {
+        var command = new SetFieldCommand(bucket.Id, key, VersionRef.Of(version), version.ReferenceId, field);
+        return field.Value.Length <= RecordLimits.FieldBytes
+            ? await ChangeObjectAsync(bucket, key, command, token)
             : new ObjectResult(MetadataError.TooLarge, null);
     }
 

@@ -14,6 +14,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
     private readonly IReadOnlyList<IShard> _shards;
     private readonly BucketCache _bucketCache;
     private readonly int _bucketShards;
+    private readonly SystemSettings _settings;
     private readonly IIdSource _ids;
     private readonly TimeProvider _time;
 
@@ -32,7 +33,7 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
         _ids = ids ?? new RandomIdSource();
         _ownId = new OwnId(_ids.NextId());
         _time = time ?? TimeProvider.System;
-        Settings = new SystemSettings(shards[0], bucketCache.Changes, gate);
+        _settings = new SystemSettings(shards[0], bucketCache.Changes, gate);
         _shards = shards;
         _bucketCache = bucketCache;
         _ownerShares = new OwnerShares(bucketCache, limits ?? new BucketLimits());
@@ -40,12 +41,15 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
     }
 
     /// <summary>The store-wide settings.</summary>
-    public ISystemSettings Settings { get; }
+    public ISystemSettings Settings => _settings;
 
     public int ShardCount => _shards.Count;
 
     /// <summary>Whether every shard is available.</summary>
     public virtual bool IsReady => _shards.All(shard => shard.IsOpen);
+
+    public ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token) =>
+        _settings.RaiseLevelAsync(CommandLevel.Fields, token);
 
     /// <summary>Completes the queued commands, then closes the shards.</summary>
     public virtual async ValueTask DisposeAsync()

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Shards;
@@ -11,7 +12,8 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
 {
     private const int ListPage = 256;
 
-    private volatile bool _mayBeMany;
+    // A lower bound of the recorded command level.
+    private volatile int _level = CommandLevel.First;
 
     public async ValueTask<Setting?> FindAsync(string name, CancellationToken token)
     {
@@ -33,7 +35,8 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
         }
 
         var result = await SubmitAsync(new PutSettingCommand(name, value, expectedVersion), token);
-        return result.Error == MetadataError.TooLarge && await MayBeManyAsync(token)
+        return result.Error == MetadataError.TooLarge
+            && await RaiseLevelAsync(CommandLevel.ManySettings, token) == MetadataError.None
             ? await SubmitAsync(
                 new PutSettingCommand(name, value, expectedVersion, CommandKind.PutSettingOfMany), token)
             : result;
@@ -84,27 +87,46 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
     }
 
     /// <summary>
-    /// Whether the store may have more settings than the first releases allow. Recorded in the store on first need, and
-    /// true from then on.
+    /// Permanently allows the commands of a level. Returns NotUpgraded if a replica lacks it or does not respond.
     /// </summary>
-    private async ValueTask<bool> MayBeManyAsync(CancellationToken token)
+    public async ValueTask<MetadataError> RaiseLevelAsync(int level, CancellationToken token)
     {
-        if (!_mayBeMany && await FindAsync(CommandLevel.SettingName, token) is null)
+        // The second attempt finds the level that a concurrent caller has recorded.
+        for (int attempt = 0; attempt < 2 && _level < level; attempt++)
         {
-            if (gate is not null && !await gate.IsKnownToAllAsync(CommandLevel.ManySettings, token))
+            var error = await RecordLevelAsync(level, token);
+            if (error == MetadataError.None)
             {
-                return false;
+                _level = level;
             }
-
-            var level = new PutSettingCommand(
-                CommandLevel.SettingName, "2"u8.ToArray(), Expected: null, CommandKind.PutSettingOfMany);
-            if ((await SubmitAsync(level, token)).Error != MetadataError.None)
+            else if (error != MetadataError.PreconditionFailed)
             {
-                return false;
+                // Unavailable would tell the caller that its own command may have been applied.
+                return error == MetadataError.Unavailable ? MetadataError.NoLeader : error;
             }
         }
 
-        return _mayBeMany = true;
+        return _level < level ? MetadataError.NotUpgraded : MetadataError.None;
+    }
+
+    private async ValueTask<MetadataError> RecordLevelAsync(int level, CancellationToken token)
+    {
+        const string Name = CommandLevel.SettingName;
+        var page = await system.ReadAsync(new GetQuery(null, StateKeys.Setting(Name)), token);
+        if (page.Error != MetadataError.None || CommandLevel.OfStored(page.FirstValue) >= level)
+        {
+            return page.Error;
+        }
+
+        if (gate is not null && !await gate.IsKnownToAllAsync(level, token))
+        {
+            return MetadataError.NotUpgraded;
+        }
+
+        ulong expected = page.FirstValue is { } stored ? StoredValues.Setting(Name, stored).Version : 0;
+        byte[] value = Encoding.UTF8.GetBytes(level.ToString(CultureInfo.InvariantCulture));
+        var raise = new PutSettingCommand(Name, value, expected, CommandKind.PutSettingOfMany);
+        return (await SubmitAsync(raise, token)).Error;
     }
 
     private static bool IsName(string name) =>

@@ -64,6 +64,19 @@ public interface IObjectStore
         CancellationToken token);
 
     /// <summary>
+    /// Sets or removes a field of exactly this version. Returns Conflict if it was replaced or deleted since its
+    /// look-up, and TooLarge above 16 KiB.
+    /// </summary>
+    ValueTask<Outcome<StoredObject>> SetFieldAsync(
+        StoredObject found, int number, ReadOnlyMemory<byte>? value, CancellationToken token);
+
+    /// <summary>
+    /// Permanently bars metadata replicas of releases without version fields, or returns NotUpgraded. Writes with such
+    /// fields call it themselves. Free after the first success.
+    /// </summary>
+    ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token);
+
+    /// <summary>
     /// Opens a range; 0 ≤ offset, offset + length ≤ size. The first block is ready when this returns. The caller
     /// disposes the reader.
     /// </summary>

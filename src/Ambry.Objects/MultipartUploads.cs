@@ -33,6 +33,7 @@ internal sealed class MultipartUploads(
             Headers = request.Headers,
             UserMetadata = request.UserMetadata,
             Tags = request.Tags,
+            Fields = request.Fields,
             ChecksumAlgorithm = request.ChecksumAlgorithm,
             ChecksumIsComposite = request.ChecksumIsComposite,
         };
@@ -241,7 +242,7 @@ internal sealed class MultipartUploads(
         Owner = request.Owner,
         Headers = upload.Headers,
         Tags = upload.Tags,
-        Fields = upload.Fields,
+        Fields = upload.Fields.With(request.Fields),
         UserMetadata = upload.UserMetadata,
         Checksum = request.Checksum,
         Parts =
@@ -262,6 +263,7 @@ internal sealed class MultipartUploads(
             LastModified = version.LastModified,
             Headers = version.Headers,
             UserMetadata = version.UserMetadata,
+            Fields = version.Fields,
             Checksums = version.Checksum is { } checksum ? [checksum] : [],
         };
 

@@ -45,7 +45,7 @@ internal sealed class ObjectAppends(
             return ObjectErrorMap.From(put.Error);
         }
 
-        var appending = new Appending(bucket, key, current, begun, write.ToRecord(put), request.Combine);
+        var appending = new Appending(bucket, key, current, begun, write.ToRecord(put), request);
         var result = pending.IsTooLate(begun, put.Id)
             ? new Appended(ObjectError.Unavailable)
             : await AbsorbAsync(appending, token);
@@ -123,6 +123,7 @@ internal sealed class ObjectAppends(
             LastModified = version.LastModified,
             Headers = version.Headers,
             UserMetadata = version.UserMetadata,
+            Fields = version.Fields,
             Checksums = version.Checksum is { } checksum ? [checksum] : [],
         };
         var stitched = await router.StitchAsync(
@@ -160,7 +161,7 @@ internal sealed class ObjectAppends(
     private ObjectVersion Describe(Appending appending, IReadOnlyList<PartSummary> summaries)
     {
         var added = appending.Added;
-        var digest = appending.Combine(added, summaries.Count + 1);
+        var digest = appending.Request.Combine(added, summaries.Count + 1);
         var checksum = digest.Checksums.Count > 0 ? digest.Checksums[0] : null;
         var last = new PartSummary(
             0, added.SizeBytes, added.Checksums.FirstOrDefault(sum => sum.Algorithm == checksum?.Algorithm)?.Value);
@@ -172,6 +173,7 @@ internal sealed class ObjectAppends(
             LastModified = clock.Now(),
             Checksum = checksum,
             Parts = [.. summaries.Append(last).Select((part, place) => part with { Number = place + 1 })],
+            Fields = appending.Current.Version.Fields.With(appending.Request.Fields),
             UploadId = null,
         };
     }
@@ -184,7 +186,7 @@ internal sealed class ObjectAppends(
         StoredObject Current,
         ObjectBlobMetadata Begun,
         PartRecord Added,
-        Func<PartRecord, int, ContentDigest> Combine);
+        AppendObjectRequest Request);
 
     /// <param name="IsShared">Nothing changed, because the old content has other references.</param>
     /// <param name="IsOpen">The outcome is unknown.</param>

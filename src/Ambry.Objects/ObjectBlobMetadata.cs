@@ -77,6 +77,9 @@ internal sealed record ObjectBlobMetadata
 
     public IReadOnlyList<KeyValuePair<string, string>> UserMetadata { get; init; } = [];
 
+    /// <summary>The fields of the version. Only those of <see cref="RecoverableFields"/> are stored.</summary>
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
+
     /// <summary>An object's visible checksum, or all checksums computed for a part.</summary>
     public IReadOnlyList<ObjectChecksum> Checksums { get; init; } = [];
 
@@ -126,7 +129,7 @@ internal sealed record ObjectBlobMetadata
         WriteText(output, BucketRegion);
         WriteText(output, Owner);
         WriteText(output, ETag);
-        WriteItems(output, Headers);
+        WriteItems(output, RecoverableFields.AddTo(Headers, Fields));
         WriteItems(output, UserMetadata);
         WriteChecksums(output, Checksums);
         if (SharedPart is not null)
@@ -219,12 +222,20 @@ internal sealed record ObjectBlobMetadata
         common =
             new ObjectBlobMetadata { BucketId = 0, BucketName = "", Key = default, Owner = "", ReferenceId = default };
         if (!TryReadText(source, ref at, out string owner) || !TryReadText(source, ref at, out string etag)
-            || !TryReadItems(source, ref at, out var headers) || !TryReadItems(source, ref at, out var userMetadata))
+            || !TryReadItems(source, ref at, out var headers) || !TryReadItems(source, ref at, out var userMetadata)
+            || !RecoverableFields.TryTake(headers, out var fields))
         {
             return false;
         }
 
-        common = common with { Owner = owner, ETag = etag, Headers = headers, UserMetadata = userMetadata };
+        common = common with
+        {
+            Owner = owner,
+            ETag = etag,
+            Headers = headers,
+            UserMetadata = userMetadata,
+            Fields = fields,
+        };
         return true;
     }
 }

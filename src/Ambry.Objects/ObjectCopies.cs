@@ -69,6 +69,7 @@ internal sealed class ObjectCopies(
             Headers = request.Headers,
             UserMetadata = request.UserMetadata,
             Tags = request.Tags,
+            Fields = request.Fields,
             Checksum = request.Checksum,
             Parts = source.Parts,
         };

@@ -52,6 +52,9 @@ public enum ObjectError
 
     /// <summary>A defect: the cause is in the log.</summary>
     Internal,
+
+    /// <summary>A metadata replica is down or runs a release that lacks the feature. Nothing changed.</summary>
+    NotUpgraded,
 }
 
 /// <summary>A value, or the reason why there is none.</summary>

@@ -23,6 +23,7 @@ internal static class ObjectErrorMap
         MetadataError.Busy => ObjectError.Busy,
         MetadataError.TooLarge => ObjectError.TooLarge,
         MetadataError.TooManyBuckets => ObjectError.TooManyBuckets,
+        MetadataError.NotUpgraded => ObjectError.NotUpgraded,
         MetadataError.Shared => ObjectError.Conflict,
         MetadataError.Full => ObjectError.InsufficientCapacity,
         MetadataError.Unavailable or MetadataError.NoLeader => ObjectError.Unavailable,

@@ -129,6 +129,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
         if (gone is { Error: MetadataError.None, Version: { } last } && isInstalledNow)
         {
             target = await KeepTagsAsync(renaming, target, last);
+            target = await KeepAccessAsync(renaming, target, last);
         }
 
         return gone.Error is MetadataError.None or MetadataError.NoSuchKey or MetadataError.PreconditionFailed
@@ -151,6 +152,20 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             last.Tags,
             CancellationToken.None);
         return set.Error == MetadataError.None && set.Version is { } tagged ? tagged : target;
+    }
+
+    /// <summary>The ACL changes in place too.</summary>
+    private async ValueTask<ObjectVersion> KeepAccessAsync(Renaming renaming, ObjectVersion target, ObjectVersion last)
+    {
+        var access = new VersionField(VersionFields.Access, last.Fields.Find(VersionFields.Access) ?? default);
+        if (access.Value.Span.SequenceEqual(target.Fields.Find(VersionFields.Access).GetValueOrDefault().Span))
+        {
+            return target;
+        }
+
+        var set = await metadata.SetFieldAsync(
+            renaming.Bucket, new ObjectKey(renaming.TargetPath.Key), target, access, CancellationToken.None);
+        return set.Version ?? target;
     }
 
     private sealed record Renaming(

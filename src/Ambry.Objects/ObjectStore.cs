@@ -153,4 +153,10 @@ public sealed class ObjectStore : IObjectStore
     public ValueTask<Outcome<StoredObject>> FindCompletedUploadAsync(
         ObjectPath path, string uploadId, CancellationToken token) =>
         _uploads.FindCompletedUploadAsync(path, uploadId, token);
+
+    public ValueTask<Outcome<StoredObject>> SetFieldAsync(
+        StoredObject found, int number, ReadOnlyMemory<byte>? value, CancellationToken token) =>
+        _writes.SetFieldAsync(found, number, value, token);
+
+    public ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) => _writes.RequireUpgradeAsync(token);
 }

@@ -14,6 +14,7 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
     {
         Headers = request.Headers,
         UserMetadata = request.UserMetadata,
+        Fields = request.Fields,
     };
 
     /// <summary>Adds the fields that are known once the content is fully read.</summary>
@@ -41,6 +42,7 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
         Headers = BlobMetadata.Headers,
         UserMetadata = BlobMetadata.UserMetadata,
         Tags = request.Tags,
+        Fields = BlobMetadata.Fields,
         Checksum = BlobMetadata.Checksums.Count > 0 ? BlobMetadata.Checksums[0] : null,
     };
 }

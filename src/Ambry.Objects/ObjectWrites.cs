@@ -81,6 +81,24 @@ internal sealed class ObjectWrites(
         return StoredObject.OutcomeOf(path, bucket, result);
     }
 
+    public async ValueTask<Outcome<StoredObject>> SetFieldAsync(
+        StoredObject found, int number, ReadOnlyMemory<byte>? value, CancellationToken token)
+    {
+        if (await metadata.FindRecordAsync(found.Path.Bucket, token) is not { } bucket)
+        {
+            return ObjectError.NoSuchBucket;
+        }
+
+        var result = await metadata.SetFieldAsync(
+            bucket, new ObjectKey(found.Path.Key), found.Version, new VersionField(number, value ?? default), token);
+        return result.Error == MetadataError.NoSuchVersion
+            ? ObjectError.Conflict
+            : StoredObject.OutcomeOf(found.Path, bucket, result);
+    }
+
+    public async ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) =>
+        ObjectErrorMap.From(await metadata.RequireUpgradeAsync(token));
+
     public async ValueTask<Outcome<StoredObject>> DeleteObjectAsync(
         ObjectPath path, DeleteObjectRequest request, CancellationToken token)
     {

@@ -13,9 +13,6 @@ namespace Ambry.Objects;
 /// <param name="Source">The reference id of the version that was renamed.</param>
 internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
 {
-    /// <summary>The number of its field; see docs/formats.md.</summary>
-    public const int FieldNumber = 200;
-
     private const byte Version = 1;
     private const int Length = 1 + (3 * 16);
 
@@ -31,7 +28,7 @@ internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
     {
         foreach (var field in version?.Fields ?? [])
         {
-            if (field.Number == FieldNumber && field.Value.Length == Length && field.Value.Span[0] == Version)
+            if (field.Number == VersionFields.Rename && field.Value.Length == Length && field.Value.Span[0] == Version)
             {
                 var ids = field.Value.Span[1..];
                 return new RenameMark(Id(ids), Id(ids[16..]), Id(ids[32..]));
@@ -44,21 +41,18 @@ internal sealed record RenameMark(Guid Token, Guid Parameters, Guid Source)
     }
 
     /// <summary>The fields of a version with this mark in place of an earlier one.</summary>
-    public static IReadOnlyList<VersionField> Replace(IReadOnlyList<VersionField> fields, RenameMark? mark)
-    {
-        var others = fields.Where(field => field.Number != FieldNumber);
-        return mark is null ? [.. others] : [.. others.Append(mark.ToField()).OrderBy(field => field.Number)];
-    }
+    public static IReadOnlyList<VersionField> Replace(IReadOnlyList<VersionField> fields, RenameMark? mark) =>
+        fields.With(VersionFields.Rename, mark?.Encode());
 
     private static Guid Digest(byte[] bytes) => new(SHA256.HashData(bytes).AsSpan(0, 16), bigEndian: true);
 
-    private VersionField ToField()
+    private byte[] Encode()
     {
         byte[] value = new byte[Length];
         value[0] = Version;
         Token.TryWriteBytes(value.AsSpan(1), bigEndian: true, out _);
         Parameters.TryWriteBytes(value.AsSpan(17), bigEndian: true, out _);
         Source.TryWriteBytes(value.AsSpan(33), bigEndian: true, out _);
-        return new VersionField(FieldNumber, value);
+        return value;
     }
 }

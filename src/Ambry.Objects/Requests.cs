@@ -28,6 +28,9 @@ public sealed record PutObjectRequest(
 {
     /// <summary>Within the bounds of IObjectStore.SetTagsAsync.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
+
+    /// <summary>All fields of the new version; see <see cref="VersionFields"/>.</summary>
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
 }
 
 /// <param name="Owner">The owner of the delete marker, if one is created.</param>
@@ -46,11 +49,18 @@ public sealed record CopyObjectRequest(
 {
     /// <summary>The source's tags or their replacement.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
+
+    /// <summary>All fields of the new version; see <see cref="VersionFields"/>.</summary>
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
 }
 
 /// <summary>The content to append to an object.</summary>
 /// <param name="Combine">Computes the whole object's digest from the new part and the new part count.</param>
-public sealed record AppendObjectRequest(ObjectContent Content, Func<PartRecord, int, ContentDigest> Combine);
+public sealed record AppendObjectRequest(ObjectContent Content, Func<PartRecord, int, ContentDigest> Combine)
+{
+    /// <summary>Merged over the fields of the object, except for its ACL.</summary>
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
+}
 
 /// <summary>A rename.</summary>
 /// <param name="ClientToken">The idempotency token; null if the client sent none.</param>
@@ -69,8 +79,15 @@ public sealed record CreateUploadRequest(
 {
     /// <summary>The tags of the resulting object.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
+
+    /// <summary>All fields of the new version; see <see cref="VersionFields"/>.</summary>
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
 }
 
 /// <param name="Parts">The parts to use, in order, as listed.</param>
 public sealed record CompleteUploadRequest(
-    string Owner, IReadOnlyList<PartRecord> Parts, string ETag, ObjectChecksum? Checksum, WriteCondition Condition);
+    string Owner, IReadOnlyList<PartRecord> Parts, string ETag, ObjectChecksum? Checksum, WriteCondition Condition)
+{
+    /// <summary>Merged over the fields of the upload.</summary>
+    public IReadOnlyList<VersionField> Fields { get; init; } = [];
+}

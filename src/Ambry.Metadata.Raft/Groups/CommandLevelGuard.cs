@@ -15,6 +15,9 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
 {
     private readonly SemaphoreSlim _gate = new(1, 1);
 
+    /// <summary>Given the recorded level, the nodes that must know a level; null to refuse the change.</summary>
+    private delegate (int Level, IEnumerable<DataNodeId> Nodes)? Requirement(int recorded);
+
     /// <summary>Looks at the kind first, which follows the version byte: most commands need no decoding.</summary>
     public static bool RaisesLevel(ReadOnlySpan<byte> command) =>
         command is [_, (byte)CommandKind.PutSettingOfMany, ..]
@@ -22,22 +25,28 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
         && decoded is PutSettingCommand { Name: CommandLevel.SettingName };
 
     public ValueTask<CommandOutcome> RaiseAsync(ReadOnlyMemory<byte> command, CancellationToken token) => RunAsync(
-        isRaised => isRaised ? [] : shard.Members.Where(member => member != parts.Self),
+        recorded => LevelIn(command.Span) is var level && level >= recorded
+            ? (level, shard.Members.Where(member => level > recorded && member != parts.Self))
+            : null,
         () => shard.EnqueueAsync(command, token),
         token);
 
     public async ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token)
     {
         var outcome = await RunAsync(
-            isRaised => isRaised && !shard.Members.Contains(node) ? [node] : [],
+            level => (level, level > CommandLevel.First && !shard.Members.Contains(node) ? [node] : []),
             async () => new CommandOutcome(await shard.Group.AddMemberAsync(node, token).ConfigureAwait(false)),
             token).ConfigureAwait(false);
         return outcome.Error;
     }
 
-    /// <param name="toCheck">The nodes that must know the level, given whether it is raised already.</param>
+    private static int LevelIn(ReadOnlySpan<byte> command) =>
+        CommandCodec.TryDecode(command, out var decoded) && decoded is PutSettingCommand put
+            ? CommandLevel.Parse(put.Value.Span)
+            : 0;
+
     private async ValueTask<CommandOutcome> RunAsync(
-        Func<bool, IEnumerable<DataNodeId>> toCheck, Func<ValueTask<CommandOutcome>> change, CancellationToken token)
+        Requirement toCheck, Func<ValueTask<CommandOutcome>> change, CancellationToken token)
     {
         if (!await _gate.WaitAsync(parts.Timing.ProposalTimeout, token).ConfigureAwait(false))
         {
@@ -56,7 +65,7 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
     }
 
     private async ValueTask<MetadataError> CheckAsync(
-        Func<bool, IEnumerable<DataNodeId>> toCheck, CancellationToken token)
+        Requirement toCheck, CancellationToken token)
     {
         long term = shard.Group.State.Term;
 
@@ -74,14 +83,19 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
             return level.Error;
         }
 
-        bool[] known = await Task.WhenAll(toCheck(level.Rows.Count > 0).Select(node => KnowsLevelAsync(node, token)))
+        if (toCheck(CommandLevel.OfStored(level.FirstValue)) is not var (needed, nodes) || needed > CommandLevel.Newest)
+        {
+            return MetadataError.PreconditionFailed;
+        }
+
+        bool[] known = await Task.WhenAll(nodes.Select(node => KnowsLevelAsync(node, needed, token)))
             .ConfigureAwait(false);
         return shard.Group.State.Term != term ? MetadataError.NoLeader
             : known.Contains(false) ? MetadataError.PreconditionFailed
             : MetadataError.None;
     }
 
-    private async Task<bool> KnowsLevelAsync(DataNodeId node, CancellationToken token)
+    private async Task<bool> KnowsLevelAsync(DataNodeId node, int level, CancellationToken token)
     {
         using var limit = new CancellationTokenSource(parts.Timing.ReadTimeout, parts.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
@@ -91,7 +105,7 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
                 node, MetadataRequestCodec.Encode(new LevelRequest()), either.Token).ConfigureAwait(false);
             return answer.Error == PeerError.None
                 && MetadataReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
-                && ReplyCodec.TryReadLevel(reply.Payload) >= CommandLevel.ManySettings;
+                && ReplyCodec.TryReadLevel(reply.Payload) >= level;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {

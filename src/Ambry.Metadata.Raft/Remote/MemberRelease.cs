@@ -39,7 +39,8 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
             return $"The metadata store cannot say just now whether {newcomer} knows its commands: try again.";
         }
 
-        return page.Rows.Count > 0 && await LevelOfAsync(newcomer, token).ConfigureAwait(false) < CommandLevel.Newest
+        int level = CommandLevel.OfStored(page.FirstValue);
+        return level > CommandLevel.First && await LevelOfAsync(newcomer, token).ConfigureAwait(false) < level
             ? TooOld(newcomer)
             : null;
     }

@@ -21,8 +21,8 @@ internal static class BackupFormat
     /// <summary>Version 1 had no references after the shards.</summary>
     public const byte Version = 2;
 
-    /// <summary>The same layout, with a raised command level: releases that lack the level must refuse it.</summary>
-    public const byte ManySettingsVersion = 3;
+    /// <summary>The version is the command level + 1, so that releases without the level refuse a backup.</summary>
+    public const byte NewestVersion = Commands.CommandLevel.Newest + 1;
 
     public const int HeadBytes = 8;
 

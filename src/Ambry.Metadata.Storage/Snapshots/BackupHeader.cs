@@ -7,6 +7,6 @@ namespace Ambry.Metadata.Storage.Snapshots;
 internal sealed record BackupHeader(
     DateTimeOffset CreatedAt, int ShardCount, string? Name, Guid? StoreId, bool HasReferences = true)
 {
-    /// <summary>The metadata store may hold more than 10,000 settings.</summary>
-    public bool HasManySettings { get; init; }
+    /// <summary>The command level of the metadata store.</summary>
+    public int Level { get; init; } = Commands.CommandLevel.First;
 }

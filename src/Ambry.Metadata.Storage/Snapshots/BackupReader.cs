@@ -28,7 +28,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
         _digest.AppendData(magic);
         var frame = await ReadAsync(token).ConfigureAwait(false);
         Require(frame.Kind == BackupFrame.Header, "does not begin with its header");
-        if (frame.Payload.Length > 0 && frame.Payload[0] is 0 or > BackupFormat.ManySettingsVersion)
+        if (frame.Payload.Length > 0 && frame.Payload[0] is 0 or > BackupFormat.NewestVersion)
         {
             throw new CorruptRecordException(
                 $"The backup has format {frame.Payload[0]}, which this program does not know.");
@@ -104,7 +104,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
     private static BackupHeader DecodeHeader(byte[] payload)
     {
         var reader = new RecordReader(payload);
-        byte version = reader.VersionUpTo(BackupFormat.ManySettingsVersion);
+        byte version = reader.VersionUpTo(BackupFormat.NewestVersion);
         var header = new BackupHeader(
             reader.Time(),
             reader.Count(ushort.MaxValue),
@@ -112,7 +112,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
             reader.OptionalId(),
             HasReferences: version >= BackupFormat.Version)
         {
-            HasManySettings = version >= BackupFormat.ManySettingsVersion,
+            Level = Math.Max(version, BackupFormat.Version) - 1,
         };
         Require(reader.AtEnd && header.ShardCount > 0, "has a header that does not decode");
         return header;

@@ -15,7 +15,7 @@ internal sealed class BackupWriter(Stream target) : IDisposable
     {
         await PutAsync(BackupFormat.Magic.ToArray(), token).ConfigureAwait(false);
         var writer = new RecordWriter();
-        writer.Byte(header.HasManySettings ? BackupFormat.ManySettingsVersion : BackupFormat.Version);
+        writer.Byte(checked((byte)(header.Level + 1)));
         writer.Time(header.CreatedAt);
         writer.Count(header.ShardCount, ushort.MaxValue);
         writer.OptionalText(header.Name);

@@ -26,9 +26,9 @@ internal static class MetadataBackup
     public static async ValueTask<BackupSummary> RunAsync(
         Stream target, BackupHeader header, BackupShardOpener open, ILogger logger, CancellationToken token)
     {
-        bool isRaised = await ReadAsync(open, 0, system => HasLevelAsync(system, token), logger, token)
+        int level = await ReadAsync(open, 0, system => ReadLevelAsync(system, token), logger, token)
             .ConfigureAwait(false);
-        return await WriteAsync(target, header with { HasManySettings = isRaised }, open, logger, token)
+        return await WriteAsync(target, header with { Level = level }, open, logger, token)
             .ConfigureAwait(false);
     }
 
@@ -61,14 +61,17 @@ internal static class MetadataBackup
         return new BackupSummary(header.ShardCount, items, writer.BytesWritten);
     }
 
-    private static async ValueTask<bool> HasLevelAsync(IShardSnapshot system, CancellationToken token)
+    private static async ValueTask<int> ReadLevelAsync(IShardSnapshot system, CancellationToken token)
     {
         // No key lies between this one and the level's, because UTF-8 has no byte 0xFF.
         byte[] before = [.. LevelKey[..^1], (byte)(LevelKey[^1] - 1), 0xFF];
-        return (await system.ReadAsync(before, BackupFormat.PageBytes, token).ConfigureAwait(false)).Any(IsLevel);
+        return LevelIn(await system.ReadAsync(before, BackupFormat.PageBytes, token).ConfigureAwait(false));
     }
 
-    private static bool IsLevel(ShardItem item) => item.Key.Span.SequenceEqual(LevelKey);
+    private static int LevelIn(IReadOnlyList<ShardItem> page) => page
+        .Where(item => item.Key.Span.SequenceEqual(LevelKey))
+        .Select(item => CommandLevel.OfStored(item.Value))
+        .FirstOrDefault(CommandLevel.First);
 
     /// <summary>Takes and reads a snapshot; restarts if the snapshot is lost.</summary>
     private static async ValueTask<T> ReadAsync<T>(
@@ -108,9 +111,9 @@ internal static class MetadataBackup
         while (await snapshot.ReadAsync(after, BackupFormat.PageBytes, token).ConfigureAwait(false)
             is { Count: > 0 } page)
         {
-            if (shard == 0 && !header.HasManySettings && page.Any(IsLevel))
+            if (shard == 0 && LevelIn(page) > header.Level)
             {
-                throw new IOException("The number of settings passed 10,000 during the backup. Run the backup again.");
+                throw new IOException("The command level rose during the backup. Run the backup again.");
             }
 
             await writer.ItemsAsync(page, token).ConfigureAwait(false);

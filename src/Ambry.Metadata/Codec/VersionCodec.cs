@@ -74,7 +74,7 @@ internal static class VersionCodec
     }
 
     /// <summary>
-    /// Trims a stored version to the fields that a listing shows: no parts, upload, tags or fields. A version that does
+    /// Trims a stored version to the fields that a listing shows: no parts, upload or tags. A version that does
     /// not decode is returned unchanged, so that its reader reports the damage.
     /// </summary>
     /// <param name="withVersion">Keeps the flag of the null version, which is stored after the parts.</param>
@@ -104,17 +104,16 @@ internal static class VersionCodec
         }
 
         var head = stored.Span[..^reader.Remaining];
-        bool isNull = true;
-        if (withVersion)
-        {
-            PackedParts.Skip(ref reader, out _);
-            reader.OptionalId();
-            isNull = reader.Bool();
-        }
+        PackedParts.Skip(ref reader, out _);
+        reader.OptionalId();
+        bool isNull = reader.Bool() || !withVersion;
+        FieldCodec.SkipPairs(ref reader);
 
-        // No parts, no upload, the null flag, no tags, no fields.
-        ReadOnlySpan<byte> end = [0, 0, isNull ? (byte)1 : (byte)0, 0, 0];
-        return reader.Failed ? stored : (byte[])[.. head, .. end];
+        // No parts, no upload, the null flag, no tags.
+        ReadOnlySpan<byte> middle = [0, 0, isNull ? (byte)1 : (byte)0, 0];
+        var fields = reader.Rest;
+        FieldCodec.ReadFields(ref reader);
+        return reader.AtEnd ? (byte[])[.. head, .. middle, .. fields] : stored;
     }
 
     /// <exception cref="ArgumentException">A field is out of its bounds.</exception>

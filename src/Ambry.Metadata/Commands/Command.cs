@@ -16,6 +16,7 @@ internal enum CommandKind : byte
     DeleteCurrent = 13,
     DeleteVersion = 14,
     SetTags = 15,
+    SetField = 16,
     PutPart = 21,
     AbortUpload = 22,
     BeginUpload = 24,
@@ -105,6 +106,15 @@ internal sealed record DeleteVersionCommand(
 internal sealed record SetTagsCommand(
     BucketId Bucket, ObjectKey Key, VersionRef? Version, IReadOnlyList<KeyValuePair<string, string>> Tags)
     : Command(CommandKind.SetTags);
+
+/// <param name="Present">The version's reference id, which tells a null version from its successor.</param>
+/// <param name="Field">An empty value removes the field.</param>
+internal sealed record SetFieldCommand(
+    BucketId Bucket,
+    ObjectKey Key,
+    VersionRef Version,
+    Guid Present,
+    VersionField Field) : Command(CommandKind.SetField);
 
 /// <summary>Replaces or removes a specific version in an unversioned bucket.</summary>
 /// <param name="Present">The reference id of the version that must be current.</param>

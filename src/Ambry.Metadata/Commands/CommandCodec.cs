@@ -27,6 +27,9 @@ internal static class CommandCodec
             case CreateUploadCommand or PutPartCommand or AbortUploadCommand or CompleteUploadCommand:
                 UploadCommandCodec.Write(writer, command);
                 break;
+            case SetFieldCommand set:
+                FieldCommandCodec.Write(writer, set);
+                break;
             case ExchangeCommand exchange:
                 ExchangeCommandCodec.Write(writer, exchange);
                 break;
@@ -52,6 +55,7 @@ internal static class CommandCodec
             CommandKind.CreateBucket or CommandKind.SetBucketSetting or CommandKind.CreateBucketWithSettings =>
                 BucketCommandCodec.Read(ref reader, kind),
             >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
+            CommandKind.SetField => FieldCommandCodec.Read(ref reader),
             CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>
                 UploadCommandCodec.Read(ref reader, kind),
             CommandKind.ReleaseReference or CommandKind.AddVersionReference or CommandKind.AcknowledgeGarbage =>

@@ -1,15 +1,45 @@
+using System.Globalization;
+using Ambry.Metadata.State;
+
 namespace Ambry.Metadata.Commands;
 
 /// <summary>Numbers the command set of a release. Each addition raises the level.</summary>
 internal static class CommandLevel
 {
+    /// <summary>The level of a store that has not recorded any.</summary>
+    public const int First = 1;
+
     /// <summary><see cref="CommandKind.PutSettingOfMany"/>.</summary>
     public const int ManySettings = 2;
 
-    public const int Newest = ManySettings;
+    /// <summary>Version fields, object lock, quotas and batches of settings.</summary>
+    public const int Fields = 3;
+
+    public const int Newest = Fields;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";
+
+    /// <summary>Parses the setting's value. An unreadable level is one that no release knows.</summary>
+    public static int Parse(ReadOnlySpan<byte> value) =>
+        int.TryParse(value, CultureInfo.InvariantCulture, out int level) ? level : int.MaxValue;
+
+    /// <summary>The level in the setting's stored form; null if there is no setting.</summary>
+    public static int OfStored(ReadOnlyMemory<byte>? stored) =>
+        stored is { } bytes ? Parse(StoredValues.Setting(SettingName, bytes).Value.Span) : First;
+
+    /// <summary>The level that a command for a bucket needs.</summary>
+    public static int Of(Command command) => command switch
+    {
+        CommitObjectCommand commit => Of(commit.Version.Fields),
+        CompleteUploadCommand complete => Of(complete.Version.Fields),
+        CreateUploadCommand create => Of(create.Upload.Fields),
+        ExchangeCommand { Version: { } version } => Of(version.Fields),
+        SetFieldCommand => Fields,
+        _ => First,
+    };
+
+    private static int Of(IReadOnlyList<VersionField> fields) => VersionFields.NeedUpgrade(fields) ? Fields : First;
 }
 
 /// <summary>Withholds commands until all metadata replicas support them. Thread safe.</summary>

@@ -54,5 +54,8 @@ internal readonly record struct ShardRow(ReadOnlyMemory<byte> Key, ReadOnlyMemor
 internal sealed record ShardPage(
     MetadataError Error, IReadOnlyList<ShardRow> Rows, bool IsTruncated, ReadOnlyMemory<byte>? Next = null)
 {
+    /// <summary>Null if there is no row.</summary>
+    public ReadOnlyMemory<byte>? FirstValue => Rows.Count > 0 ? Rows[0].Value : null;
+
     public static ShardPage Refused(MetadataError error) => new(error, [], IsTruncated: false);
 }

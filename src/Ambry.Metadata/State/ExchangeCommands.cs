@@ -30,7 +30,8 @@ internal static class ExchangeCommands
         var installed = command.Version is { } version ? version with { Number = context.Number, IsNull = true } : null;
         if (installed is not null && command.Kind == CommandKind.ExtendVersion)
         {
-            installed = installed with { Tags = current.Tags };
+            var fields = installed.Fields.With(VersionFields.Access, current.Fields.Find(VersionFields.Access));
+            installed = installed with { Tags = current.Tags, Fields = fields };
         }
 
         byte[] at = StateKeys.Object(command.Bucket, command.Key);

@@ -43,6 +43,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
                 DeletionCommands.ApplyAsync(context, command, token),
             CommitObjectCommand or DeleteObjectCommand or DeleteVersionCommand or SetTagsCommand =>
                 ObjectCommands.ApplyAsync(context, command, token),
+            SetFieldCommand set => FieldCommands.ApplyAsync(context, set, token),
             ExchangeCommand exchange => ExchangeCommands.ApplyAsync(context, exchange, token),
             PutSettingCommand or DeleteSettingCommand => SettingCommands.ApplyAsync(context, command, token),
             CreateUploadCommand or PutPartCommand or AbortUploadCommand or CompleteUploadCommand =>

@@ -41,7 +41,9 @@ internal sealed class BlobFacts(IBlobRouter router)
         }
 
         // The object's attributes are large and not needed here.
-        _blobMetadataCache[blob] = blobMetadata is null ? null : blobMetadata with { Headers = [], UserMetadata = [] };
+        _blobMetadataCache[blob] = blobMetadata is null
+            ? null
+            : blobMetadata with { Headers = [], UserMetadata = [], Fields = [] };
         return (RouterError.None, _blobMetadataCache[blob]);
     }
 

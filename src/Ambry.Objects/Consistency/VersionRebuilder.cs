@@ -51,6 +51,7 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
             UserMetadata = blobMetadata.UserMetadata,
             Checksum = checksum,
             Parts = parts,
+            Fields = blobMetadata.Fields,
             UploadId = blobMetadata.UploadId == Guid.Empty ? null : blobMetadata.UploadId,
         };
         return error == RouterError.None

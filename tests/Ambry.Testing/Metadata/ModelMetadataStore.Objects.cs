@@ -117,6 +117,24 @@ public sealed partial class ModelMetadataStore
             return new ObjectResult(MetadataError.None, versions[at]);
         });
 
+    public ValueTask<ObjectResult> SetFieldAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, VersionField field, CancellationToken token) =>
+        Locked(bucket, () =>
+        {
+            var versions = VersionsOf(bucket, key);
+            int at = versions.FindIndex(other => other.ReferenceId == version.ReferenceId && !other.IsDeleteMarker);
+            if (at < 0)
+            {
+                return new ObjectResult(MetadataError.NoSuchVersion, null);
+            }
+
+            versions[at] = versions[at] with { Fields = versions[at].Fields.With([field]) };
+            return new ObjectResult(MetadataError.None, versions[at]);
+        });
+
+    public ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token) =>
+        ValueTask.FromResult(MetadataError.None);
+
     private static bool AreTags(IReadOnlyList<KeyValuePair<string, string>> tags) =>
         tags.Count <= 10
         && tags.DistinctBy(tag => tag.Key).Count() == tags.Count

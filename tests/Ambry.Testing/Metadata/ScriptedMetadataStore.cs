@@ -86,6 +86,12 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         CancellationToken token) =>
         ChangeAsync(nameof(SetTagsAsync), () => inner.SetTagsAsync(bucket, key, version, tags, token));
 
+    public ValueTask<ObjectResult> SetFieldAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, VersionField field, CancellationToken token) =>
+        ChangeAsync(nameof(SetFieldAsync), () => inner.SetFieldAsync(bucket, key, version, field, token));
+
+    public ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token) => inner.RequireUpgradeAsync(token);
+
     public ValueTask<VersionListPage> ListVersionsAsync(
         BucketRecord bucket, VersionListQuery query, CancellationToken token) =>
         inner.ListVersionsAsync(bucket, query, token);

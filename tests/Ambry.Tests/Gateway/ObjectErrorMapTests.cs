@@ -19,6 +19,7 @@ public sealed class ObjectErrorMapTests
         [ObjectError.DeleteMarker] = S3Errors.MethodNotAllowed,
         [ObjectError.InvalidVersionId] = S3Errors.InvalidArgument,
         [ObjectError.TooLarge] = S3Errors.EntityTooLarge,
+        [ObjectError.NotUpgraded] = S3Errors.ServiceUnavailable,
         [ObjectError.TooManyBuckets] = S3Errors.TooManyBuckets,
         [ObjectError.NoSuchUpload] = S3Errors.NoSuchUpload,
         [ObjectError.InvalidPart] = S3Errors.InvalidPart,

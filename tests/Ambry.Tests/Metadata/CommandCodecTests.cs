@@ -166,6 +166,7 @@ public sealed class CommandCodecTests
             new DeleteObjectCommand(bucket, key, whole, VersioningMode.Suspended, marker),
             new DeleteVersionCommand(bucket, key, new VersionRef(300), whole),
             new SetTagsCommand(bucket, key, VersionRef.Null, tagged.Tags),
+            new SetFieldCommand(bucket, key, VersionRef.Null, samples.Id(), new VersionField(2, new byte[] { 7 })),
             new CreateUploadCommand(bucket, upload),
             new PutPartCommand(bucket, key, samples.Id(), samples.Part(10_000)),
             new AbortUploadCommand(bucket, key, samples.Id()),

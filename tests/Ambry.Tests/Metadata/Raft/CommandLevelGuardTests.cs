@@ -52,10 +52,25 @@ public sealed class CommandLevelGuardTests : IAsyncLifetime
         (await RaiseAsync()).ShouldBe(MetadataError.None);
     }
 
-    private async Task<MetadataError> RaiseAsync()
+    [Fact]
+    public async Task Each_level_is_checked_and_none_is_lowered()
+    {
+        var refuses = _cluster.Network.Refuses;
+        _cluster.Network.Refuses = null;
+        (await AddAsync()).ShouldBe(MetadataError.None);
+        (await RaiseAsync('2')).ShouldBe(MetadataError.None);
+        _cluster.Network.Refuses = refuses;
+        (await RaiseAsync('3')).ShouldBe(MetadataError.PreconditionFailed);
+
+        _cluster.Network.Refuses = null;
+        (await RaiseAsync('3')).ShouldBe(MetadataError.None);
+        (await RaiseAsync('2')).ShouldBe(MetadataError.PreconditionFailed);
+    }
+
+    private async Task<MetadataError> RaiseAsync(char level = '2')
     {
         var raise = new PutSettingCommand(
-            CommandLevel.SettingName, "2"u8.ToArray(), Expected: null, CommandKind.PutSettingOfMany);
+            CommandLevel.SettingName, new[] { (byte)level }, Expected: null, CommandKind.PutSettingOfMany);
         return (await _cluster.SubmitAsync(0, raise)).Error;
     }
 
