@@ -1,22 +1,21 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Operations;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata;
 
-/// <summary>
-/// The sharded metadata store. Routes each command to its shard and reads shards directly. Its only state is the bucket
-/// cache. Thread safe.
-/// </summary>
-public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
+/// <summary>The sharded metadata store; it hands each operation to the type that implements it. Thread safe.</summary>
+public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
 {
-    private readonly IReadOnlyList<IShard> _shards;
-    private readonly BucketCache _bucketCache;
-    private readonly int _bucketShards;
-    private readonly SystemSettings _settings;
-    private readonly IIdSource _ids;
-    private readonly TimeProvider _time;
+    private readonly ShardSet _shards;
+    private readonly BucketOperations _buckets;
+    private readonly ObjectOperations _objects;
+    private readonly UploadOperations _uploads;
+    private readonly ReferenceOperations _references;
+    private readonly BlobUseSearch _uses;
+    private readonly StoreIdentity _identity;
 
     /// <param name="limits">Per-owner quotas; null for the defaults.</param>
     /// <param name="gate">Null for a single-process store.</param>
@@ -30,64 +29,191 @@ public abstract partial class ShardedMetadataStore : IMetadataStore, IAsyncDispo
         IIdSource? ids = null,
         TimeProvider? time = null)
     {
-        _ids = ids ?? new RandomIdSource();
-        _ownId = new OwnId(_ids.NextId());
-        _time = time ?? TimeProvider.System;
-        _settings = new SystemSettings(shards[0], bucketCache.Changes, gate);
-        _shards = shards;
-        _bucketCache = bucketCache;
-        _ownerShares = new OwnerShares(bucketCache, limits ?? new BucketLimits());
-        _bucketShards = bucketShards is > 0 && bucketShards < shards.Count ? bucketShards : shards.Count;
+        int defaultShards = bucketShards > 0 ? Math.Min(bucketShards, shards.Count) : shards.Count;
+        _shards = new ShardSet(shards, bucketCache, new SystemSettings(shards[0], bucketCache.Changes, gate));
+        _buckets = new BucketOperations(_shards, defaultShards, limits ?? new BucketLimits(), BucketsChangedAsync);
+        _objects = new ObjectOperations(_shards);
+        _uploads = new UploadOperations(_shards);
+        _references = new ReferenceOperations(_shards);
+        _uses = new BlobUseSearch(_shards);
+        _identity = new StoreIdentity(Settings, ids ?? new RandomIdSource(), time ?? TimeProvider.System);
     }
 
     /// <summary>The store-wide settings.</summary>
-    public ISystemSettings Settings => _settings;
+    public ISystemSettings Settings => _shards.Settings;
 
     public int ShardCount => _shards.Count;
 
     /// <summary>Whether every shard is available.</summary>
-    public virtual bool IsReady => _shards.All(shard => shard.IsOpen);
+    public virtual bool IsReady => _shards.IsReady;
 
     public ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token) =>
-        _settings.RaiseLevelAsync(CommandLevel.Fields, token);
+        _shards.Settings.RaiseLevelAsync(CommandLevel.Fields, token);
+
+    public virtual ValueTask<BucketRecord?> FindBucketAsync(string name, CancellationToken token) =>
+        ValueTask.FromResult(_shards.Buckets.Find(name));
+
+    public virtual ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token) =>
+        ValueTask.FromResult(_shards.Buckets.List());
+
+    public ValueTask<BucketResult> CreateBucketAsync(BucketSeed seed, CancellationToken token) =>
+        _buckets.CreateBucketAsync(seed, token);
+
+    public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
+        BucketRecord bucket, string name, CancellationToken token) =>
+        _buckets.FindBucketSettingAsync(bucket, name, token);
+
+    public ValueTask<BucketResult> SetBucketSettingAsync(
+        BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
+        _buckets.SetBucketSettingAsync(bucket, name, value, token);
+
+    public ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token) =>
+        _buckets.DeleteBucketAsync(bucket, token);
+
+    public ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token) =>
+        _objects.FindObjectAsync(bucket, key, token);
+
+    public ValueTask<ObjectResult> CommitObjectAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
+        _objects.CommitObjectAsync(bucket, key, version, condition, token);
+
+    public ValueTask<ObjectResult> DeleteObjectAsync(
+        BucketRecord bucket, ObjectKey key, WriteCondition condition, MarkerSeed? marker, CancellationToken token) =>
+        _objects.DeleteObjectAsync(bucket, key, condition, marker, token);
+
+    public ValueTask<ObjectResult> ExchangeObjectAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        Guid present,
+        ObjectVersion? version,
+        bool absorbs,
+        bool keepsTags,
+        CancellationToken token) =>
+        _objects.ExchangeObjectAsync(bucket, key, present, version, absorbs, keepsTags, token);
+
+    public ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token) =>
+        _objects.ListObjectsAsync(bucket, query, token);
+
+    public ValueTask<ObjectResult> FindVersionAsync(
+        BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token) =>
+        _objects.FindVersionAsync(bucket, key, version, token);
+
+    public ValueTask<ObjectResult> DeleteVersionAsync(
+        BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token) =>
+        _objects.DeleteVersionAsync(bucket, key, version, condition, token);
+
+    public ValueTask<ObjectResult> SetTagsAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef? version,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
+        CancellationToken token) =>
+        _objects.SetTagsAsync(bucket, key, version, tags, token);
+
+    public ValueTask<ObjectResult> SetFieldAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, VersionField field, CancellationToken token) =>
+        _objects.SetFieldAsync(bucket, key, version, field, token);
+
+    public ValueTask<VersionListPage> ListVersionsAsync(
+        BucketRecord bucket, VersionListQuery query, CancellationToken token) =>
+        _objects.ListVersionsAsync(bucket, query, token);
+
+    public ValueTask<MetadataError> CreateUploadAsync(
+        BucketRecord bucket, UploadRecord upload, CancellationToken token) =>
+        _uploads.CreateUploadAsync(bucket, upload, token);
+
+    public ValueTask<UploadRecord?> FindUploadAsync(
+        BucketRecord bucket, ObjectKey key, Guid uploadId, CancellationToken token) =>
+        _uploads.FindUploadAsync(bucket, key, uploadId, token);
+
+    public ValueTask<MetadataError> PutPartAsync(
+        BucketRecord bucket, ObjectKey key, Guid uploadId, PartRecord part, CancellationToken token) =>
+        _uploads.PutPartAsync(bucket, key, uploadId, part, token);
+
+    public ValueTask<PartListPage> ListPartsAsync(
+        BucketRecord bucket, ObjectKey key, Guid uploadId, int afterPart, int maxParts, CancellationToken token) =>
+        _uploads.ListPartsAsync(bucket, key, uploadId, afterPart, maxParts, token);
+
+    public ValueTask<UploadListPage> ListUploadsAsync(
+        BucketRecord bucket, UploadListQuery query, CancellationToken token) =>
+        _uploads.ListUploadsAsync(bucket, query, token);
+
+    public ValueTask<MetadataError> AbortUploadAsync(
+        BucketRecord bucket, ObjectKey key, Guid uploadId, CancellationToken token) =>
+        _uploads.AbortUploadAsync(bucket, key, uploadId, token);
+
+    public ValueTask<ObjectResult> CompleteUploadAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        Guid uploadId,
+        IReadOnlyList<PartRecord> usedParts,
+        ObjectVersion version,
+        WriteCondition condition,
+        CancellationToken token) =>
+        _uploads.CompleteUploadAsync(bucket, key, uploadId, usedParts, version, condition, token);
+
+    public ValueTask<MetadataError> AddReferenceAsync(
+        BucketRecord sourceBucket,
+        ObjectKey sourceKey,
+        ObjectVersion source,
+        Guid newReference,
+        CancellationToken token) =>
+        _references.AddReferenceAsync(sourceBucket, sourceKey, source, newReference, token);
+
+    public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
+        _references.ReleaseReferenceAsync(release, token);
+
+    public ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
+        int shard, ulong afterSequence, int maxItems, CancellationToken token) =>
+        _references.ReadGarbageQueueAsync(shard, afterSequence, maxItems, token);
+
+    public ValueTask<MetadataError> AcknowledgeGarbageAsync(
+        int shard, IReadOnlyList<ulong> sequences, CancellationToken token) =>
+        _references.AcknowledgeGarbageAsync(shard, sequences, token);
+
+    public ValueTask<ReferencePage> ListSharedAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token) =>
+        _references.ListSharedAsync(shard, from, token);
+
+    public ValueTask<ReferencePage> ListVersionReferencesAsync(
+        int shard, ReadOnlyMemory<byte> from, CancellationToken token) =>
+        _references.ListVersionReferencesAsync(shard, from, token);
+
+    public ValueTask<MetadataError> ReleaseSharedAsync(int shard, ReferenceKey reference, CancellationToken token) =>
+        _references.ReleaseSharedAsync(shard, reference, token);
+
+    public ValueTask<BlobUseResult> FindUseAsync(
+        BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token) =>
+        _uses.FindUseAsync(bucket, key, blob, token);
+
+    public ValueTask<ReferencesResult> ListReferencesAsync(
+        BucketId bucket, ObjectKey key, CancellationToken token) =>
+        _uses.ListReferencesAsync(bucket, key, token);
+
+    public ValueTask<MetadataError> MarkRebuiltAsync(CancellationToken token) =>
+        _identity.MarkRebuiltAsync(token);
+
+    public ValueTask<bool> IsRebuiltAsync(CancellationToken token) =>
+        _identity.IsRebuiltAsync(token);
+
+    public ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token) =>
+        _identity.GetIdentityAsync(token);
 
     /// <summary>Completes the queued commands, then closes the shards.</summary>
     public virtual async ValueTask DisposeAsync()
     {
-        foreach (var shard in _shards)
+        foreach (var shard in _shards.All)
         {
             await shard.DisposeAsync();
         }
 
-        _bucketGate.Dispose();
+        _buckets.Dispose();
         GC.SuppressFinalize(this);
     }
 
-    private IShard ShardOf(BucketRecord bucket, ObjectKey key) => _shards[SlotMap.ShardOf(bucket, key, ShardCount)];
+    /// <summary>Refreshes the bucket cache with this process's changes, where that is not automatic.</summary>
+    private protected virtual ValueTask BucketsChangedAsync() => ValueTask.CompletedTask;
 
-    private IEnumerable<IShard> ShardsOf(BucketRecord bucket) =>
-        SlotMap.ShardsOf(bucket, ShardCount).Select(number => _shards[number]);
-
-    private static ValueTask<CommandOutcome> SubmitAsync(IShard shard, Command command, CancellationToken token) =>
-        shard.SubmitAsync(CommandCodec.Encode(command), token);
-
-    private static async ValueTask<MetadataError> ChangeAsync(IShard shard, Command command, CancellationToken token)
-    {
-        var outcome = await SubmitAsync(shard, command, token);
-        return outcome.Error;
-    }
-
-    /// <summary>Reads or throws, for methods whose result cannot express Unavailable.</summary>
-    private static async ValueTask<ShardPage> RequireAsync(IShard shard, ShardQuery query, CancellationToken token)
-    {
-        var page = await shard.ReadAsync(query, token);
-        return page.Error is MetadataError.None or MetadataError.NoSuchBucket
-            ? page
-            : throw new IOException($"Shard {shard.Number} of the metadata store cannot answer: {page.Error}.");
-    }
-
-    /// <summary>Returns None if the bucket exists.</summary>
-    private MetadataError CheckBucket(BucketRecord bucket) => _bucketCache.Contains(bucket)
-        ? MetadataError.None
-        : IsReady ? MetadataError.NoSuchBucket : MetadataError.Unavailable;
+    /// <inheritdoc cref="BucketOperations.ResumeDeletionsAsync"/>
+    private protected ValueTask<List<(BucketRecord Bucket, MetadataError Outcome)>> ResumeDeletionsAsync() =>
+        _buckets.ResumeDeletionsAsync();
 }

@@ -23,13 +23,13 @@ public sealed class UserServiceTests
         NullLogger.Instance);
 
     public UserServiceTests() =>
-        _service = new UserService(_metadataStore, _metadataStore, SecretSeal.None, TimeProvider.System);
+        _service = new UserService(_metadataStore.Settings, _metadataStore, SecretSeal.None, TimeProvider.System);
 
     [Fact]
     public async Task A_new_user_is_accepted_with_its_key_and_acts_for_itself()
     {
         CredentialRecord key = await AddAsync("ann");
-        await _cache.RefreshAsync(_metadataStore, null, default);
+        await _cache.RefreshAsync(_metadataStore.Settings, null, default);
 
         _cache.Find(key.AccessKey)!.Principal.Account.ShouldBe("ann");
         _cache.FindOwner("ann")!.DisplayName.ShouldBe("Ann");
@@ -43,7 +43,7 @@ public sealed class UserServiceTests
     public async Task A_gateway_that_knows_no_users_does_not_take_their_keys_for_the_root_owners()
     {
         CredentialRecord key = await AddAsync("ann");
-        Setting kept = (await _metadataStore.FindAsync(key.SettingName, default))!;
+        Setting kept = (await _metadataStore.Settings.FindAsync(key.SettingName, default))!;
         Encoding.UTF8.GetString(kept.Value.Span).ShouldNotContain("\"secretKey\"");
     }
 
@@ -77,7 +77,7 @@ public sealed class UserServiceTests
         added.Count(one => one.Answer.Fault is null).ShouldBe(1);
         UserHoldings only = (await _service.ListAsync(default)).ShouldHaveSingleItem();
         (await _service.RemoveAsync(only.User.Id, null, default)).Fault.ShouldBeNull();
-        (await _metadataStore.ListAsync("account/", default)).ShouldBeEmpty();
+        (await _metadataStore.Settings.ListAsync("account/", default)).ShouldBeEmpty();
         (await _service.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
             .Answer.Fault.ShouldBeNull();
     }
@@ -85,7 +85,7 @@ public sealed class UserServiceTests
     [Fact]
     public async Task A_number_that_was_taken_for_a_user_who_never_came_is_free()
     {
-        await _metadataStore.PutAsync("account/111111111111", "gone"u8.ToArray(), null, default);
+        await _metadataStore.Settings.PutAsync("account/111111111111", "gone"u8.ToArray(), null, default);
         (await _service.AddAsync(new NewUser("ann", "111111111111", "", ""), new NewCredential(null, null), default))
             .Answer.Fault.ShouldBeNull();
     }
@@ -101,11 +101,11 @@ public sealed class UserServiceTests
             .ShouldContain("owns 1 bucket(s) (first)");
         (await _service.RemoveAsync("ann", "nobody", default)).Fault.ShouldNotBeNull().ShouldContain("nobody");
         (await _service.RemoveAsync("ann", "ann", default)).Fault.ShouldNotBeNull();
-        await _cache.RefreshAsync(_metadataStore, null, default);
+        await _cache.RefreshAsync(_metadataStore.Settings, null, default);
         _cache.Find(key.AccessKey).ShouldNotBeNull();
 
         (await _service.RemoveAsync("ann", "bob", default)).Fault.ShouldBeNull();
-        await _cache.RefreshAsync(_metadataStore, null, default);
+        await _cache.RefreshAsync(_metadataStore.Settings, null, default);
         _cache.Find(key.AccessKey).ShouldBeNull();
         _cache.FindOwner("ann").ShouldBeNull();
         (await _metadataStore.FindBucketAsync("first", default))!.Owner.ShouldBe("bob");
@@ -118,7 +118,7 @@ public sealed class UserServiceTests
     [Fact]
     public async Task A_key_goes_with_its_user_and_needs_one()
     {
-        var keys = new CredentialService(_metadataStore, SecretSeal.None, TimeProvider.System);
+        var keys = new CredentialService(_metadataStore.Settings, SecretSeal.None, TimeProvider.System);
         await AddAsync("ann");
         CredentialRecord second = (await keys.CreateAsync(
             new NewCredential(null, null) { UserId = "ann" }, default)).Record!;
@@ -129,8 +129,8 @@ public sealed class UserServiceTests
             .ShouldBe("there is no user ann");
 
         // Left behind by somebody who made it at the same time.
-        await _metadataStore.PutAsync(second.SettingName, second.ToJson(), null, default);
-        await _cache.RefreshAsync(_metadataStore, null, default);
+        await _metadataStore.Settings.PutAsync(second.SettingName, second.ToJson(), null, default);
+        await _cache.RefreshAsync(_metadataStore.Settings, null, default);
         _cache.Find(second.AccessKey).ShouldBeNull();
     }
 

@@ -12,7 +12,7 @@ using Xunit;
 namespace Ambry.Tests.Metadata;
 
 /// <summary>The local store on a simulated disk: the common behaviour, and what survives a stop.</summary>
-public sealed class LocalMetadataStoreTests : MetadataStoreBehaviour
+public sealed class LocalMetadataStoreTests : MetadataStoreTest
 {
     private SimDisk _disk = new();
     private LocalMetadataStore? _store;

@@ -12,13 +12,11 @@ using Xunit;
 
 namespace Ambry.Tests.Metadata.Remote;
 
-/// <summary>The common behaviour through requests to members, and what several processes see of each other.</summary>
-public sealed class ClusterMetadataStoreTests : MetadataStoreBehaviour
+/// <summary>The changes that several processes see of each other.</summary>
+public sealed class ClusterMetadataStoreTests : MetadataStoreTest
 {
     private readonly List<ClusterMetadataStore> _stores = [];
     private ScriptedMembers _members = null!;
-
-    protected override int RandomSteps => 150;
 
     [Fact]
     public async Task A_bucket_that_another_process_made_is_found_at_once()

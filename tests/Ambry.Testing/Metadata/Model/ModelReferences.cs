@@ -1,14 +1,11 @@
 using Ambry.Metadata;
 using Ambry.Protocol;
 
-namespace Ambry.Testing.Metadata;
+namespace Ambry.Testing.Metadata.Model;
 
-public sealed partial class ModelMetadataStore
+/// <summary>The references of <see cref="ModelMetadataStore"/>.</summary>
+internal sealed class ModelReferences(ModelState state)
 {
-    private readonly Dictionary<BlobId, (BucketId Bucket, ObjectKey Key, HashSet<Guid> ReferenceIds)> _sets = [];
-    private readonly List<GarbageItem> _queue = [];
-    private ulong _lastSequence;
-
     public ValueTask<MetadataError> AddReferenceAsync(
         BucketRecord sourceBucket,
         ObjectKey sourceKey,
@@ -16,12 +13,12 @@ public sealed partial class ModelMetadataStore
         Guid newReference,
         CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            if (!_sets.TryGetValue(source.Blob.Id, out var set))
+            if (!state.Sets.TryGetValue(source.Blob.Id, out var set))
             {
                 bool isReferenced = source.Blob.OwningKey is null
-                    && VersionsOf(sourceBucket, sourceKey).Exists(version =>
+                    && state.VersionsOf(sourceBucket, sourceKey).Exists(version =>
                     version.Number == source.Number
                     && version.ReferenceId == source.ReferenceId
                     && version.Blob == source.Blob);
@@ -31,7 +28,7 @@ public sealed partial class ModelMetadataStore
                 }
 
                 set = (sourceBucket.Id, sourceKey, [source.ReferenceId]);
-                _sets[source.Blob.Id] = set;
+                state.Sets[source.Blob.Id] = set;
             }
 
             if (!set.ReferenceIds.Contains(newReference) && !set.ReferenceIds.Contains(source.ReferenceId))
@@ -46,9 +43,9 @@ public sealed partial class ModelMetadataStore
 
     public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            RemoveReference(release.Blob, release.ReferenceId);
+            state.RemoveReference(release.Blob, release.ReferenceId);
             return ValueTask.FromResult(MetadataError.None);
         }
     }
@@ -56,19 +53,19 @@ public sealed partial class ModelMetadataStore
     public ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
         int shard, ulong afterSequence, int maxItems, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             return ValueTask.FromResult<IReadOnlyList<GarbageItem>>(
-                [.. _queue.Where(item => item.Shard == shard && item.Sequence > afterSequence).Take(maxItems)]);
+                [.. state.Queue.Where(item => item.Shard == shard && item.Sequence > afterSequence).Take(maxItems)]);
         }
     }
 
     public ValueTask<MetadataError> AcknowledgeGarbageAsync(
         int shard, IReadOnlyList<ulong> sequences, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            _queue.RemoveAll(item => item.Shard == shard && sequences.Contains(item.Sequence));
+            state.Queue.RemoveAll(item => item.Shard == shard && sequences.Contains(item.Sequence));
             return ValueTask.FromResult(MetadataError.None);
         }
     }
@@ -76,12 +73,12 @@ public sealed partial class ModelMetadataStore
     public ValueTask<BlobUseResult> FindUseAsync(
         BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             var kind = PartsAt(bucket, key).Contains(blob) ? BlobUse.Part
                 : VersionBlobsAt(bucket, key).Contains(blob) ? BlobUse.Version
-                : _sets.ContainsKey(blob) ? BlobUse.ReferenceSet
-                : _queue.Exists(item => item.DeleteBlob == blob) ? BlobUse.Queued
+                : state.Sets.ContainsKey(blob) ? BlobUse.ReferenceSet
+                : state.Queue.Exists(item => item.DeleteBlob == blob) ? BlobUse.Queued
                 : BlobUse.Free;
             return ValueTask.FromResult(new BlobUseResult(MetadataError.None, kind));
         }
@@ -89,9 +86,10 @@ public sealed partial class ModelMetadataStore
 
     public ValueTask<ReferencesResult> ListReferencesAsync(BucketId bucket, ObjectKey key, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            var sets = _sets.Where(set => set.Value.Bucket == bucket && set.Value.Key == key).Select(set => set.Key);
+            var sets = state.Sets.Where(
+                set => set.Value.Bucket == bucket && set.Value.Key == key).Select(set => set.Key);
             return ValueTask.FromResult(new ReferencesResult(
                 MetadataError.None,
                 [.. PartsAt(bucket, key).Concat(VersionBlobsAt(bucket, key)).Concat(sets).Distinct()]));
@@ -101,9 +99,9 @@ public sealed partial class ModelMetadataStore
     public ValueTask<ReferencePage> ListSharedAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            return ValueTask.FromResult(All(shard, _sets.SelectMany(
+            return ValueTask.FromResult(All(shard, state.Sets.SelectMany(
                 set => set.Value.ReferenceIds.Select(referenceId => new ReferenceKey(set.Key, referenceId)))));
         }
     }
@@ -111,9 +109,9 @@ public sealed partial class ModelMetadataStore
     public ValueTask<ReferencePage> ListVersionReferencesAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            return ValueTask.FromResult(All(shard, _versions.Values.SelectMany(versions => versions)
+            return ValueTask.FromResult(All(shard, state.Versions.Values.SelectMany(versions => versions)
                 .Where(version => version.Kind == VersionKind.Object)
                 .Select(version => new ReferenceKey(version.Blob.Id, version.ReferenceId))));
         }
@@ -122,9 +120,9 @@ public sealed partial class ModelMetadataStore
     public ValueTask<MetadataError> ReleaseSharedAsync(
         int shard, ReferenceKey reference, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            RemoveReference(reference.Blob, reference.ReferenceId);
+            state.RemoveReference(reference.Blob, reference.ReferenceId);
             return ValueTask.FromResult(MetadataError.None);
         }
     }
@@ -133,46 +131,13 @@ public sealed partial class ModelMetadataStore
     private static ReferencePage All(int shard, IEnumerable<ReferenceKey> references) =>
         new(MetadataError.None, shard == 0 ? [.. references] : [], default);
 
-    private IEnumerable<BlobId> PartsAt(BucketId bucket, ObjectKey key) => _uploads
+    private IEnumerable<BlobId> PartsAt(BucketId bucket, ObjectKey key) => state.Uploads
         .Where(upload => upload.Key.Bucket == bucket && upload.Key.Key == key)
         .SelectMany(upload => upload.Value.Parts.Values)
         .Select(part => part.Blob);
 
     private IEnumerable<BlobId> VersionBlobsAt(BucketId bucket, ObjectKey key) =>
-        (_versions.GetValueOrDefault((bucket, key)) ?? [])
+        (state.Versions.GetValueOrDefault((bucket, key)) ?? [])
             .Where(version => version.Kind == VersionKind.Object)
             .Select(version => version.Blob.Id);
-
-    private void Release(ObjectVersion version)
-    {
-        if (version.Kind == VersionKind.DeleteMarker)
-        {
-            return;
-        }
-
-        if (version.Blob.OwningKey is { } owningKey)
-        {
-            _queue.Add(new GarbageItem(
-                0, ++_lastSequence, null, new ReferenceRelease(version.Blob.Id, owningKey, version.ReferenceId)));
-        }
-        else if (_sets.ContainsKey(version.Blob.Id))
-        {
-            RemoveReference(version.Blob.Id, version.ReferenceId);
-        }
-        else
-        {
-            QueueDeletion(version.Blob.Id);
-        }
-    }
-
-    private void RemoveReference(BlobId blob, Guid referenceId)
-    {
-        if (_sets.TryGetValue(blob, out var set) && set.ReferenceIds.Remove(referenceId) && set.ReferenceIds.Count == 0)
-        {
-            _sets.Remove(blob);
-            QueueDeletion(blob);
-        }
-    }
-
-    private void QueueDeletion(BlobId blob) => _queue.Add(new GarbageItem(0, ++_lastSequence, blob, null));
 }

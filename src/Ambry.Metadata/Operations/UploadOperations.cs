@@ -4,10 +4,10 @@ using Ambry.Metadata.Listings;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
-namespace Ambry.Metadata;
+namespace Ambry.Metadata.Operations;
 
 /// <summary>Multipart uploads, which are stored in the shard of their target key.</summary>
-public abstract partial class ShardedMetadataStore
+internal sealed class UploadOperations(ShardSet shards)
 {
     public ValueTask<MetadataError> CreateUploadAsync(
         BucketRecord bucket, UploadRecord upload, CancellationToken token) =>
@@ -17,7 +17,7 @@ public abstract partial class ShardedMetadataStore
         BucketRecord bucket, ObjectKey key, Guid uploadId, CancellationToken token)
     {
         var query = new GetQuery(bucket.Id, StateKeys.Upload(bucket.Id, key, uploadId));
-        var page = await RequireAsync(ShardOf(bucket, key), query, token);
+        var page = await ShardSet.RequireAsync(shards.ShardOf(bucket, key), query, token);
         return page.Rows.Count > 0 ? StoredValues.Upload(page.Rows[0].Value!.Value) : null;
     }
 
@@ -28,12 +28,12 @@ public abstract partial class ShardedMetadataStore
     public async ValueTask<PartListPage> ListPartsAsync(
         BucketRecord bucket, ObjectKey key, Guid uploadId, int afterPart, int maxParts, CancellationToken token)
     {
-        var error = CheckBucket(bucket);
+        var error = shards.CheckBucket(bucket);
         var upload = error == MetadataError.None ? await FindUploadAsync(bucket, key, uploadId, token) : null;
         if (upload is null)
         {
             // A shard has no data for a closed bucket, and the bucket cache has the reason by now.
-            error = CheckBucket(bucket);
+            error = shards.CheckBucket(bucket);
             error = error == MetadataError.None ? MetadataError.NoSuchUpload : error;
             return new PartListPage(error, null, [], IsTruncated: false);
         }
@@ -49,7 +49,7 @@ public abstract partial class ShardedMetadataStore
                 StateKeys.Part(bucket.Id, key, uploadId, parts.Count == 0 ? first : parts[^1].Number + 1),
                 StateKeys.Part(bucket.Id, key, uploadId, RecordLimits.Parts + 2),
                 limit - parts.Count + 1);
-            var page = await RequireAsync(ShardOf(bucket, key), query, token);
+            var page = await ShardSet.RequireAsync(shards.ShardOf(bucket, key), query, token);
             parts.AddRange(page.Rows.Select(row => StoredValues.Part(row.Value!.Value)));
             isMore = page.IsTruncated;
         }
@@ -61,14 +61,14 @@ public abstract partial class ShardedMetadataStore
     public async ValueTask<UploadListPage> ListUploadsAsync(
         BucketRecord bucket, UploadListQuery query, CancellationToken token)
     {
-        var error = CheckBucket(bucket);
+        var error = shards.CheckBucket(bucket);
         if (error != MetadataError.None)
         {
             return new UploadListPage(error, [], IsTruncated: false);
         }
 
         var listed = await BucketLister.ListAsync(
-            [.. ShardsOf(bucket)], UploadRange(bucket, query), query.MaxItems, token);
+            [.. shards.ShardsOf(bucket)], UploadRange(bucket, query), query.MaxItems, token);
         var items = listed.Names.ConvertAll(
             name => new UploadListItem(name.Name, name.Row.Value is { } bytes ? StoredValues.Upload(bytes) : null));
         return new UploadListPage(listed.Error, listed.Error == MetadataError.None ? items : [], listed.IsTruncated);
@@ -89,8 +89,8 @@ public abstract partial class ShardedMetadataStore
     {
         var used = usedParts.Select(part => new UsedPart(part.Number, part.Blob)).ToList();
         var command = new CompleteUploadCommand(
-            bucket.Id, key, uploadId, used, version, condition, ModeOf(bucket));
-        return ChangeObjectAsync(bucket, key, command, token);
+            bucket.Id, key, uploadId, used, version, condition, shards.ModeOf(bucket));
+        return shards.ChangeObjectAsync(bucket, key, command, token);
     }
 
     private static ListRange UploadRange(BucketRecord bucket, UploadListQuery query)
@@ -109,7 +109,7 @@ public abstract partial class ShardedMetadataStore
     private async ValueTask<MetadataError> ChangeUploadAsync(
         BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
     {
-        var outcome = await ChangeObjectAsync(bucket, key, command, token);
+        var outcome = await shards.ChangeObjectAsync(bucket, key, command, token);
         return outcome.Error;
     }
 }

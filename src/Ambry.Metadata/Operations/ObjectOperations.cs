@@ -4,21 +4,88 @@ using Ambry.Metadata.Listings;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
-namespace Ambry.Metadata;
+namespace Ambry.Metadata.Operations;
 
-/// <summary>Versions of objects, and their tags.</summary>
-public abstract partial class ShardedMetadataStore
+/// <summary>Reads, writes and lists objects and their versions. Thread safe.</summary>
+internal sealed class ObjectOperations(ShardSet shards)
 {
-    public async ValueTask<ObjectResult> FindVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token)
+    public async ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token)
     {
-        var error = CheckBucket(bucket);
+        var error = shards.CheckBucket(bucket);
         if (error != MetadataError.None)
         {
             return new ObjectResult(error, null);
         }
 
-        var page = await ShardOf(bucket, key).ReadAsync(new VersionQuery(bucket.Id, key, version.Number), token);
+        var query = new GetQuery(bucket.Id, StateKeys.Object(bucket.Id, key));
+        var page = await shards.ShardOf(bucket, key).ReadAsync(query, token);
+        return page switch
+        {
+            { Error: not MetadataError.None } => new ObjectResult(page.Error, null),
+            { Rows.Count: 0 } => new ObjectResult(MetadataError.NoSuchKey, null),
+            _ => Current(StoredValues.Version(page.Rows[0].Value!.Value)),
+        };
+
+        static ObjectResult Current(ObjectVersion version) => new(
+            version.Kind == VersionKind.DeleteMarker ? MetadataError.NoSuchKey : MetadataError.None, version);
+    }
+
+    public ValueTask<ObjectResult> CommitObjectAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
+        shards.ChangeObjectAsync(
+            bucket, key, new CommitObjectCommand(bucket.Id, key, version, condition, shards.ModeOf(bucket)), token);
+
+    public ValueTask<ObjectResult> DeleteObjectAsync(
+        BucketRecord bucket, ObjectKey key, WriteCondition condition, MarkerSeed? marker, CancellationToken token)
+    {
+        var command = new DeleteObjectCommand(bucket.Id, key, condition, shards.ModeOf(bucket), marker);
+        return shards.ChangeObjectAsync(bucket, key, command, token);
+    }
+
+    public ValueTask<ObjectResult> ExchangeObjectAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        Guid present,
+        ObjectVersion? version,
+        bool absorbs,
+        bool keepsTags,
+        CancellationToken token)
+    {
+        if (version is not null && shards.ModeOf(bucket) != VersioningMode.Off)
+        {
+            return ValueTask.FromResult(new ObjectResult(MetadataError.Busy, null));
+        }
+
+        var kind = keepsTags ? CommandKind.ExtendVersion : CommandKind.ExchangeVersion;
+        return shards.ChangeObjectAsync(
+            bucket, key, new ExchangeCommand(bucket.Id, key, present, version, absorbs, kind), token);
+    }
+
+    public async ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token)
+    {
+        var error = shards.CheckBucket(bucket);
+        if (error != MetadataError.None)
+        {
+            return new ListPage(error, [], IsTruncated: false);
+        }
+
+        var range = new ListRange(StateKeys.ObjectTable, bucket.Id, query.Prefix, query.Delimiter, query.After);
+        var listed = await BucketLister.ListAsync([.. shards.ShardsOf(bucket)], range, query.MaxItems, token);
+        var items = listed.Names.ConvertAll(
+            name => new ListItem(name.Name, name.Row.Value is { } bytes ? StoredValues.Version(bytes) : null));
+        return new ListPage(listed.Error, listed.Error == MetadataError.None ? items : [], listed.IsTruncated);
+    }
+
+    public async ValueTask<ObjectResult> FindVersionAsync(
+        BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token)
+    {
+        var error = shards.CheckBucket(bucket);
+        if (error != MetadataError.None)
+        {
+            return new ObjectResult(error, null);
+        }
+
+        var page = await shards.ShardOf(bucket, key).ReadAsync(new VersionQuery(bucket.Id, key, version.Number), token);
         return page switch
         {
             { Error: not MetadataError.None } => new ObjectResult(page.Error, null),
@@ -29,7 +96,7 @@ public abstract partial class ShardedMetadataStore
 
     public ValueTask<ObjectResult> DeleteVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token) =>
-        ChangeObjectAsync(bucket, key, new DeleteVersionCommand(bucket.Id, key, version, condition), token);
+        shards.ChangeObjectAsync(bucket, key, new DeleteVersionCommand(bucket.Id, key, version, condition), token);
 
     public async ValueTask<ObjectResult> SetTagsAsync(
         BucketRecord bucket,
@@ -39,7 +106,7 @@ public abstract partial class ShardedMetadataStore
         CancellationToken token)
     {
         return TagLimits.AreInBounds(tags)
-            ? await ChangeObjectAsync(bucket, key, new SetTagsCommand(bucket.Id, key, version, tags), token)
+            ? await shards.ChangeObjectAsync(bucket, key, new SetTagsCommand(bucket.Id, key, version, tags), token)
             : new ObjectResult(MetadataError.TooLarge, null);
     }
 
@@ -48,14 +115,14 @@ public abstract partial class ShardedMetadataStore
     {
         var command = new SetFieldCommand(bucket.Id, key, VersionRef.Of(version), version.ReferenceId, field);
         return field.Value.Length <= RecordLimits.FieldBytes
-            ? await ChangeObjectAsync(bucket, key, command, token)
+            ? await shards.ChangeObjectAsync(bucket, key, command, token)
             : new ObjectResult(MetadataError.TooLarge, null);
     }
 
     public async ValueTask<VersionListPage> ListVersionsAsync(
         BucketRecord bucket, VersionListQuery query, CancellationToken token)
     {
-        var error = CheckBucket(bucket);
+        var error = shards.CheckBucket(bucket);
         if (error != MetadataError.None)
         {
             return new VersionListPage(error, [], IsTruncated: false);
@@ -75,7 +142,7 @@ public abstract partial class ShardedMetadataStore
             query.KeyMarker,
             from,
             WithVersions: true);
-        var listed = await BucketLister.ListAsync([.. ShardsOf(bucket)], range, query.MaxItems, token);
+        var listed = await BucketLister.ListAsync([.. shards.ShardsOf(bucket)], range, query.MaxItems, token);
         return listed.Error == MetadataError.None
             ? new VersionListPage(listed.Error, listed.Names.ConvertAll(ToVersion), listed.IsTruncated)
             : new VersionListPage(listed.Error, [], IsTruncated: false);

@@ -2,9 +2,10 @@ using Ambry.Metadata;
 using Shouldly;
 using Xunit;
 
-namespace Ambry.Tests.Metadata;
+namespace Ambry.Tests.Metadata.Behaviour;
 
-public abstract partial class MetadataStoreBehaviour
+/// <summary>How every metadata store handles multipart uploads.</summary>
+public abstract class UploadBehaviour(StoreSource source) : MetadataStoreBehaviour(source)
 {
     [Fact]
     public async Task Parts_are_listed_in_order_and_in_pages()
@@ -12,7 +13,7 @@ public abstract partial class MetadataStoreBehaviour
         var upload = await CreateUploadAsync("k");
         foreach (int number in new[] { 10_000, 1, 300, 2 })
         {
-            (await PutPartAsync(upload, _samples.Part(number))).ShouldBe(MetadataError.None);
+            (await PutPartAsync(upload, Sample.Part(number))).ShouldBe(MetadataError.None);
         }
 
         var found = await Store.FindUploadAsync(Bucket, upload.Key, upload.Id, Token);
@@ -29,8 +30,8 @@ public abstract partial class MetadataStoreBehaviour
     public async Task A_part_uploaded_again_displaces_the_former()
     {
         var upload = await CreateUploadAsync("k");
-        var former = _samples.Part(1);
-        var latter = _samples.Part(1);
+        var former = Sample.Part(1);
+        var latter = Sample.Part(1);
         await PutPartAsync(upload, former);
         await PutPartAsync(upload, latter);
         await PutPartAsync(upload, latter);
@@ -41,8 +42,8 @@ public abstract partial class MetadataStoreBehaviour
     [Fact]
     public async Task What_needs_an_upload_says_when_there_is_none()
     {
-        var upload = _samples.Upload("k");
-        (await PutPartAsync(upload, _samples.Part(1))).ShouldBe(MetadataError.NoSuchUpload);
+        var upload = Sample.Upload("k");
+        (await PutPartAsync(upload, Sample.Part(1))).ShouldBe(MetadataError.NoSuchUpload);
         (await Store.AbortUploadAsync(Bucket, upload.Key, upload.Id, Token)).ShouldBe(MetadataError.NoSuchUpload);
         (await CompleteAsync(upload, [])).Error.ShouldBe(MetadataError.NoSuchUpload);
         (await Store.FindUploadAsync(Bucket, upload.Key, upload.Id, Token)).ShouldBeNull();
@@ -54,13 +55,13 @@ public abstract partial class MetadataStoreBehaviour
     public async Task Aborting_queues_all_parts_and_ends_the_upload()
     {
         var upload = await CreateUploadAsync("k");
-        var parts = Enumerable.Range(1, 600).Select(i => _samples.Part(i)).ToList();
+        var parts = Enumerable.Range(1, 600).Select(i => Sample.Part(i)).ToList();
         await Task.WhenAll(parts.Select(part => PutPartAsync(upload, part).AsTask()));
 
         (await Store.AbortUploadAsync(Bucket, upload.Key, upload.Id, Token)).ShouldBe(MetadataError.None);
 
         (await DeletionsAsync()).ShouldBe(parts.Select(p => p.Blob), ignoreOrder: true);
-        (await PutPartAsync(upload, _samples.Part(1))).ShouldBe(MetadataError.NoSuchUpload);
+        (await PutPartAsync(upload, Sample.Part(1))).ShouldBe(MetadataError.NoSuchUpload);
     }
 
     [Fact]
@@ -68,13 +69,13 @@ public abstract partial class MetadataStoreBehaviour
     {
         var displaced = await CommitAsync("k");
         var upload = await CreateUploadAsync("k");
-        var parts = Enumerable.Range(1, 4).Select(i => _samples.Part(i)).ToList();
+        var parts = Enumerable.Range(1, 4).Select(i => Sample.Part(i)).ToList();
         foreach (var part in parts)
         {
             await PutPartAsync(upload, part);
         }
 
-        var version = _samples.Version("whole");
+        var version = Sample.Version("whole");
         var completed = await CompleteAsync(upload, [parts[0], parts[2]], version);
 
         completed.Error.ShouldBe(MetadataError.None);
@@ -88,10 +89,10 @@ public abstract partial class MetadataStoreBehaviour
     public async Task Completing_again_answers_the_version_that_was_made()
     {
         var upload = await CreateUploadAsync("k");
-        var part = _samples.Part(1);
+        var part = Sample.Part(1);
         await PutPartAsync(upload, part);
         var first = await CompleteAsync(upload, [part]);
-        var other = _samples.Version();
+        var other = Sample.Version();
 
         var again = await CompleteAsync(upload, [part], other);
 
@@ -106,13 +107,13 @@ public abstract partial class MetadataStoreBehaviour
     public async Task Completing_with_a_part_that_changed_or_is_not_there_changes_nothing()
     {
         var upload = await CreateUploadAsync("k");
-        var former = _samples.Part(1);
-        var latter = _samples.Part(1);
+        var former = Sample.Part(1);
+        var latter = Sample.Part(1);
         await PutPartAsync(upload, former);
         await PutPartAsync(upload, latter);
 
         (await CompleteAsync(upload, [former])).Error.ShouldBe(MetadataError.InvalidPart);
-        (await CompleteAsync(upload, [latter, _samples.Part(2)])).Error.ShouldBe(MetadataError.InvalidPart);
+        (await CompleteAsync(upload, [latter, Sample.Part(2)])).Error.ShouldBe(MetadataError.InvalidPart);
         (await CompleteAsync(upload, [latter], condition: new WriteCondition(IfMatch: "*"))).Error
             .ShouldBe(MetadataError.NoSuchKey);
         (await FindAsync("k")).Error.ShouldBe(MetadataError.NoSuchKey);
@@ -129,7 +130,7 @@ public abstract partial class MetadataStoreBehaviour
         {
             foreach (var id in ids)
             {
-                await Store.CreateUploadAsync(Bucket, _samples.Upload(key, id), Token);
+                await Store.CreateUploadAsync(Bucket, Sample.Upload(key, id), Token);
             }
         }
 
@@ -145,24 +146,6 @@ public abstract partial class MetadataStoreBehaviour
         var done = await ListUploadsAsync(new UploadListQuery(default, "/"u8.ToArray(), "dir/"u8.ToArray(), null, 3));
         done.ShouldBePage([], false);
     }
-
-    private async Task<UploadRecord> CreateUploadAsync(string key)
-    {
-        var upload = _samples.Upload(key);
-        (await Store.CreateUploadAsync(Bucket, upload, Token)).ShouldBe(MetadataError.None);
-        return upload;
-    }
-
-    private ValueTask<MetadataError> PutPartAsync(UploadRecord upload, PartRecord part) =>
-        Store.PutPartAsync(Bucket, upload.Key, upload.Id, part, Token);
-
-    private ValueTask<ObjectResult> CompleteAsync(
-        UploadRecord upload,
-        IReadOnlyList<PartRecord> parts,
-        ObjectVersion? version = null,
-        WriteCondition condition = default) =>
-        Store.CompleteUploadAsync(
-            Bucket, upload.Key, upload.Id, parts, version ?? _samples.Version(), condition, Token);
 
     private async Task<(int[] Numbers, bool IsTruncated)> ListPartsAsync(UploadRecord upload, int after, int max)
     {

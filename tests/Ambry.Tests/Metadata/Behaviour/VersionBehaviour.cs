@@ -3,9 +3,10 @@ using Ambry.Metadata;
 using Shouldly;
 using Xunit;
 
-namespace Ambry.Tests.Metadata;
+namespace Ambry.Tests.Metadata.Behaviour;
 
-public abstract partial class MetadataStoreBehaviour
+/// <summary>How every metadata store keeps versions.</summary>
+public abstract class VersionBehaviour(StoreSource source) : MetadataStoreBehaviour(source)
 {
     [Fact]
     public async Task With_versioning_every_write_keeps_what_was_there()
@@ -122,7 +123,7 @@ public abstract partial class MetadataStoreBehaviour
         (await Store.DeleteObjectAsync(stale, key, default, Token)).Error.ShouldBe(MetadataError.Busy);
         var deleted = await Store.DeleteObjectAsync(stale, key, default, Marker(), Token);
         deleted.Version!.Kind.ShouldBe(VersionKind.DeleteMarker);
-        await Store.CommitObjectAsync(stale, key, _samples.Version("two"), default, Token);
+        await Store.CommitObjectAsync(stale, key, Sample.Version("two"), default, Token);
 
         (await VersionsAsync()).ShouldBe(["k two *", "k -", "k one"]);
         (await Store.DeleteObjectAsync(stale, key, default, Token)).Error.ShouldBe(MetadataError.Busy);
@@ -169,7 +170,7 @@ public abstract partial class MetadataStoreBehaviour
     public async Task A_long_run_of_deleted_names_ends()
     {
         await SetModeAsync(VersioningMode.Enabled);
-        for (int i = 0; i < RandomSteps; i++)
+        for (int i = 0; i < Source.RandomSteps; i++)
         {
             await DeleteAsync($"gone/{i:D5}", Marker());
         }
@@ -255,20 +256,20 @@ public abstract partial class MetadataStoreBehaviour
     {
         await SetModeAsync(VersioningMode.Enabled);
         var before = await CommitAsync("k", "one");
-        var upload = _samples.Upload("k") with
+        var upload = Sample.Upload("k") with
         {
             Tags = [new("t", "v")],
             Fields = [new VersionField(7, new byte[] { 1 })],
         };
         await Store.CreateUploadAsync(Bucket, upload, Token);
-        var part = _samples.Part(1);
+        var part = Sample.Part(1);
         await PutPartAsync(upload, part);
         var stored = (await Store.FindUploadAsync(Bucket, upload.Key, upload.Id, Token))!;
         stored.Tags.ShouldBe(upload.Tags);
         stored.Fields[0].Value.ToArray().ShouldBe([1]);
 
         var completed = await CompleteAsync(
-            upload, [part], _samples.Version("two") with { Tags = stored.Tags, Fields = stored.Fields });
+            upload, [part], Sample.Version("two") with { Tags = stored.Tags, Fields = stored.Fields });
 
         completed.Version!.IsNull.ShouldBeFalse();
         (await FindAsync("k")).Version!.Tags.ShouldBe(upload.Tags);
@@ -283,7 +284,7 @@ public abstract partial class MetadataStoreBehaviour
         var old = await CommitAsync("k", "one");
         await CommitAsync("k", "two");
         var owningKey = new OwningKey(Bucket, MetadataSamples.Key("k"), old.ReferenceId);
-        var copy = _samples.Version("copy", new BlobReference(old.Blob.Id, owningKey));
+        var copy = Sample.Version("copy", new BlobReference(old.Blob.Id, owningKey));
 
         (await Store.AddReferenceAsync(Bucket, MetadataSamples.Key("k"), old, copy.ReferenceId, Token))
             .ShouldBe(MetadataError.None);
@@ -295,36 +296,10 @@ public abstract partial class MetadataStoreBehaviour
         (await CollectGarbageAsync()).ShouldBe([old.Blob.Id]);
     }
 
-    private MarkerSeed Marker() => new(_samples.Id(), MetadataSamples.Time, "owner");
-
-    /// <summary>From now on the bucket is used as it is with the mode.</summary>
-    private async Task SetModeAsync(VersioningMode mode)
-    {
-        var set = await Store.SetBucketSettingAsync(
-            Bucket, BucketSettings.Versioning, BucketSettings.ToBytes(mode), Token);
-        set.Error.ShouldBe(MetadataError.None);
-        Bucket = set.Bucket!;
-        Bucket.Versioning.ShouldBe(mode);
-    }
-
-    private ValueTask<ObjectResult> FindVersionAsync(string key, VersionRef version) =>
-        Store.FindVersionAsync(Bucket, MetadataSamples.Key(key), version, Token);
-
-    private ValueTask<ObjectResult> DeleteAsync(string key, MarkerSeed marker, WriteCondition condition = default) =>
-        Store.DeleteObjectAsync(Bucket, MetadataSamples.Key(key), condition, marker, Token);
-
-    private ValueTask<ObjectResult> DeleteVersionAsync(
-        string key, VersionRef version, WriteCondition condition = default) =>
-        Store.DeleteVersionAsync(Bucket, MetadataSamples.Key(key), version, condition, Token);
-
-    private ValueTask<ObjectResult> SetTagsAsync(
-        string key, VersionRef? version, KeyValuePair<string, string>[] tags) =>
-        Store.SetTagsAsync(Bucket, MetadataSamples.Key(key), version, tags, Token);
-
     private async Task<MetadataError> CommitIfAsync(string key, WriteCondition condition)
     {
         var result = await Store.CommitObjectAsync(
-            Bucket, MetadataSamples.Key(key), _samples.Version(), condition, Token);
+            Bucket, MetadataSamples.Key(key), Sample.Version(), condition, Token);
         return result.Error;
     }
 

@@ -1,20 +1,21 @@
 using Ambry.Metadata;
 
-namespace Ambry.Testing.Metadata;
+namespace Ambry.Testing.Metadata.Model;
 
-public sealed partial class ModelMetadataStore
+/// <summary>The listings of <see cref="ModelMetadataStore"/>.</summary>
+internal sealed class ModelListings(ModelState state)
 {
     public ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            if (!IsThere(bucket))
+            if (!state.IsThere(bucket))
             {
                 return ValueTask.FromResult(new ListPage(MetadataError.NoSuchBucket, [], IsTruncated: false));
             }
 
             var rows = NamesOf(bucket)
-                .Select(key => (Key: key, Version: VersionsOf(bucket, key)[0]))
+                .Select(key => (Key: key, Version: state.VersionsOf(bucket, key)[0]))
                 .Where(row => row.Version.Kind == VersionKind.Object)
                 .Where(row => row.Key.Span.SequenceCompareTo(query.After.Span) > 0)
                 .Select(row => (row.Key, Value: row.Version));
@@ -27,9 +28,9 @@ public sealed partial class ModelMetadataStore
     public ValueTask<VersionListPage> ListVersionsAsync(
         BucketRecord bucket, VersionListQuery query, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            if (!IsThere(bucket))
+            if (!state.IsThere(bucket))
             {
                 return ValueTask.FromResult(new VersionListPage(MetadataError.NoSuchBucket, [], IsTruncated: false));
             }
@@ -40,13 +41,13 @@ public sealed partial class ModelMetadataStore
             var shown = items.Select(item => new VersionListItem(
                 item.Name,
                 item.Value,
-                item.Value is not null && VersionsOf(bucket, new ObjectKey(item.Name))[0] == item.Value));
+                item.Value is not null && state.VersionsOf(bucket, new ObjectKey(item.Name))[0] == item.Value));
             return ValueTask.FromResult(new VersionListPage(MetadataError.None, [.. shown], isTruncated));
         }
 
         IEnumerable<ObjectVersion> Behind(ObjectKey key)
         {
-            var versions = VersionsOf(bucket, key);
+            var versions = state.VersionsOf(bucket, key);
             int order = key.Span.SequenceCompareTo(query.KeyMarker.Span);
             if (order != 0)
             {
@@ -66,14 +67,14 @@ public sealed partial class ModelMetadataStore
     public ValueTask<UploadListPage> ListUploadsAsync(
         BucketRecord bucket, UploadListQuery query, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            if (!IsThere(bucket))
+            if (!state.IsThere(bucket))
             {
                 return ValueTask.FromResult(new UploadListPage(MetadataError.NoSuchBucket, [], IsTruncated: false));
             }
 
-            var rows = _uploads.Where(upload => upload.Key.Bucket == bucket.Id)
+            var rows = state.Uploads.Where(upload => upload.Key.Bucket == bucket.Id)
                 .Select(upload => upload.Value.Record)
                 .OrderBy(upload => upload.Key)
                 .ThenBy(upload => upload.Id.ToString("N"), StringComparer.Ordinal)
@@ -140,5 +141,5 @@ public sealed partial class ModelMetadataStore
     }
 
     private List<ObjectKey> NamesOf(BucketRecord bucket) =>
-        [.. _versions.Keys.Where(name => name.Bucket == bucket.Id).Select(name => name.Key).Order()];
+        [.. state.Versions.Keys.Where(name => name.Bucket == bucket.Id).Select(name => name.Key).Order()];
 }

@@ -4,18 +4,13 @@ using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
 
-namespace Ambry.Metadata;
+namespace Ambry.Metadata.Operations;
 
 /// <summary>Finds the references to a blob, for the garbage scan.</summary>
-public abstract partial class ShardedMetadataStore
+internal sealed class BlobUseSearch(ShardSet shards)
 {
     /// <summary>Bounds the retries for a key that changes while it is read.</summary>
     private const int MaxReadTries = 8;
-
-    /// <summary>Bounds the retries after losing a race with another process.</summary>
-    private const int MaxIdentityTries = 64;
-
-    private OwnId _ownId;
 
     public async ValueTask<BlobUseResult> FindUseAsync(
         BucketId bucket, ObjectKey key, BlobId blob, CancellationToken token)
@@ -56,58 +51,10 @@ public abstract partial class ShardedMetadataStore
         return new ReferencesResult(MetadataError.None, [.. blobs]);
     }
 
-    public async ValueTask<MetadataError> MarkRebuiltAsync(CancellationToken token)
-    {
-        var put = await Settings.PutAsync(
-            MetadataIdentityRecord.Rebuilt, new byte[] { 1 }, expectedVersion: null, token);
-        return put.Error;
-    }
-
-    public async ValueTask<bool> IsRebuiltAsync(CancellationToken token) =>
-        await Settings.FindAsync(MetadataIdentityRecord.Rebuilt, token) is not null;
-
-    /// <remarks>
-    /// The process keeps its id until the store no longer lists it. That indicates a rollback, and the process
-    /// generates a new id.
-    /// </remarks>
-    public async ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token)
-    {
-        for (int i = 0; i < MaxIdentityTries; i++)
-        {
-            var own = Volatile.Read(ref _ownId);
-            bool wasKnown = own.IsKnown;
-            var setting = await Settings.FindAsync(MetadataIdentityRecord.Setting, token);
-            var known = setting is null ? null : MetadataIdentityRecord.Decode(setting.Value.Span);
-            if (known is not null && known.Ids.Contains(own.Value))
-            {
-                own.IsKnown = true;
-                return new MetadataIdentity(own.Value, known.BornAt, known.Ids);
-            }
-
-            if (wasKnown)
-            {
-                Interlocked.CompareExchange(ref _ownId, new OwnId(_ids.NextId()), own);
-                continue;
-            }
-
-            known = known?.With(own.Value) ?? new KnownIds(_time.GetUtcNow(), [own.Value]);
-            var put = await Settings.PutAsync(
-                MetadataIdentityRecord.Setting, MetadataIdentityRecord.Encode(known), setting?.Version ?? 0, token);
-
-            // If another process won the race, the retry appends this id after the other's.
-            if (put.Error is not (MetadataError.None or MetadataError.PreconditionFailed))
-            {
-                throw new IOException($"The metadata store's identity cannot be written: {put.Error}.");
-            }
-        }
-
-        throw new IOException("Too many processes write the metadata store's identity at once.");
-    }
-
     /// <summary>The shard of a key, or every possible shard if the bucket and its shard count are gone.</summary>
     private IEnumerable<IShard> OwningShardsOf(BucketId bucket, ObjectKey key) =>
-        SlotMap.OwningShardsOf(bucket, key, _bucketCache.Find(bucket)?.ShardCount, ShardCount)
-            .Select(number => _shards[number]);
+        SlotMap.OwningShardsOf(bucket, key, shards.Buckets.Find(bucket)?.ShardCount, shards.Count)
+            .Select(number => shards.All[number]);
 
     private static async ValueTask<BlobUses> ReadUsesAsync(
         IShard shard, BucketId bucket, ObjectKey key, BlobId? blob, CancellationToken token)
@@ -195,23 +142,6 @@ public abstract partial class ShardedMetadataStore
             }
 
             from = (byte[])[.. page.Rows[^1].Key.Span, 0];
-        }
-    }
-
-    /// <summary>
-    /// This process's id. It is never registered twice, because blobs that carry it may be newer than a rolled-back
-    /// store.
-    /// </summary>
-    private sealed class OwnId(Guid value)
-    {
-        private volatile bool _isKnown;
-
-        public Guid Value => value;
-
-        public bool IsKnown
-        {
-            get => _isKnown;
-            set => _isKnown = value;
         }
     }
 

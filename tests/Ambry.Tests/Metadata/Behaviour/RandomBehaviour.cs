@@ -5,9 +5,10 @@ using Ambry.Testing.Metadata;
 using Shouldly;
 using Xunit;
 
-namespace Ambry.Tests.Metadata;
+namespace Ambry.Tests.Metadata.Behaviour;
 
-public abstract partial class MetadataStoreBehaviour
+/// <summary>How every metadata store follows the model through random changes.</summary>
+public abstract class RandomBehaviour(StoreSource source) : MetadataStoreBehaviour(source)
 {
     private static readonly string[] RandomNames = ["a", "a/1", "a/2", "b", "b/x/1", "b/x/2"];
 
@@ -26,7 +27,7 @@ public abstract partial class MetadataStoreBehaviour
         var made = await model.CreateBucketAsync("bucket", "owner", "region", 0, MetadataSamples.Time, Token);
         var real = new Side(Store, Bucket, Bucket);
         var plain = new Side(model, made.Bucket!, made.Bucket!);
-        for (int step = 0; step < RandomSteps; step++)
+        for (int step = 0; step < Source.RandomSteps; step++)
         {
             var change = RandomChange(random);
             string left = await change(real);
@@ -45,15 +46,15 @@ public abstract partial class MetadataStoreBehaviour
     private Func<Side, Task<string>> RandomChange(Random random)
     {
         var key = MetadataSamples.Key(RandomNames[random.Next(RandomNames.Length)]);
-        var version = _samples.Version($"e{random.Next(3)}");
+        var version = Sample.Version($"e{random.Next(3)}");
         var condition = RandomCondition(random);
         var other = MetadataSamples.Key(RandomNames[random.Next(RandomNames.Length)]);
         bool isStale = random.Next(8) == 0;
         MarkerSeed? marker = isStale && random.Next(2) == 0 ? null : Marker();
         int pick = random.Next(8);
         int number = 1 + random.Next(3);
-        var part = _samples.Part(number);
-        var upload = _samples.Upload(key.ToString());
+        var part = Sample.Part(number);
+        var upload = Sample.Upload(key.ToString());
         switch (random.Next(14))
         {
             case 0:
@@ -148,7 +149,6 @@ public abstract partial class MetadataStoreBehaviour
         return $"{set.Error} {side.Bucket.Versioning}";
     }
 
-    /// <summary>As a copy is made: a holder first, then the name.</summary>
     private static async Task<string> CopyAsync(
         Side side, ObjectKey from, ObjectKey to, int pick, ObjectVersion version)
     {

@@ -2,7 +2,7 @@ using Ambry.Metadata.Commands;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
-namespace Ambry.Metadata;
+namespace Ambry.Metadata.Operations;
 
 /// <summary>
 /// Bucket operations. A deletion marks the record, closes the bucket in each shard where it is empty, and removes the
@@ -10,7 +10,8 @@ namespace Ambry.Metadata;
 /// idempotent, so interrupted deletions are resumed on opening and periodically. Several processes may do that at once:
 /// each starts an attempt, which fences off older ones.
 /// </summary>
-public abstract partial class ShardedMetadataStore
+internal sealed class BucketOperations(
+    ShardSet shards, int defaultShards, BucketLimits limits, Func<ValueTask> refreshCache) : IDisposable
 {
     /// <summary>Bucket creations and deletions are rare and serialized. Further waiters get Busy.</summary>
     private const int MaxBucketWaiters = 256;
@@ -21,11 +22,11 @@ public abstract partial class ShardedMetadataStore
     private const long DocumentCacheBytes = 16 * 1024 * 1024;
 
     private readonly DocumentCache _documents = new(DocumentCacheBytes);
-    private readonly OwnerShares _ownerShares;
+    private readonly OwnerShares _ownerShares = new(shards.Buckets, limits);
     private readonly SemaphoreSlim _bucketGate = new(1, 1);
     private int _bucketWaiters;
 
-    private IShard SystemShard => _shards[0];
+    private IShard SystemShard => shards.All[0];
 
     public async ValueTask<BucketResult> CreateBucketAsync(BucketSeed seed, CancellationToken token)
     {
@@ -37,7 +38,7 @@ public abstract partial class ShardedMetadataStore
 
         // BucketExists takes precedence over quota errors.
         var more = new OwnerTotals(1, seed.Settings.Sum(setting => DocumentBytes(setting.Key, setting.Value.Length)));
-        if (_bucketCache.Find(seed.Name) is not null)
+        if (shards.Buckets.Find(seed.Name) is not null)
         {
             more = default;
         }
@@ -51,11 +52,11 @@ public abstract partial class ShardedMetadataStore
 
         try
         {
-            int shardCount = seed.ShardCount <= 0 ? _bucketShards : Math.Min(seed.ShardCount, ShardCount);
+            int shardCount = seed.ShardCount <= 0 ? defaultShards : Math.Min(seed.ShardCount, shards.Count);
             var command = new CreateBucketCommand(
                 seed.Name, seed.Owner, seed.Region, shardCount, seed.CreatedAt, seed.Settings);
-            var outcome = await SubmitAsync(SystemShard, command, token);
-            await BucketsChangedAsync();
+            var outcome = await ShardSet.SubmitAsync(SystemShard, command, token);
+            await refreshCache();
             return new BucketResult(outcome.Error, outcome.Bucket);
         }
         finally
@@ -63,9 +64,6 @@ public abstract partial class ShardedMetadataStore
             _ownerShares.End(share);
         }
     }
-
-    public virtual ValueTask<BucketRecord?> FindBucketAsync(string name, CancellationToken token) =>
-        ValueTask.FromResult(_bucketCache.Find(name));
 
     public async ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
         BucketRecord bucket, string name, CancellationToken token)
@@ -85,7 +83,7 @@ public abstract partial class ShardedMetadataStore
             return known;
         }
 
-        var page = await RequireAsync(SystemShard, new GetQuery(null, StateKeys.Bucket(bucket.Name)), token);
+        var page = await ShardSet.RequireAsync(SystemShard, new GetQuery(null, StateKeys.Bucket(bucket.Name)), token);
         var present = page.Rows is [{ Value: { } stored }] ? StoredValues.Bucket(stored).Record : null;
         if (present is null || present.Id != bucket.Id || !present.Settings.TryGetValue(name, out value))
         {
@@ -96,9 +94,6 @@ public abstract partial class ShardedMetadataStore
         return _documents.Add(DocumentId.Of(value.Span), value.ToArray());
     }
 
-    public virtual ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token) =>
-        ValueTask.FromResult(_bucketCache.List());
-
     public async ValueTask<BucketResult> SetBucketSettingAsync(
         BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
     {
@@ -107,7 +102,7 @@ public abstract partial class ShardedMetadataStore
             return new BucketResult(MetadataError.TooLarge, null);
         }
 
-        var present = _bucketCache.Find(bucket.Id) ?? bucket;
+        var present = shards.Buckets.Find(bucket.Id) ?? bucket;
         long former = present.Documents.TryGetValue(name, out var document) ? document.Length : 0;
         var more = new OwnerTotals(0, Math.Max(0, DocumentBytes(name, value?.Length ?? 0) - former));
         var share = new OwnerShare(present.Owner, bucket.Name, more);
@@ -120,8 +115,8 @@ public abstract partial class ShardedMetadataStore
         try
         {
             var command = new SetBucketSettingCommand(bucket.Id, bucket.Name, name, value);
-            var outcome = await SubmitAsync(SystemShard, command, token);
-            await BucketsChangedAsync();
+            var outcome = await ShardSet.SubmitAsync(SystemShard, command, token);
+            await refreshCache();
             return new BucketResult(outcome.Error, outcome.Bucket);
         }
         finally
@@ -132,8 +127,8 @@ public abstract partial class ShardedMetadataStore
 
     public async ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token)
     {
-        var error = CheckBucket(bucket);
-        if (error == MetadataError.NoSuchBucket && _bucketCache.IsDeleting(bucket))
+        var error = shards.CheckBucket(bucket);
+        if (error == MetadataError.NoSuchBucket && shards.Buckets.IsDeleting(bucket))
         {
             error = MetadataError.None;
         }
@@ -144,17 +139,17 @@ public abstract partial class ShardedMetadataStore
         }
 
         // Check first, so that the common BucketNotEmpty does not hide the bucket briefly.
-        error = _bucketCache.Contains(bucket) ? await CheckEmptyAsync(bucket, token) : MetadataError.None;
+        error = shards.Buckets.Contains(bucket) ? await CheckEmptyAsync(bucket, token) : MetadataError.None;
         return error == MetadataError.None ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: false) : error;
     }
 
     /// <summary>
     /// Completes or rolls back a batch of deletions that a crash or an unavailable shard interrupted.
     /// </summary>
-    private protected async ValueTask<List<(BucketRecord Bucket, MetadataError Outcome)>> ResumeDeletionsAsync()
+    public async ValueTask<List<(BucketRecord Bucket, MetadataError Outcome)>> ResumeDeletionsAsync()
     {
         var resumed = new List<(BucketRecord, MetadataError)>();
-        foreach (var bucket in _bucketCache.Deleting.Take(MaxResumedAtOnce).ToList())
+        foreach (var bucket in shards.Buckets.Deleting.Take(MaxResumedAtOnce).ToList())
         {
             resumed.Add((bucket, await DeleteExclusivelyAsync(bucket, onlyIfMarked: true)));
         }
@@ -162,14 +157,13 @@ public abstract partial class ShardedMetadataStore
         return resumed;
     }
 
-    private protected static async ValueTask<MetadataError> StepAsync(IShard shard, Command command)
+    public void Dispose() => _bucketGate.Dispose();
+
+    private static async ValueTask<MetadataError> StepAsync(IShard shard, Command command)
     {
         var outcome = await shard.SubmitWithRetryAsync(CommandCodec.Encode(command));
         return outcome.Error;
     }
-
-    /// <summary>Refreshes the bucket cache with this process's changes, where that is not automatic.</summary>
-    private protected virtual ValueTask BucketsChangedAsync() => ValueTask.CompletedTask;
 
     private static long DocumentBytes(string setting, int length) =>
         BucketSettings.IsDocument(setting, length) ? length : 0;
@@ -187,13 +181,13 @@ public abstract partial class ShardedMetadataStore
             try
             {
                 // The previous owner of the gate may have rolled this deletion back.
-                if (onlyIfMarked && !_bucketCache.IsDeleting(bucket))
+                if (onlyIfMarked && !shards.Buckets.IsDeleting(bucket))
                 {
                     return MetadataError.NoSuchBucket;
                 }
 
                 var error = await DeleteStepwiseAsync(bucket, onlyIfMarked);
-                await BucketsChangedAsync();
+                await refreshCache();
                 return error;
             }
             finally
@@ -240,7 +234,7 @@ public abstract partial class ShardedMetadataStore
 
     private async ValueTask<MetadataError> CloseEverywhereAsync(BucketRecord bucket, CommandKind kind, ulong attempt)
     {
-        foreach (var shard in ShardsOf(bucket))
+        foreach (var shard in shards.ShardsOf(bucket))
         {
             var error = await StepAsync(shard, new CloseForDeletionCommand(kind, bucket.Id, attempt));
             if (error != MetadataError.None)
@@ -257,7 +251,7 @@ public abstract partial class ShardedMetadataStore
 
     private async ValueTask<MetadataError> CheckEmptyAsync(BucketRecord bucket, CancellationToken token)
     {
-        foreach (var shard in ShardsOf(bucket))
+        foreach (var shard in shards.ShardsOf(bucket))
         {
             foreach (byte table in new[] { StateKeys.ObjectTable, StateKeys.UploadTable })
             {

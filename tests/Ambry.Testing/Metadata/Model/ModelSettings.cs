@@ -1,9 +1,10 @@
 using System.Text;
 using Ambry.Metadata;
 
-namespace Ambry.Testing.Metadata;
+namespace Ambry.Testing.Metadata.Model;
 
-public sealed partial class ModelMetadataStore
+/// <summary>The settings of <see cref="ModelMetadataStore"/>.</summary>
+internal sealed class ModelSettings(ModelState state) : ISystemSettings
 {
     private readonly Dictionary<string, Setting> _settings = new(StringComparer.Ordinal);
     private readonly List<(ulong Position, string Name)> _changes = [];
@@ -13,7 +14,7 @@ public sealed partial class ModelMetadataStore
 
     public ValueTask<Setting?> FindAsync(string name, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             return ValueTask.FromResult(_settings.GetValueOrDefault(name));
         }
@@ -30,8 +31,8 @@ public sealed partial class ModelMetadataStore
                 return new SettingResult(MetadataError.TooLarge, 0);
             }
 
-            _settings[name] = new Setting(name, ++_clock, value.ToArray());
-            return new SettingResult(MetadataError.None, _clock);
+            _settings[name] = new Setting(name, ++state.Clock, value.ToArray());
+            return new SettingResult(MetadataError.None, state.Clock);
         });
     }
 
@@ -44,7 +45,7 @@ public sealed partial class ModelMetadataStore
 
     public ValueTask<IReadOnlyList<Setting>> ListAsync(string prefix, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             var found = _settings.Values
                 .Where(setting => setting.Name.StartsWith(prefix, StringComparison.Ordinal))
@@ -58,7 +59,7 @@ public sealed partial class ModelMetadataStore
         while (true)
         {
             Task changed;
-            lock (_gate)
+            lock (state.Gate)
             {
                 var names = _changes.Where(change => change.Position > since).Select(change => change.Name).ToList();
                 if (names.Count > 0)
@@ -83,7 +84,7 @@ public sealed partial class ModelMetadataStore
 
     public ValueTask<MetadataIdentity> GetIdentityAsync(CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             var id = new Guid(1, 2, 3, new byte[8]);
             _identity ??= new MetadataIdentity(id, DateTimeOffset.FromUnixTimeMilliseconds(1), [id]);
@@ -97,7 +98,7 @@ public sealed partial class ModelMetadataStore
     private ValueTask<SettingResult> Change(
         string name, bool fits, ulong? expected, Func<SettingResult> change)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             ulong present = _settings.GetValueOrDefault(name)?.Version ?? 0;
             if (!fits)
@@ -113,7 +114,7 @@ public sealed partial class ModelMetadataStore
             var result = change();
             if (result.Error == MetadataError.None)
             {
-                _changes.Add((++_clock, name));
+                _changes.Add((++state.Clock, name));
                 _changed.TrySetResult();
                 _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
             }

@@ -1,22 +1,21 @@
 using Ambry.Metadata;
 
-namespace Ambry.Testing.Metadata;
+namespace Ambry.Testing.Metadata.Model;
 
-public sealed partial class ModelMetadataStore
+/// <summary>The uploads of <see cref="ModelMetadataStore"/>.</summary>
+internal sealed class ModelUploads(ModelState state)
 {
-    private readonly Dictionary<(BucketId Bucket, ObjectKey Key, Guid Id), Upload> _uploads = [];
-
     public ValueTask<MetadataError> CreateUploadAsync(
         BucketRecord bucket, UploadRecord upload, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            var error = !IsThere(bucket) ? MetadataError.NoSuchBucket
-                : !AreTags(upload.Tags) ? MetadataError.TooLarge
+            var error = !state.IsThere(bucket) ? MetadataError.NoSuchBucket
+                : !ModelState.AreTags(upload.Tags) ? MetadataError.TooLarge
                 : MetadataError.None;
             if (error == MetadataError.None)
             {
-                _uploads[(bucket.Id, upload.Key, upload.Id)] = new Upload(upload, []);
+                state.Uploads[(bucket.Id, upload.Key, upload.Id)] = new ModelState.Upload(upload, []);
             }
 
             return ValueTask.FromResult(error);
@@ -26,23 +25,23 @@ public sealed partial class ModelMetadataStore
     public ValueTask<UploadRecord?> FindUploadAsync(
         BucketRecord bucket, ObjectKey key, Guid uploadId, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
-            return ValueTask.FromResult(_uploads.GetValueOrDefault((bucket.Id, key, uploadId))?.Record);
+            return ValueTask.FromResult(state.Uploads.GetValueOrDefault((bucket.Id, key, uploadId))?.Record);
         }
     }
 
     public ValueTask<MetadataError> PutPartAsync(
         BucketRecord bucket, ObjectKey key, Guid uploadId, PartRecord part, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             var error = FindUpload(bucket, key, uploadId, out var upload);
             if (error == MetadataError.None)
             {
                 if (upload!.Parts.TryGetValue(part.Number, out var displaced) && displaced.Blob != part.Blob)
                 {
-                    QueueDeletion(displaced.Blob);
+                    state.QueueDeletion(displaced.Blob);
                 }
 
                 upload.Parts[part.Number] = part;
@@ -55,7 +54,7 @@ public sealed partial class ModelMetadataStore
     public ValueTask<PartListPage> ListPartsAsync(
         BucketRecord bucket, ObjectKey key, Guid uploadId, int afterPart, int maxParts, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             var error = FindUpload(bucket, key, uploadId, out var upload);
             if (error != MetadataError.None)
@@ -72,13 +71,13 @@ public sealed partial class ModelMetadataStore
     public ValueTask<MetadataError> AbortUploadAsync(
         BucketRecord bucket, ObjectKey key, Guid uploadId, CancellationToken token)
     {
-        lock (_gate)
+        lock (state.Gate)
         {
             var error = FindUpload(bucket, key, uploadId, out var upload);
             if (error == MetadataError.None)
             {
-                _uploads.Remove((bucket.Id, key, uploadId));
-                upload!.Parts.Values.ToList().ForEach(part => QueueDeletion(part.Blob));
+                state.Uploads.Remove((bucket.Id, key, uploadId));
+                upload!.Parts.Values.ToList().ForEach(part => state.QueueDeletion(part.Blob));
             }
 
             return ValueTask.FromResult(error);
@@ -93,10 +92,10 @@ public sealed partial class ModelMetadataStore
         ObjectVersion version,
         WriteCondition condition,
         CancellationToken token) =>
-        Locked(bucket, () =>
+        state.Locked(bucket, () =>
         {
-            var current = VersionsOf(bucket, key).FirstOrDefault();
-            if (!_uploads.TryGetValue((bucket.Id, key, uploadId), out var upload))
+            var current = state.VersionsOf(bucket, key).FirstOrDefault();
+            if (!state.Uploads.TryGetValue((bucket.Id, key, uploadId), out var upload))
             {
                 return current?.UploadId == uploadId
                     ? new ObjectResult(MetadataError.None, current)
@@ -106,30 +105,28 @@ public sealed partial class ModelMetadataStore
             bool areThere = usedParts.All(
                 part => upload.Parts.TryGetValue(part.Number, out var present) && present.Blob == part.Blob);
             var error = !areThere ? MetadataError.InvalidPart
-                : !AreTags(version.Tags) ? MetadataError.TooLarge
-                : Check(condition, current);
+                : !ModelState.AreTags(version.Tags) ? MetadataError.TooLarge
+                : ModelState.Check(condition, current);
             if (error != MetadataError.None)
             {
                 return new ObjectResult(error, null);
             }
 
-            var installed = Install(bucket, key, version with { UploadId = uploadId });
-            _uploads.Remove((bucket.Id, key, uploadId));
+            var installed = state.Install(bucket, key, version with { UploadId = uploadId });
+            state.Uploads.Remove((bucket.Id, key, uploadId));
             foreach (var unused in upload.Parts.Values.ExceptBy(usedParts.Select(part => part.Blob), part => part.Blob))
             {
-                QueueDeletion(unused.Blob);
+                state.QueueDeletion(unused.Blob);
             }
 
             return new ObjectResult(MetadataError.None, installed);
         });
 
-    private MetadataError FindUpload(BucketRecord bucket, ObjectKey key, Guid uploadId, out Upload? upload)
+    private MetadataError FindUpload(BucketRecord bucket, ObjectKey key, Guid uploadId, out ModelState.Upload? upload)
     {
         upload = null;
-        return !IsThere(bucket) ? MetadataError.NoSuchBucket
-            : _uploads.TryGetValue((bucket.Id, key, uploadId), out upload) ? MetadataError.None
+        return !state.IsThere(bucket) ? MetadataError.NoSuchBucket
+            : state.Uploads.TryGetValue((bucket.Id, key, uploadId), out upload) ? MetadataError.None
             : MetadataError.NoSuchUpload;
     }
-
-    private sealed record Upload(UploadRecord Record, SortedDictionary<int, PartRecord> Parts);
 }

@@ -1,0 +1,68 @@
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
+
+namespace Ambry.Metadata.Operations;
+
+/// <summary>The shards of a store and its bucket cache. Routes commands and queries. Thread safe.</summary>
+internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets, SystemSettings settings)
+{
+    public int Count => shards.Count;
+
+    public IReadOnlyList<IShard> All => shards;
+
+    public BucketCache Buckets => buckets;
+
+    public SystemSettings Settings => settings;
+
+    public bool IsReady => shards.All(shard => shard.IsOpen);
+
+    public IShard ShardOf(BucketRecord bucket, ObjectKey key) => shards[SlotMap.ShardOf(bucket, key, Count)];
+
+    public IEnumerable<IShard> ShardsOf(BucketRecord bucket) =>
+        SlotMap.ShardsOf(bucket, Count).Select(number => shards[number]);
+
+    public static ValueTask<CommandOutcome> SubmitAsync(IShard shard, Command command, CancellationToken token) =>
+        shard.SubmitAsync(CommandCodec.Encode(command), token);
+
+    public static async ValueTask<MetadataError> ChangeAsync(IShard shard, Command command, CancellationToken token)
+    {
+        var outcome = await SubmitAsync(shard, command, token);
+        return outcome.Error;
+    }
+
+    /// <summary>Reads or throws, for methods whose result cannot express Unavailable.</summary>
+    public static async ValueTask<ShardPage> RequireAsync(IShard shard, ShardQuery query, CancellationToken token)
+    {
+        var page = await shard.ReadAsync(query, token);
+        return page.Error is MetadataError.None or MetadataError.NoSuchBucket
+            ? page
+            : throw new IOException($"Shard {shard.Number} of the metadata store cannot answer: {page.Error}.");
+    }
+
+    /// <summary>Returns None if the bucket exists.</summary>
+    public MetadataError CheckBucket(BucketRecord bucket) => buckets.Contains(bucket)
+        ? MetadataError.None
+        : IsReady ? MetadataError.NoSuchBucket : MetadataError.Unavailable;
+
+    /// <summary>
+    /// The bucket's current versioning mode. The caller's record may date from the start of a long upload; using it
+    /// would lose the replaced version if versioning was enabled since.
+    /// </summary>
+    public VersioningMode ModeOf(BucketRecord bucket) => (buckets.Find(bucket.Id) ?? bucket).Versioning;
+
+    public async ValueTask<ObjectResult> ChangeObjectAsync(
+        BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
+    {
+        if (CommandLevel.Of(command) is > CommandLevel.First and var level
+            && await settings.RaiseLevelAsync(level, token) is not MetadataError.None and var refusal)
+        {
+            return new ObjectResult(refusal, null);
+        }
+
+        var outcome = buckets.Contains(bucket)
+            ? await SubmitAsync(ShardOf(bucket, key), command, token)
+            : new CommandOutcome(MetadataError.NoSuchBucket);
+        return new ObjectResult(outcome.Error, outcome.Version);
+    }
+}
