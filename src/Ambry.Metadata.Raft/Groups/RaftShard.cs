@@ -18,7 +18,7 @@ internal sealed class RaftShard : IShard
     private readonly RaftGroup _group;
     private readonly RaftGroupParts _parts;
     private readonly CommandQueue _queue;
-    private readonly SemaphoreSlim _slots = new(InFlightMax, InFlightMax);
+    private readonly CommandLoop _commands;
     private readonly Guid _origin;
     private readonly ILogger _logger;
     private readonly IDisposable _gauge;
@@ -37,6 +37,8 @@ internal sealed class RaftShard : IShard
         _levels = parts.Shard == 0 ? new CommandLevelGuard(this, parts) : null;
         _origin = ids.NextId();
         _logger = parts.Logs.CreateLogger<RaftShard>();
+        _commands = new CommandLoop(
+            _queue, InFlightMax, ProposeAsync, failure => Log.ProposalFailed(_logger, failure, Number));
         _gauge = parts.Metrics.Watch(MetadataGauge.Leading, () => IsLeader ? 1 : 0);
     }
 
@@ -70,7 +72,7 @@ internal sealed class RaftShard : IShard
     {
         await _group.StartAsync(token).ConfigureAwait(false);
         _isOpen = true;
-        _loop = Task.Run(RunAsync, CancellationToken.None);
+        _loop = Task.Run(_commands.RunAsync, CancellationToken.None);
     }
 
     public MetadataShardStatus Status() => new(
@@ -104,31 +106,8 @@ internal sealed class RaftShard : IShard
     /// to the next leader, so no outcome is left unknown.
     /// </summary>
     /// <returns>Also false if the proposals in flight do not finish in time.</returns>
-    public async ValueTask<bool> ResignAsync(CancellationToken token)
-    {
-        int held = 0;
-        try
-        {
-            while (held < InFlightMax)
-            {
-                if (!await _slots.WaitAsync(_parts.Timing.RequestTimeout, token).ConfigureAwait(false))
-                {
-                    return false;
-                }
-
-                held++;
-            }
-
-            return await _group.ResignAsync(token).ConfigureAwait(false);
-        }
-        finally
-        {
-            if (held > 0)
-            {
-                _slots.Release(held);
-            }
-        }
-    }
+    public ValueTask<bool> ResignAsync(CancellationToken token) =>
+        _commands.WhilePausedAsync(_group.ResignAsync, _parts.Timing.RequestTimeout, token);
 
     /// <summary>Transfers leadership, if another member wins the election.</summary>
     /// <returns>False if this member still leads, or did not lead.</returns>
@@ -182,51 +161,14 @@ internal sealed class RaftShard : IShard
         _queue.Abandon(MetadataError.NoLeader);
         await _group.DisposeAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
-        for (int i = 0; i < InFlightMax; i++)
-        {
-            await _slots.WaitAsync().ConfigureAwait(false);
-        }
-
         await State.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task RunAsync()
-    {
-        while (await _queue.WaitAsync().ConfigureAwait(false))
-        {
-            await _slots.WaitAsync().ConfigureAwait(false);
-            var batch = new List<PendingCommand>();
-            _queue.TakeBatch(batch);
-            _ = CommitAsync(batch);
-        }
-    }
-
-    private async Task CommitAsync(List<PendingCommand> batch)
-    {
-        try
-        {
-            if (batch.Count > 0)
-            {
-                await ProposeAsync(batch).ConfigureAwait(false);
-            }
-        }
-        catch (Exception failure)
-        {
-            Log.ProposalFailed(_logger, failure, Number);
-            PendingCommand.AnswerAll(batch, MetadataError.Unavailable);
-        }
-        finally
-        {
-            _slots.Release();
-        }
-    }
-
-    private async ValueTask ProposeAsync(List<PendingCommand> batch)
+    private async ValueTask<BatchResult> ProposeAsync(ReadOnlyMemory<byte>[] commands)
     {
         if (!IsLeader)
         {
-            PendingCommand.AnswerAll(batch, MetadataError.NoLeader);
-            return;
+            return BatchResult.Failed(MetadataError.NoLeader);
         }
 
         var refusal = await WaitForRoomAsync().ConfigureAwait(false);
@@ -237,17 +179,15 @@ internal sealed class RaftShard : IShard
                 _ = LeaveToOthersAsync();
             }
 
-            PendingCommand.AnswerAll(batch, refusal);
-            return;
+            return BatchResult.Failed(refusal);
         }
 
         var id = new BatchId(_origin, Interlocked.Increment(ref _number));
         var waiting = _group.Applier.ExpectAsync(id);
         try
         {
-            ReadOnlyMemory<byte>[] commands = [.. batch.Where(p => !p.Command.IsEmpty).Select(p => p.Command)];
             byte[] entry = BatchEnvelope.Encode(id, BatchCodec.Encode(commands));
-            await AnswerAsync(batch, new RaftProposal(_group.State.Term, entry), waiting).ConfigureAwait(false);
+            return await ReplicateAsync(new RaftProposal(_group.State.Term, entry), waiting).ConfigureAwait(false);
         }
         finally
         {
@@ -272,8 +212,7 @@ internal sealed class RaftShard : IShard
     /// The next leader may still commit the entry after leadership was lost. Its outcomes then arrive through the log,
     /// so this waits for the full proposal timeout.
     /// </summary>
-    private async ValueTask AnswerAsync(
-        List<PendingCommand> batch, RaftProposal proposal, Task<CommandOutcome[]?> waiting)
+    private async ValueTask<BatchResult> ReplicateAsync(RaftProposal proposal, Task<CommandOutcome[]?> waiting)
     {
         long began = _parts.Time.GetTimestamp();
         var timeout = _parts.Timing.ProposalTimeout;
@@ -288,9 +227,7 @@ internal sealed class RaftShard : IShard
         catch (Exception failure) when (failure is not TimeoutException && !proposal.MayBeAppended)
         {
             NoteLogFull(failure as LogFullException);
-            PendingCommand.AnswerAll(
-                batch, failure is LogFullException ? MetadataError.Full : MetadataError.NoLeader);
-            return;
+            return BatchResult.Failed(failure is LogFullException ? MetadataError.Full : MetadataError.NoLeader);
         }
         catch (Exception failure)
         {
@@ -298,7 +235,9 @@ internal sealed class RaftShard : IShard
         }
 
         var rest = timeout - _parts.Time.GetElapsedTime(began);
-        Answer(batch, await OutcomesAsync(waiting, rest).ConfigureAwait(false));
+        return await OutcomesAsync(waiting, rest).ConfigureAwait(false) is { } outcomes
+            ? BatchResult.Applied(outcomes)
+            : BatchResult.Failed(MetadataError.Unavailable);
     }
 
     private async ValueTask<CommandOutcome[]?> OutcomesAsync(Task<CommandOutcome[]?> waiting, TimeSpan rest)
@@ -311,21 +250,6 @@ internal sealed class RaftShard : IShard
         catch (TimeoutException)
         {
             return null;
-        }
-    }
-
-    private static void Answer(List<PendingCommand> batch, CommandOutcome[]? outcomes)
-    {
-        if (outcomes is null)
-        {
-            PendingCommand.AnswerAll(batch, MetadataError.Unavailable);
-            return;
-        }
-
-        int next = 0;
-        foreach (var pending in batch)
-        {
-            pending.Completion.TrySetResult(pending.Command.IsEmpty ? CommandOutcome.Done : outcomes[next++]);
         }
     }
 

@@ -130,12 +130,4 @@ internal sealed record PendingCommand(ReadOnlyMemory<byte> Command, Cancellation
 {
     public TaskCompletionSource<CommandOutcome> Completion { get; } =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public static void AnswerAll(List<PendingCommand> batch, MetadataError error)
-    {
-        foreach (var pending in batch)
-        {
-            pending.Completion.TrySetResult(new CommandOutcome(error));
-        }
-    }
 }

@@ -6,14 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Shards;
 
 /// <summary>
-/// A local shard: a bounded command queue and a loop that batches commands into a log entry, waits until it is durable,
-/// applies it and completes the commands. The next batch fills meanwhile (group commit). Thread safe; only the loop
-/// uses the state machine.
+/// A local shard: appends each batch of its <see cref="CommandLoop"/> to the log, waits until it is durable and applies
+/// it. Thread safe; only the loop uses the state machine.
 /// </summary>
 internal sealed class Shard : IShard
 {
     private readonly CommandQueue _queue;
-    private readonly List<PendingCommand> _batch = [];
     private readonly IShardLog _log;
     private readonly ShardMachine _machine;
     private readonly ILogger _logger;
@@ -70,7 +68,7 @@ internal sealed class Shard : IShard
 
         NoteLostCopy();
         _isOpen = true;
-        _loop = RunAsync();
+        _loop = new CommandLoop(_queue, inFlightMax: 1, CommitAsync, Fail).RunAsync();
     }
 
     /// <summary>
@@ -124,55 +122,18 @@ internal sealed class Shard : IShard
         await State.DisposeAsync();
     }
 
-    private async Task RunAsync()
+    private async ValueTask<BatchResult> CommitAsync(ReadOnlyMemory<byte>[] commands)
     {
-        try
-        {
-            while (await _queue.WaitAsync())
-            {
-                _queue.TakeBatch(_batch);
-                await CommitAsync();
-                _batch.Clear();
-            }
-        }
-        catch (Exception failure)
-        {
-            // Nothing cancels the loop, so this is a failed log, a failed state or a broken invariant: the shard stops
-            // permanently.
-            Log.ShardFailed(_logger, failure, Number);
-            NoteLostCopy();
-            Stop();
-        }
-    }
-
-    private async ValueTask CommitAsync()
-    {
-        if (_batch.Count == 0)
-        {
-            return;
-        }
-
-        ReadOnlyMemory<byte>[] commands = [.. _batch.Where(p => !p.Command.IsEmpty).Select(p => p.Command)];
         if (commands.Length > 0
             && await State.WaitForRoomAsync(CancellationToken.None) is var refusal and not MetadataError.None)
         {
-            AnswerAll(refusal);
-            return;
+            return BatchResult.Failed(refusal);
         }
 
         byte[] entry = BatchCodec.Encode(commands);
-        if (await TryAppendAsync(entry) is not { } index)
-        {
-            AnswerAll(MetadataError.Full);
-            return;
-        }
-
-        var outcomes = await _machine.ApplyAsync(index, entry, CancellationToken.None);
-        int next = 0;
-        foreach (var pending in _batch)
-        {
-            pending.Completion.TrySetResult(pending.Command.IsEmpty ? CommandOutcome.Done : outcomes[next++]);
-        }
+        return await TryAppendAsync(entry) is { } index
+            ? BatchResult.Applied(await _machine.ApplyAsync(index, entry, CancellationToken.None))
+            : BatchResult.Failed(MetadataError.Full);
     }
 
     /// <summary>
@@ -213,13 +174,12 @@ internal sealed class Shard : IShard
         }
     }
 
-    private void AnswerAll(MetadataError error) => PendingCommand.AnswerAll(_batch, error);
-
-    private void Stop()
+    /// <summary>Stops permanently after a failed log, a failed state or a broken invariant.</summary>
+    private void Fail(Exception failure)
     {
+        Log.ShardFailed(_logger, failure, Number);
+        NoteLostCopy();
         _isOpen = false;
-        AnswerAll(MetadataError.Unavailable);
-        _batch.Clear();
         _queue.Abandon(MetadataError.Unavailable);
     }
 }
