@@ -220,7 +220,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// Whether a member is being added or removed, shard by shard. A newcomer cannot take its share until the end, and
     /// a leader change would restart that shard's step.
     /// </summary>
-    private bool IsChangingMembers() => _shards.Exists(shard => shard.Group.IsChangingMembers
+    private bool IsChangingMembers() => _shards.Exists(shard => shard.Group.Membership.IsChangingMembers
         || !_shards[0].Members.ToHashSet().SetEquals(shard.Members));
 
     private async ValueTask CreateShardsAsync(CancellationToken token)

@@ -35,7 +35,8 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
     {
         var outcome = await RunAsync(
             level => (level, level > CommandLevel.First && !shard.Members.Contains(node) ? [node] : []),
-            async () => new CommandOutcome(await shard.Group.AddMemberAsync(node, token).ConfigureAwait(false)),
+            async () => new CommandOutcome(
+                await shard.Group.Membership.AddMemberAsync(node, token).ConfigureAwait(false)),
             token).ConfigureAwait(false);
         return outcome.Error;
     }

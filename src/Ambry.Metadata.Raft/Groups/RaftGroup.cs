@@ -1,3 +1,4 @@
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
 using DotNext.Net.Cluster;
@@ -27,20 +28,19 @@ internal sealed record RaftGroupParts(
 
 /// <summary>
 /// This member's node in one Raft group: the consensus library over the Raft log, the apply loop and leader tracking.
-/// It can be restarted over the same log if the library stops. Thread safe.
+/// It can be restarted over the same log if the library stops. Thread safe; <c>_life</c> orders starts, stops, standby
+/// and promotion.
 /// </summary>
-internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
+internal sealed partial class RaftGroup : IAsyncDisposable
 {
+    public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
     private readonly RaftGroupParts _parts;
     private readonly RaftTransport _transport;
-    private readonly ReadLease _lease;
-    private readonly LeaseClock _clock;
-    private readonly ConfirmedMembers _confirmed = new();
     private readonly ILogger _logger;
     private readonly SemaphoreSlim _life = new(1, 1);
     private volatile RaftCluster? _cluster;
     private volatile Exception? _failure;
-    private int _isKicked;
     private bool _isDraining;
     private bool _isDisposed;
 
@@ -48,16 +48,25 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
     {
         _parts = parts;
         _logger = parts.Logs.CreateLogger<RaftGroup>();
-        _clock = LeaseClock.For(parts.Time);
-        _lease = new ReadLease(_clock, parts.Timing.ReadLease);
         _transport = new RaftTransport(parts.Shard, parts.Client);
-        State = RaftLogState.Create(parts.Log, this, parts.State.AppliedIndex);
+        var addition = new MemberAddition(this, parts);
+        Reads = new LeaderReads(this, parts, LeaseClock.For(parts.Time), _logger);
+        Membership = new MembershipChanges(this, parts, addition, _logger);
+        var host = new RaftLogHost(this, parts, addition, _logger);
+        State = RaftLogState.Create(parts.Log, host, parts.State.AppliedIndex);
         Applier = new RaftApplier(State, parts.State, parts.Buckets, OnApplyFailed);
     }
 
     public RaftLogState State { get; }
 
     public RaftApplier Applier { get; }
+
+    public LeaderReads Reads { get; }
+
+    public MembershipChanges Membership { get; }
+
+    /// <summary>The running library; null while it is stopped.</summary>
+    public RaftCluster? Cluster => _cluster;
 
     public IReadOnlyList<DataNodeId> Members => _parts.Members.Members.Nodes;
 
@@ -131,7 +140,7 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
         try
         {
             // A leader whose state failed outside an apply must be made to step down.
-            if (_isDisposed || HasFailed || !(HasGivenUp() || (LacksState && IsLeader)))
+            if (_isDisposed || HasFailed || !(HasStopped() || (LacksState && IsLeader)))
             {
                 return;
             }
@@ -144,6 +153,112 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
         {
             _life.Release();
         }
+    }
+
+    /// <summary>
+    /// Appends an entry as the leader; completes when it is applied here. After any exception the entry may or may not
+    /// be in the log; see <see cref="RaftProposal.MayBeAppended"/>.
+    /// </summary>
+    public async ValueTask ReplicateAsync(RaftProposal proposal, CancellationToken token)
+    {
+        var cluster = _cluster ?? throw new NotLeaderException();
+        await cluster.ReplicateAsync(proposal, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Steps down if this member leads and is not the only one.</summary>
+    public async ValueTask<bool> ResignAsync(CancellationToken token)
+    {
+        // Resign only locally: the library's remote call would deadlock if addressed to this member.
+        if (!IsLeader || Members.Count < 2 || _cluster is not ICluster cluster)
+        {
+            return false;
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(_parts.Timing.ElectionMax);
+        try
+        {
+            return await cluster.ResignAsync(limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!token.IsCancellationRequested)
+        {
+            Log.ResignFailed(_logger, failure, _parts.Shard);
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// After stepping down, votes and accepts entries but does not campaign until another member leads or all had time
+    /// to try. Under load the old leader often campaigns first and would be re-elected.
+    /// </summary>
+    public async ValueTask StandBackAsync(CancellationToken token)
+    {
+        if (MustNotLead || !await TrySetStandbyAsync(isStandby: true, token).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        try
+        {
+            long began = _parts.Time.GetTimestamp();
+            while ((Leader is not { } leader || leader == _parts.Self)
+                && _parts.Time.GetElapsedTime(began) < 2 * _parts.Timing.ElectionMax)
+            {
+                await Task.Delay(RetryPause, _parts.Time, token).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await TrySetStandbyAsync(isStandby: false, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Keeps voting and accepting entries, but never leads again.</summary>
+    public async ValueTask DrainAsync(CancellationToken token)
+    {
+        _isDraining = true;
+        await ResignAsync(token).ConfigureAwait(false);
+        if (Members.Count > 1 && _cluster is { } cluster)
+        {
+            await cluster.EnableStandbyModeAsync(token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Handles a promotion on a joining member.</summary>
+    public async ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token)
+    {
+        await _life.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            if (!IsStarted || State.Term != request.Term || !HasUpTo(request.CaughtUpTo, request.Term))
+            {
+                return MetadataError.Unavailable;
+            }
+
+            bool wasLearner = _parts.Members.IsLearner;
+            if (!await _parts.Members.PromoteAsync(new MemberSet(request.Members), request.AsOf).ConfigureAwait(false))
+            {
+                return MetadataError.Unavailable;
+            }
+
+            if (wasLearner)
+            {
+                Log.BecameVoter(_logger, _parts.Shard);
+            }
+
+            return MetadataError.None;
+        }
+        finally
+        {
+            _life.Release();
+        }
+    }
+
+    public void OnLogFailed(Exception failure)
+    {
+        _failure = failure;
+        Metadata.Log.ShardFailed(_logger, failure, _parts.Shard);
+        _ = LeaveAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -169,7 +284,7 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
 
     private bool MustNotLead => _isDraining || LacksState;
 
-    private bool HasGivenUp() => _cluster is not { } cluster || State.IsStuck || DotNextInternals.HasStopped(cluster);
+    private bool HasStopped() => _cluster is not { } cluster || State.IsStuck || DotNextInternals.HasStopped(cluster);
 
     private async ValueTask StartClusterAsync(CancellationToken token)
     {
@@ -226,6 +341,36 @@ internal sealed partial class RaftGroup : IRaftLogHost, IAsyncDisposable
             Log.RaftStopFailed(_logger, failure, _parts.Shard);
         }
     }
+
+    /// <summary>False when the library has stopped, or the member must not lead anyway.</summary>
+    private async ValueTask<bool> TrySetStandbyAsync(bool isStandby, CancellationToken token)
+    {
+        await _life.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            if (_isDisposed || _cluster is not { } cluster || HasStopped() || MustNotLead)
+            {
+                return false;
+            }
+
+            return isStandby
+                ? await cluster.EnableStandbyModeAsync(token).ConfigureAwait(false)
+                : await cluster.RevertToNormalModeAsync(token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException || !token.IsCancellationRequested)
+        {
+            Log.ResignFailed(_logger, failure, _parts.Shard);
+            return false;
+        }
+        finally
+        {
+            _life.Release();
+        }
+    }
+
+    /// <summary>Whether the log matches the leader's up to the index, which is an entry of the leader's term.</summary>
+    private bool HasUpTo(long index, long term) =>
+        (_parts.Log.BaseIndex >= index ? _parts.Log.BaseTerm : _parts.Log.TermAt(index)) == term;
 
     private void OnLeaderChanged(RaftCluster<RaftClusterMember> cluster, RaftClusterMember? leader)
     {

@@ -95,11 +95,11 @@ internal sealed class RaftShard : IShard
     /// caller should retry.
     /// </summary>
     public ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token) =>
-        _levels?.AddMemberAsync(node, token) ?? _group.AddMemberAsync(node, token);
+        _levels?.AddMemberAsync(node, token) ?? _group.Membership.AddMemberAsync(node, token);
 
     /// <summary>Removes a member; leader only. Returns None if the node is no longer a member.</summary>
     public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token) =>
-        _group.RemoveMemberAsync(node, token);
+        _group.Membership.RemoveMemberAsync(node, token);
 
     /// <summary>
     /// Steps down if this member leads. Proposals in flight complete first. New commands wait and are then redirected
@@ -149,7 +149,7 @@ internal sealed class RaftShard : IShard
             : new CommandOutcome(MetadataError.NoLeader);
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token) =>
-        IsOpen && await _group.CanReadAsync(token).ConfigureAwait(false)
+        IsOpen && await _group.Reads.CanReadAsync(token).ConfigureAwait(false)
             ? await ShardQueries.AnswerAsync(State, query, token).ConfigureAwait(false)
             : ShardPage.Refused(MetadataError.NoLeader);
 

@@ -16,7 +16,7 @@ internal sealed class MemberSnapshots : IAsyncDisposable
         Source = new SnapshotSource(
             shard => Find(states, shard) is { } state
                 ? new SnapshotSubject(
-                    state, node.Shards[shard].TermAt, node.Shards[shard].Group.CanReadAsync)
+                    state, node.Shards[shard].TermAt, node.Shards[shard].Group.Reads.CanReadAsync)
                 : null,
             setup.Ids,
             setup.Time,

@@ -4,11 +4,11 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Ambry.Metadata.Raft.Groups;
 
-/// <content>Adding a member. A membership takes effect when it is appended, so the new majority may be needed at once:
+/// <summary>Adds a member. A membership takes effect when it is appended, so the new majority may be needed at once:
 /// a group that grew from one to two cannot elect a leader after a fault without the second member's vote, even if that
 /// member never received the entry. The library votes only for candidates in the voter's own membership. So before the
 /// leader appends the membership, it sends the voters to the caught-up newcomer and waits until the newcomer has
-/// persisted them. If this promotion fails, nothing is appended or changed.</content>
+/// persisted them. If this promotion fails, nothing is appended or changed.</summary>
 /// <remarks>
 /// A vote from a member that is still joining is safe. The candidate's membership decides an election, no vote is
 /// requested outside it, and a voter is bound by its log and earlier votes, not by its view of the membership. A
@@ -21,60 +21,20 @@ namespace Ambry.Metadata.Raft.Groups;
 /// which is correct: the other node may have been removed long ago from a group that continued, so its log may not be
 /// the newest.
 /// </remarks>
-internal sealed partial class RaftGroup
+internal sealed class MemberAddition(RaftGroup group, RaftGroupParts parts)
 {
     private const int PromotionTries = 5;
 
     private Newcomer? _newcomer;
 
-    /// <summary>Handles a promotion on a joining member.</summary>
-    public async ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token)
-    {
-        await _life.WaitAsync(token).ConfigureAwait(false);
-        try
-        {
-            if (!IsStarted || State.Term != request.Term || !HasUpTo(request.CaughtUpTo, request.Term))
-            {
-                return MetadataError.Unavailable;
-            }
-
-            bool wasLearner = _parts.Members.IsLearner;
-            if (!await _parts.Members.PromoteAsync(new MemberSet(request.Members), request.AsOf).ConfigureAwait(false))
-            {
-                return MetadataError.Unavailable;
-            }
-
-            if (wasLearner)
-            {
-                Log.BecameVoter(_logger, _parts.Shard);
-            }
-
-            return MetadataError.None;
-        }
-        finally
-        {
-            _life.Release();
-        }
-    }
-
-    async ValueTask IRaftLogHost.PromoteAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token)
-    {
-        foreach (var node in MemberSet.Decode(members.Span).Nodes.Except(Members))
-        {
-            var newcomer = Volatile.Read(ref _newcomer);
-            Invariant.Check(newcomer?.Node == node);
-            await PromoteNodeAsync(node, newcomer!.CaughtUpTo, token).ConfigureAwait(false);
-        }
-    }
-
     /// <summary>
     /// Catches a node up and adds it. Returns false if it did not catch up or another node is being added.
     /// </summary>
-    private async Task<bool> AddAsync(RaftCluster cluster, DataNodeId node, CancellationToken token)
+    public async Task<bool> AddAsync(RaftCluster cluster, DataNodeId node, CancellationToken token)
     {
         // The leader knows the commit index once an entry of its own term is committed.
-        await State.Committed.WaitAsync(State.ReadFloor, token).ConfigureAwait(false);
-        var newcomer = new Newcomer(node, State.LastCommittedEntryIndex);
+        await group.State.Committed.WaitAsync(group.State.ReadFloor, token).ConfigureAwait(false);
+        var newcomer = new Newcomer(node, group.State.LastCommittedEntryIndex);
         if (Interlocked.CompareExchange(ref _newcomer, newcomer, null) is not null)
         {
             return false;
@@ -90,10 +50,20 @@ internal sealed partial class RaftGroup
         }
     }
 
+    public async ValueTask PromoteAddedAsync(ReadOnlyMemory<byte> members, CancellationToken token)
+    {
+        foreach (var node in MemberSet.Decode(members.Span).Nodes.Except(group.Members))
+        {
+            var newcomer = Volatile.Read(ref _newcomer);
+            Invariant.Check(newcomer?.Node == node);
+            await PromoteNodeAsync(node, newcomer!.CaughtUpTo, token).ConfigureAwait(false);
+        }
+    }
+
     private async ValueTask PromoteNodeAsync(DataNodeId node, long caughtUpTo, CancellationToken token)
     {
         var request = new PromotionRequest(
-            _parts.Shard, State.Term, caughtUpTo, State.LastCommittedEntryIndex, Members);
+            parts.Shard, group.State.Term, caughtUpTo, group.State.LastCommittedEntryIndex, group.Members);
         byte[] encoded = MetadataRequestCodec.Encode(request);
         for (int tries = 1; ; tries++)
         {
@@ -105,10 +75,10 @@ internal sealed partial class RaftGroup
 
             if (error is not null || tries == PromotionTries)
             {
-                throw new IOException($"{node} is not ready to be a member of shard {_parts.Shard}.");
+                throw new IOException($"{node} is not ready to be a member of shard {parts.Shard}.");
             }
 
-            await Task.Delay(TellPause, _parts.Time, token).ConfigureAwait(false);
+            await Task.Delay(RaftGroup.RetryPause, parts.Time, token).ConfigureAwait(false);
         }
     }
 
@@ -116,11 +86,11 @@ internal sealed partial class RaftGroup
     private async ValueTask<MetadataError?> TryPromoteAsync(
         DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
     {
-        using var limit = new CancellationTokenSource(_parts.Timing.ReadTimeout, _parts.Time);
+        using var limit = new CancellationTokenSource(parts.Timing.ReadTimeout, parts.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         try
         {
-            var answer = await _parts.Client.CallMetadataAsync(node, request, either.Token).ConfigureAwait(false);
+            var answer = await parts.Client.CallMetadataAsync(node, request, either.Token).ConfigureAwait(false);
             return answer.Error == PeerError.None
                 && MetadataReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
                     ? ReplyCodec.TryReadError(reply.Payload)
@@ -131,10 +101,6 @@ internal sealed partial class RaftGroup
             return null;
         }
     }
-
-    /// <summary>Whether the log matches the leader's up to the index, which is an entry of the leader's term.</summary>
-    private bool HasUpTo(long index, long term) =>
-        (_parts.Log.BaseIndex >= index ? _parts.Log.BaseTerm : _parts.Log.TermAt(index)) == term;
 
     private sealed record Newcomer(DataNodeId Node, long CaughtUpTo);
 }

@@ -1,0 +1,89 @@
+using DotNext.Net.Cluster.Consensus.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>Decides whether a leader may serve a read: by its lease, or by asking a majority. Thread safe.</summary>
+internal sealed class LeaderReads(RaftGroup group, RaftGroupParts parts, LeaseClock clock, ILogger logger)
+{
+    private readonly ReadLease _lease = new(clock, parts.Timing.ReadLease);
+    private readonly ConfirmedMembers _confirmed = new();
+
+    public LeaseInstant Now => clock.Now;
+
+    /// <summary>
+    /// Completes when the local state has every change that any member acknowledged before the call: at once under a
+    /// lease, otherwise after a majority responds. Returns false if this member does not lead or cannot confirm it.
+    /// </summary>
+    public ValueTask<bool> CanReadAsync(CancellationToken token)
+    {
+        if (!group.IsStarted || group.Cluster is not { } cluster || !cluster.TryGetLeaseToken(out _))
+        {
+            return ValueTask.FromResult(false);
+        }
+
+        // Every acknowledged change is covered by the read floor or was applied here first.
+        long term = group.State.Term;
+        if (!_lease.Holds(term) || group.State.Applied.Value < group.State.ReadFloor)
+        {
+            return ConfirmLeadershipAsync(cluster, term, token);
+        }
+
+        if (_lease.TryBeginRenewal(term))
+        {
+            _ = RenewAsync(cluster, term);
+        }
+
+        return ValueTask.FromResult(true);
+    }
+
+    public void OnConfirmed(Heartbeat heartbeat)
+    {
+        _confirmed.Add(heartbeat);
+        if (heartbeat.Term is { } term && MajorityAsked(term) is { } asked)
+        {
+            _lease.Renew(term, asked);
+        }
+    }
+
+    private async Task RenewAsync(RaftCluster cluster, long term)
+    {
+        await ConfirmLeadershipAsync(cluster, term, CancellationToken.None).ConfigureAwait(false);
+        _lease.EndRenewal();
+    }
+
+    /// <summary>
+    /// Forces a replication round. Its completion proves nothing: a majority must confirm this leader in requests sent
+    /// after this call began.
+    /// </summary>
+    private async ValueTask<bool> ConfirmLeadershipAsync(RaftCluster cluster, long term, CancellationToken token)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(parts.Timing.ReadTimeout);
+        var began = clock.Now;
+        try
+        {
+            while (cluster.TryGetLeaseToken(out _) && group.State.Term == term)
+            {
+                if (MajorityAsked(term) is { } asked && asked.Timestamp >= began.Timestamp)
+                {
+                    await group.State.Applied.WaitAsync(group.State.ReadFloor, limit.Token).ConfigureAwait(false);
+                    _lease.Renew(term, asked);
+                    return true;
+                }
+
+                await cluster.ForceReplicationAsync(limit.Token).ConfigureAwait(false);
+            }
+
+            return false;
+        }
+        catch (Exception failure) when (!token.IsCancellationRequested)
+        {
+            Log.BarrierFailed(logger, failure, parts.Shard);
+            return false;
+        }
+    }
+
+    private LeaseInstant? MajorityAsked(long term) =>
+        _confirmed.MajorityAsked(term, parts.Members.Effective.Nodes, parts.Self, clock.Now);
+}

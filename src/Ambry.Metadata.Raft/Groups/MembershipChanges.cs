@@ -1,0 +1,141 @@
+using Ambry.Protocol;
+using DotNext.Net.Cluster.Consensus.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Raft.Groups;
+
+/// <summary>Changes a group's membership on its leader, and announces the commit. Thread safe.</summary>
+internal sealed class MembershipChanges(RaftGroup group, RaftGroupParts parts, MemberAddition addition, ILogger logger)
+{
+    private const int AnnounceTries = 5;
+
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(20);
+
+    private int _changes;
+
+    /// <summary>Whether this leader is adding or removing a member.</summary>
+    public bool IsChangingMembers => Volatile.Read(ref _changes) > 0;
+
+    public async ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token)
+    {
+        if (!group.IsLeader || group.Cluster is not { } cluster)
+        {
+            return MetadataError.NoLeader;
+        }
+
+        return await ChangeAsync(
+            async limit =>
+                (group.Members.Contains(node) || await addition.AddAsync(cluster, node, limit).ConfigureAwait(false))
+                && await AnnounceCommitAsync(cluster, node, limit).ConfigureAwait(false),
+            node,
+            token).ConfigureAwait(false);
+    }
+
+    /// <summary>A leader that is to be removed steps down and returns NoLeader.</summary>
+    public async ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token)
+    {
+        if (!group.IsLeader || group.Cluster is not { } cluster)
+        {
+            return MetadataError.NoLeader;
+        }
+
+        if (!group.Members.Contains(node))
+        {
+            return MetadataError.None;
+        }
+
+        if (node == parts.Self)
+        {
+            await group.ResignAsync(token).ConfigureAwait(false);
+            return MetadataError.NoLeader;
+        }
+
+        return await ChangeAsync(
+            async limit =>
+                await cluster.RemoveMemberAsync(MemberSet.EndOf(node), limit).ConfigureAwait(false)
+                && await AnnounceCommitAsync(cluster, null, limit).ConfigureAwait(false),
+            node,
+            token).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Ensures that the members know the newest membership is committed, beyond a majority having the entry. A member
+    /// refuses to vote if its membership lacks itself or the candidate, so the group might be unable to replace this
+    /// leader. A new member must confirm; other unresponsive members learn it from the log.
+    /// </summary>
+    private async ValueTask<bool> AnnounceCommitAsync(RaftCluster cluster, DataNodeId? added, CancellationToken token)
+    {
+        long index = group.State.LastCommittedEntryIndex;
+        if (parts.Log.TermAt(index) is not { } term)
+        {
+            return false;
+        }
+
+        while (added is { } node && !cluster.Members.Any(m => MemberSet.NodeOf(m.EndPoint) == node))
+        {
+            await Task.Delay(PollPause, parts.Time, token).ConfigureAwait(false);
+        }
+
+        bool[] confirmed = await Task.WhenAll(
+            cluster.Members.Where(member => member.IsRemote).Select(
+                member => SendCommitAsync(
+                    member, index, term, MemberSet.NodeOf(member.EndPoint) == added, token))).ConfigureAwait(false);
+        return added is null || confirmed.Length > 0 || group.Members.Count == 1;
+    }
+
+    private async Task<bool> SendCommitAsync(
+        IRaftClusterMember member, long index, long term, bool isRequired, CancellationToken token)
+    {
+        for (int tries = 1; isRequired || tries <= AnnounceTries; tries++)
+        {
+            // The current term may be another leader's by now, and nothing may be sent under it.
+            if (!group.IsLeader || group.State.LedTerm is not { } led)
+            {
+                throw new NotLeaderException();
+            }
+
+            try
+            {
+                var answer = await member.AppendEntriesAsync<RaftLogItem, RaftLogItem[]>(
+                    led, [], index, term, index, token).ConfigureAwait(false);
+                if (answer.Value.Result is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm)
+                {
+                    return true;
+                }
+            }
+            catch (Exception failure) when (!token.IsCancellationRequested)
+            {
+                Log.RoundFailed(logger, failure, parts.Shard);
+            }
+
+            await Task.Delay(RaftGroup.RetryPause, parts.Time, token).ConfigureAwait(false);
+        }
+
+        return false;
+    }
+
+    private async ValueTask<MetadataError> ChangeAsync(
+        Func<CancellationToken, Task<bool>> change, DataNodeId node, CancellationToken token)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(parts.Timing.MemberTimeout);
+        Interlocked.Increment(ref _changes);
+        try
+        {
+            return await change(limit.Token).ConfigureAwait(false) ? MetadataError.None : MetadataError.Unavailable;
+        }
+        catch (RaftCluster<RaftClusterMember>.ConcurrentMembershipModificationException)
+        {
+            return MetadataError.Busy;
+        }
+        catch (Exception failure) when (!token.IsCancellationRequested)
+        {
+            Log.MemberChangeFailed(logger, failure, parts.Shard, node.ToString());
+            return group.IsLeader ? MetadataError.Unavailable : MetadataError.NoLeader;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _changes);
+        }
+    }
+}
