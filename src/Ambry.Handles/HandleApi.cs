@@ -30,15 +30,15 @@ internal sealed class HandleApi
     private readonly SignedUrls _signedUrls;
 
     public HandleApi(
-        HandleApiOptions options, HandleApiParts parts, TimeProvider time, IIdSource ids, ILogger<HandleApi> logger)
+        HandleApiOptions options, HandleApiSetup setup, TimeProvider time, IIdSource ids, ILogger<HandleApi> logger)
     {
         _time = time;
         _ids = ids;
         _logger = logger;
-        _metrics = parts.Metrics;
-        _fault = parts.Fault;
-        _onRefused = parts.OnRefused;
-        (IBlobRouter router, HandleKeys keys) = (parts.Router, parts.Keys);
+        _metrics = setup.Metrics;
+        _fault = setup.Fault;
+        _onRefused = setup.OnRefused;
+        (IBlobRouter router, HandleKeys keys) = (setup.Router, setup.Keys);
         _keys = keys;
         _cors = new HandleCors(options.CorsOrigins);
         _errors = new HandleErrors(options);
@@ -174,7 +174,7 @@ internal sealed class HandleApi
 
 /// <summary>The dependencies of the handle API. Immutable.</summary>
 /// <param name="Fault">Returns why the process is not ready; null when it is.</param>
-internal sealed record HandleApiParts(
+internal sealed record HandleApiSetup(
     IBlobRouter Router,
     HandleKeys Keys,
     HandleMetrics Metrics,

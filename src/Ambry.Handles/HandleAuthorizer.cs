@@ -31,7 +31,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
         else
         {
             CheckKey(call);
-            Require(IsAllowed(Service, call.Route), "The key is not good for that.");
+            Require(IsAllowed(Service, call.Route), "The key does not permit this operation.");
             call.Fields = headers;
         }
 
@@ -51,7 +51,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
         {
             throw new HandleException(
                 HandleFault.Forbidden,
-                "Without a key only this machine is answered: ask for localhost or a loopback address.")
+                "Without a key, the Host header must be localhost or a loopback address.")
             {
                 Refusal = Refusal.ForeignHost,
             };
@@ -59,7 +59,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
 
         if (keys.AsksForBearer && !keys.IsBearer(request.Headers.Authorization))
         {
-            throw new HandleException(HandleFault.Unauthorized, "Show the key, or a signed URL.")
+            throw new HandleException(HandleFault.Unauthorized, "A key or a signed URL is required.")
             {
                 Headers = [new("WWW-Authenticate", "Bearer")],
                 Refusal = request.Headers.Authorization.Count > 0 ? Refusal.WrongProof : Refusal.NoProof,
@@ -75,12 +75,12 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
         Require(
             TryDecode(signed[HandleHeaders.Signature], out byte[] shown)
             && keys.IsSignatureOfUrl(shown, request.Method, request.Path.Value ?? "", fixedFields.All),
-            "The URL is not as it was signed.");
-        Require(IsAllowed(SignedUrl, call.Route), "A signed URL is not good for that.");
+            "The signature does not match the URL.");
+        Require(IsAllowed(SignedUrl, call.Route), "A signed URL does not permit this operation.");
 
         // The expiry and the size limit were validated when the URL was signed.
         long expiry = fixedFields.Number(HandleHeaders.Expiry, 0, long.MaxValue) ?? 0;
-        Require(time.GetUtcNow().ToUnixTimeSeconds() < expiry, "The signed URL is good no longer.");
+        Require(time.GetUtcNow().ToUnixTimeSeconds() < expiry, "The signed URL has expired.");
         bool isUpload = call.Route.Operation == HandleOperation.PostBlob;
         call.UploadBytesMax = isUpload ? fixedFields.Number(HandleHeaders.MaxUploadSize, 0, long.MaxValue) ?? 0 : null;
         call.Fields = Merge(
@@ -97,7 +97,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
             bool isSizeCheck = header.Key == HandleHeaders.BlobSize && fixedFields[header.Key] is null;
             Require(
                 isSizeCheck || fixedFields[header.Key] == header.Value,
-                $"{header.Key} is not what the URL was signed for.");
+                $"{header.Key} differs from the signed value.");
         }
 
         return fixedFields[HandleHeaders.BlobSize] is null && headers[HandleHeaders.BlobSize] is { } size

@@ -26,7 +26,7 @@ internal sealed class HandleErrors(HandleApiOptions options)
             Closing(HandleFault.RequestTimeout, "The body came too slowly."),
         BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } =>
             Closing(HandleFault.TooLarge, "The body is too large."),
-        BadHttpRequestException => Closing(HandleFault.BadRequest, "The body is not what its head says."),
+        BadHttpRequestException => Closing(HandleFault.BadRequest, "The body does not match its headers."),
         _ => null,
     };
 

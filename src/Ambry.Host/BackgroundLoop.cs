@@ -14,7 +14,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
     private readonly CancellationTokenSource _stop;
     private readonly Func<CancellationToken, ValueTask<int>> _runOnce;
     private readonly string _name;
-    private readonly LoopInterval _pace;
+    private readonly LoopInterval _interval;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Task _loop;
@@ -25,7 +25,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
     public BackgroundLoop(
         string name,
         Func<CancellationToken, ValueTask<int>> runOnce,
-        LoopInterval pace,
+        LoopInterval interval,
         TimeProvider time,
         ILogger logger,
         CancellationToken stopping = default)
@@ -33,7 +33,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
         _stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _name = name;
         _runOnce = runOnce;
-        _pace = pace;
+        _interval = interval;
         _time = time;
         _logger = logger;
         _loop = Task.Run(RunAsync, CancellationToken.None);
@@ -55,9 +55,9 @@ internal sealed class BackgroundLoop : IAsyncDisposable
             {
                 int done = await _runOnce(_stop.Token);
                 failures = 0;
-                if (done == 0 || _pace.PausesAfterWork)
+                if (done == 0 || _interval.PausesAfterWork)
                 {
-                    await Task.Delay(_pace.Pause, _time, _stop.Token);
+                    await Task.Delay(_interval.Pause, _time, _stop.Token);
                 }
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -75,7 +75,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
 
     private async Task PauseAfterFailureAsync(int failures)
     {
-        var pause = _pace.Pause * Math.Pow(2, failures);
+        var pause = _interval.Pause * Math.Pow(2, failures);
         try
         {
             await Task.Delay(pause < LongestPause ? pause : LongestPause, _time, _stop.Token);

@@ -52,7 +52,7 @@ internal sealed class ListenerCertificate
     public void Secure(ListenOptions listen)
     {
         var logger = listen.ApplicationServices.GetRequiredService<ILoggerFactory>().CreateLogger("Ambry.Host.Tls");
-        Tell(logger, _loaded.Current);
+        LogExpiry(logger, _loaded.Current);
         listen.Protocols = HttpProtocols.Http1AndHttp2;
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
@@ -66,11 +66,11 @@ internal sealed class ListenerCertificate
     private async ValueTask<SslStreamCertificateContext> FindAsync(ILogger logger, CancellationToken token)
     {
         Loaded loaded = await _loaded.FindAsync(
-            taken => Tell(logger, taken), fault => Log.CertificateKept(logger, fault), token);
+            taken => LogExpiry(logger, taken), fault => Log.CertificateKept(logger, fault), token);
         return loaded.Context;
     }
 
-    private void Tell(ILogger logger, Loaded loaded)
+    private void LogExpiry(ILogger logger, Loaded loaded)
     {
         DateTime end = EndOf(loaded);
         LogLevel level = end - _time.GetUtcNow().UtcDateTime < LifeMin ? LogLevel.Warning : LogLevel.Information;

@@ -12,7 +12,7 @@ internal static partial class Log
         + "there. Give every process a cluster secret ('ambryctl cluster secret'), or peerTls.")]
     public static partial void PeersUnproven(ILogger logger, string address);
 
-    [LoggerMessage(8061, LogLevel.Information, "What {File} says now is in force.")]
+    [LoggerMessage(8061, LogLevel.Information, "{File} was reloaded.")]
     public static partial void FileTaken(ILogger logger, string file);
 
     [LoggerMessage(8062, LogLevel.Warning, "What was read before stays in force: {Fault}")]

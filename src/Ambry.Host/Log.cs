@@ -17,11 +17,11 @@ internal static partial class Log
     [LoggerMessage(8003, LogLevel.Information, "Stopped.")]
     public static partial void Stopped(ILogger logger);
 
-    [LoggerMessage(8004, LogLevel.Debug, "It goes no further.")]
+    [LoggerMessage(8004, LogLevel.Debug, "The process failed.")]
     public static partial void Failed(ILogger logger, Exception fault);
 
-    [LoggerMessage(8005, LogLevel.Error, "A part of the store did not close.")]
-    public static partial void PartNotClosed(ILogger logger, Exception fault);
+    [LoggerMessage(8005, LogLevel.Error, "A component did not close.")]
+    public static partial void ComponentNotClosed(ILogger logger, Exception fault);
 
     [LoggerMessage(8010, LogLevel.Error, "{Method} {Route} failed.")]
     public static partial void AdminFailed(ILogger logger, string method, string route, Exception fault);
@@ -60,7 +60,7 @@ internal static partial class Log
     [LoggerMessage(8021, LogLevel.Warning, "The metadata store does not open yet: {Fault}")]
     public static partial void MetadataNotOpen(ILogger logger, string fault);
 
-    [LoggerMessage(8022, LogLevel.Warning, "Leadership of some shards was not given away in time.")]
+    [LoggerMessage(8022, LogLevel.Warning, "Leadership of some shards was not transferred in time.")]
     public static partial void LeadershipKept(ILogger logger);
 
     [LoggerMessage(EventId = 8030, Message = "The certificate of {File} is valid until {End:u}.")]

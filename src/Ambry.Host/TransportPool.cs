@@ -93,15 +93,15 @@ internal sealed class TransportPool : MemoryPool<byte>
     {
         // Pinned, so that the garbage collector never moves a buffer that system calls use.
         private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(bytes, pinned: true);
-        private int _isLent;
+        private int _isRented;
 
         public Memory<byte> Memory => _bytes;
 
-        public void Take() => _isLent = 1;
+        public void Take() => _isRented = 1;
 
         public void Dispose()
         {
-            if (Interlocked.Exchange(ref _isLent, 0) == 1)
+            if (Interlocked.Exchange(ref _isRented, 0) == 1)
             {
                 pool.Return(this);
             }

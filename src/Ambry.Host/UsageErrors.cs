@@ -19,20 +19,20 @@ internal static class UsageErrors
             : [.. parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(a => a.Tokens, (_, t) => t.Value)];
         if (parsed.Errors.Count == 0)
         {
-            return arguments.Where(word => word.StartsWith("--", StringComparison.Ordinal))
-                .Where(word => Spelling.FindNearest(NameOf(word), options) is not null)
-                .Select(word => Unknown("option", NameOf(word), options))
+            return arguments.Where(text => text.StartsWith("--", StringComparison.Ordinal))
+                .Where(text => Spelling.FindNearest(NameOf(text), options) is not null)
+                .Select(text => Unknown("option", NameOf(text), options))
                 .FirstOrDefault();
         }
 
-        string[] words = [.. arguments, .. parsed.UnmatchedTokens];
-        if (verbs.Length > 0 && words is [var first, ..] && !IsOption(first)
+        string[] given = [.. arguments, .. parsed.UnmatchedTokens];
+        if (verbs.Length > 0 && given is [var first, ..] && !IsOption(first)
             && (arguments.Length == 0 || Spelling.FindNearest(first, verbs) is not null))
         {
             return Unknown("command", first, verbs);
         }
 
-        if (words.FirstOrDefault(IsOption) is { } option)
+        if (given.FirstOrDefault(IsOption) is { } option)
         {
             return Unknown("option", NameOf(option), options);
         }
@@ -42,7 +42,7 @@ internal static class UsageErrors
             : parsed.Errors[0].Message;
     }
 
-    private static bool IsOption(string word) => word is ['-', var second, ..] && !char.IsAsciiDigit(second);
+    private static bool IsOption(string text) => text is ['-', var second, ..] && !char.IsAsciiDigit(second);
 
     /// <summary>Drops the value of --name=value, which may be a secret.</summary>
     private static string NameOf(string option) => option.Split('=')[0];

@@ -13,7 +13,7 @@ namespace Ambry.Metadata.Raft;
 /// </summary>
 public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetadataAdmin, IMetadataBackup
 {
-    private readonly ClusterMetadataParts _parts;
+    private readonly ClusterMetadataComponents _parts;
     private readonly ClusterMetadataSetup _setup;
     private readonly ILogger _logger;
     private readonly MetadataAdmin _admin;
@@ -24,7 +24,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
     private int _isDisposed;
 
     private ClusterMetadataStore(
-        ClusterMetadataParts parts, IReadOnlyList<IShard> shards, ClusterMetadataSetup setup, ILogger logger)
+        ClusterMetadataComponents parts, IReadOnlyList<IShard> shards, ClusterMetadataSetup setup, ILogger logger)
         : base(
             shards,
             parts.View.Buckets,
@@ -67,7 +67,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         ClusterMetadataSetup setup, CancellationToken token)
     {
         var logger = setup.Logs.CreateLogger<ClusterMetadataStore>();
-        var parts = new ClusterMetadataParts(setup, logger);
+        var parts = new ClusterMetadataComponents(setup, logger);
         await ClusterOpening.RunAsync(parts, setup, logger, token).ConfigureAwait(false);
         int count = parts.Caller.Directory.ShardCount;
         var shards = Enumerable.Range(0, count)

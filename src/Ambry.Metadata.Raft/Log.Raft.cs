@@ -14,25 +14,25 @@ internal static partial class Log
     [LoggerMessage(5102, LogLevel.Information, "Metadata shard {Shard} took the state at index {Index} from {Source}.")]
     public static partial void Installed(ILogger logger, int shard, long index, string source);
 
-    [LoggerMessage(5103, LogLevel.Warning, "Metadata shard {Shard}: its Raft group gave up and is started again.")]
+    [LoggerMessage(5103, LogLevel.Warning, "Metadata shard {Shard}: its Raft group stopped and is restarted.")]
     public static partial void RaftRestarting(ILogger logger, int shard);
 
     [LoggerMessage(5104, LogLevel.Debug, "Metadata shard {Shard}: stopping its Raft group failed.")]
     public static partial void RaftStopFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5105, LogLevel.Debug, "Metadata shard {Shard}: a round of replication did not come about.")]
+    [LoggerMessage(5105, LogLevel.Debug, "Metadata shard {Shard}: a round of replication failed.")]
     public static partial void RoundFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5106, LogLevel.Debug, "Metadata shard {Shard}: could not make sure to lead; a read is refused.")]
+    [LoggerMessage(5106, LogLevel.Debug, "Metadata shard {Shard}: could not confirm leadership; a read is refused.")]
     public static partial void BarrierFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5107, LogLevel.Information, "Metadata shard {Shard}: giving leadership away failed.")]
+    [LoggerMessage(5107, LogLevel.Information, "Metadata shard {Shard}: the leadership transfer failed.")]
     public static partial void ResignFailed(ILogger logger, Exception cause, int shard);
 
     [LoggerMessage(5108, LogLevel.Warning, "Metadata shard {Shard}: member {Member} could not be added or removed.")]
     public static partial void MemberChangeFailed(ILogger logger, Exception cause, int shard, string member);
 
-    [LoggerMessage(5109, LogLevel.Debug, "Metadata shard {Shard}: a proposal did not come about.")]
+    [LoggerMessage(5109, LogLevel.Debug, "Metadata shard {Shard}: a proposal failed.")]
     public static partial void ProposalFailed(ILogger logger, Exception cause, int shard);
 
     [LoggerMessage(
@@ -42,10 +42,10 @@ internal static partial class Log
     [LoggerMessage(5111, LogLevel.Error, "Metadata shard {Shard} could not take part in its Raft group.")]
     public static partial void RaftStartFailed(ILogger logger, Exception cause, int shard);
 
-    [LoggerMessage(5112, LogLevel.Warning, "Care for the members of the metadata store failed; it is tried again.")]
+    [LoggerMessage(5112, LogLevel.Warning, "Supervision of the Raft groups failed; it is tried again.")]
     public static partial void SupervisionFailed(ILogger logger, Exception cause);
 
-    [LoggerMessage(5113, LogLevel.Information, "Leads {Leading} shards of {Shards}: gives up shard {Shard}.")]
+    [LoggerMessage(5113, LogLevel.Information, "Leads {Leading} shards of {Shards}: hands over shard {Shard}.")]
     public static partial void Balancing(ILogger logger, int leading, int shards, int shard);
 
     [LoggerMessage(

@@ -20,9 +20,9 @@ internal static partial class Log
     [LoggerMessage(
         5152,
         LogLevel.Error,
-        "The node log cannot be cut and grows; it is tried again.")]
+        "The node log cannot be truncated and grows; it is tried again.")]
     public static partial void RaftLogsNotCut(ILogger logger, Exception cause);
 
-    [LoggerMessage(5153, LogLevel.Information, "The node log can be cut again.")]
+    [LoggerMessage(5153, LogLevel.Information, "The node log can be truncated again.")]
     public static partial void RaftLogsCutAgain(ILogger logger);
 }

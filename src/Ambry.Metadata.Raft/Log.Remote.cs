@@ -34,7 +34,7 @@ internal static partial class Log
     [LoggerMessage(5211, LogLevel.Debug, "{Member} does not answer for the metadata store: {Error}.")]
     public static partial void MemberSilent(ILogger logger, DataNodeId member, PeerError error);
 
-    [LoggerMessage(5212, LogLevel.Error, "{Member} answered what is no answer of the metadata store.")]
+    [LoggerMessage(5212, LogLevel.Error, "{Member} sent an invalid metadata response.")]
     public static partial void NotAnAnswer(ILogger logger, DataNodeId member);
 
     [LoggerMessage(

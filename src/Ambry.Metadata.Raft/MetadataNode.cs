@@ -17,7 +17,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     private static readonly TimeSpan DrainPoll = TimeSpan.FromMilliseconds(50);
 
     private readonly MetadataNodeSetup _setup;
-    private readonly MemberParts _parts;
+    private readonly MemberComponents _parts;
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stop = new();
     private readonly PeriodicTimer _timer;
@@ -32,7 +32,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     private volatile bool _isDraining;
     private int _isDisposed;
 
-    private MetadataNode(MetadataNodeSetup setup, MemberParts parts, ILogger logger)
+    private MetadataNode(MetadataNodeSetup setup, MemberComponents parts, ILogger logger)
     {
         _setup = setup;
         _parts = parts;
@@ -60,7 +60,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     {
         setup.Options.Validate();
         var logger = setup.Logs.CreateLogger<MetadataNode>();
-        var parts = new MemberParts(setup, logger);
+        var parts = new MemberComponents(setup, logger);
         MetadataNode? node = null;
         try
         {
@@ -238,7 +238,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         {
             await GroupOpening.ReconcileAsync(i, _parts.Logs.For(i), _parts.States[i], snapshots, token)
                 .ConfigureAwait(false);
-            var parts = new RaftGroupParts(
+            var parts = new RaftGroupSetup(
                 i, Self, _parts.Logs.For(i), _parts.States[i], _parts.BucketCache, _parts.Members[i], _setup.Client,
                 _setup.Timing, _setup.Time, _setup.Logs)
             { Snapshots = snapshots, Metrics = _setup.Options.Metrics };

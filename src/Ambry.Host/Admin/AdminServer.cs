@@ -161,7 +161,7 @@ internal sealed class AdminServer
         catch (Exception fault)
         {
             Log.AdminFailed(_logger, route.Method, route.Template, fault);
-            await FailAsync(context, StatusCodes.Status500InternalServerError, "failed; the log says why");
+            await FailAsync(context, StatusCodes.Status500InternalServerError, "failed; see the log");
         }
 
         if (route.Right == OperatorRight.Operate)

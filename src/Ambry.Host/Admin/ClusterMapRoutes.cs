@@ -62,7 +62,7 @@ internal static class ClusterMapRoutes
 
     private static Task AnswerAsync(AdminCall call, MapAnswer answer)
     {
-        int status = answer.Verdict switch
+        int status = answer.Result switch
         {
             MapResult.Taken or MapResult.Known => StatusCodes.Status200OK,
             MapResult.Outdated or MapResult.Split => StatusCodes.Status409Conflict,
@@ -73,7 +73,7 @@ internal static class ClusterMapRoutes
         call.Context.Response.Headers.ETag = Quote(answer.Version);
         return call.JsonAsync(status, json =>
         {
-            json.WriteString("verdict", answer.Verdict.ToString());
+            json.WriteString("verdict", answer.Result.ToString());
             json.WriteNumber("version", answer.Version);
             json.WriteNumber("offered", answer.Offered);
             json.WriteStartArray("faults");

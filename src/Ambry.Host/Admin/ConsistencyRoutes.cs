@@ -10,10 +10,10 @@ namespace Ambry.Host.Admin;
 /// </summary>
 internal static class ConsistencyRoutes
 {
-    private const StringSplitOptions Words = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+    private const StringSplitOptions Trimmed = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
     private const string NoGateway =
-        "names and blobs are compared by a process that serves S3: ask a gateway, when it is ready";
+        "keys and blobs are compared by a process that serves S3: ask a gateway, when it is ready";
 
     /// <param name="consistency">Null until it is ready, and where no S3 is served.</param>
     /// <param name="jobs">Null until the process is open.</param>
@@ -50,9 +50,9 @@ internal static class ConsistencyRoutes
         }
 
         var givenUp = new HashSet<Guid>();
-        foreach (string word in call.Context.Request.Query["giveUp"].ToString().Split(',', Words))
+        foreach (string item in call.Context.Request.Query["giveUp"].ToString().Split(',', Trimmed))
         {
-            if (!Guid.TryParse(word, out Guid generation))
+            if (!Guid.TryParse(item, out Guid generation))
             {
                 return (null, "giveUp has to be generations, as the answer without it names them");
             }

@@ -31,7 +31,7 @@ internal static class GapRoutes
                 break;
             default:
                 await call.LineAsync(
-                    StatusCodes.Status503ServiceUnavailable, "it could not be written down; the log says why");
+                    StatusCodes.Status503ServiceUnavailable, "it could not be saved; see the log");
                 break;
         }
     }

@@ -24,7 +24,7 @@ internal static class HealthRoutes
     /// <param name="phase">The lifecycle phase, one word that reveals nothing else.</param>
     private static Task AnswerAsync(AdminCall call, string? phase, string? reason)
     {
-        if ((phase ?? reason) is not { } told)
+        if ((phase ?? reason) is not { } cause)
         {
             return call.LineAsync(StatusCodes.Status200OK, "ready");
         }
@@ -32,6 +32,6 @@ internal static class HealthRoutes
         var why = new Ask(OperatorActions.GetHealthReason, Resource.Store);
         bool mayKnow = phase is not null
             || AccessRules.Decide(call.Caller, why, default, AccessState.Empty).Grant is not null;
-        return call.LineAsync(StatusCodes.Status503ServiceUnavailable, mayKnow ? told : "unready");
+        return call.LineAsync(StatusCodes.Status503ServiceUnavailable, mayKnow ? cause : "unready");
     }
 }

@@ -43,7 +43,7 @@ internal static class PartitionBlobsRoute
         using var lines = new MemoryStream();
         foreach (BlobRecord record in page.Records)
         {
-            lines.Write(RecordLine.Of(record.Entry, ToWord(record.Content)).ToJson());
+            lines.Write(RecordLine.Of(record.Entry, ToName(record.Content)).ToJson());
             lines.WriteByte((byte)'\n');
         }
 
@@ -54,7 +54,7 @@ internal static class PartitionBlobsRoute
     }
 
     /// <summary>A put that has since been deleted or has expired has no readable content.</summary>
-    private static string? ToWord(PeerError? content) => content switch
+    private static string? ToName(PeerError? content) => content switch
     {
         null or PeerError.Deleted or PeerError.Expired => null,
         PeerError.None => RecordLine.ContentOk,

@@ -29,7 +29,7 @@ internal static class RequestRoutes
         json.WriteStartArray("operations");
         foreach (PeerOperation operation in Enum.GetValues<PeerOperation>())
         {
-            json.WriteStringValue(ToWord(operation));
+            json.WriteStringValue(ToName(operation));
         }
 
         json.WriteEndArray();
@@ -40,7 +40,7 @@ internal static class RequestRoutes
             {
                 json.WriteStartObject();
                 json.WriteNumber("partition", replica.Partition.Value);
-                json.WriteString("operation", ToWord(operation));
+                json.WriteString("operation", ToName(operation));
                 json.WriteEndObject();
             }
         }
@@ -56,11 +56,11 @@ internal static class RequestRoutes
             return call.BadRequestAsync("a partition is a number");
         }
 
-        return Enum.GetValues<PeerOperation>().Where(o => ToWord(o) == call.Names[1]).ToArray() is [var operation]
+        return Enum.GetValues<PeerOperation>().Where(o => ToName(o) == call.Names[1]).ToArray() is [var operation]
             ? StorageRoutes.AnswerAsync(call, change(node, partition, operation))
             : call.BadRequestAsync("no such operation; GET /requests lists them");
     }
 
-    private static string ToWord(PeerOperation operation) =>
+    private static string ToName(PeerOperation operation) =>
         JsonNamingPolicy.CamelCase.ConvertName(operation.ToString());
 }

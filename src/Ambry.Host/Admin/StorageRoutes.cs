@@ -29,6 +29,6 @@ internal static class StorageRoutes
     {
         PeerError.None => call.LineAsync(StatusCodes.Status200OK, "done"),
         PeerError.PartitionUnknown => call.NotFoundAsync("this node has no replica of that partition"),
-        _ => call.LineAsync(StatusCodes.Status503ServiceUnavailable, $"{error}: /cluster/status and the log say why"),
+        _ => call.LineAsync(StatusCodes.Status503ServiceUnavailable, $"{error}: see /cluster/status and the log"),
     };
 }

@@ -36,7 +36,7 @@ internal sealed class ClusterMapPoller(
         }
 
         MapAnswer answer = await mapStore.OfferAsync(response.Json, node.ToString(), editedFrom: null, token);
-        return answer.Verdict == MapResult.Taken ? 1 : 0;
+        return answer.Result == MapResult.Taken ? 1 : 0;
     }
 
     private static IEnumerable<DataNodeId> DataNodesOf(ClusterLayout layout) =>

@@ -116,8 +116,8 @@ internal sealed class ClusterMapStore : IDisposable
             long offered = next!.Layout.Version;
             if (offered == version)
             {
-                MapResult verdict = NoteSplit(next.Layout) ? MapResult.Split : MapResult.Known;
-                return new MapAnswer(verdict, version, offered, []);
+                MapResult result = NoteSplit(next.Layout) ? MapResult.Split : MapResult.Known;
+                return new MapAnswer(result, version, offered, []);
             }
 
             // A node that missed earlier pushes may skip them: the edit's base descends from this node's map.

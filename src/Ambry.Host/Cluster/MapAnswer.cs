@@ -25,4 +25,4 @@ internal enum MapResult
 /// <param name="Version">The current map's version.</param>
 /// <param name="Offered">The offered map's version; 0 when it could not be parsed.</param>
 /// <param name="Faults">Why the map is invalid or could not be decided.</param>
-internal sealed record MapAnswer(MapResult Verdict, long Version, long Offered, IReadOnlyList<string> Faults);
+internal sealed record MapAnswer(MapResult Result, long Version, long Offered, IReadOnlyList<string> Faults);

@@ -35,7 +35,7 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
         }
 
         MapAnswer answer = await mapStore.OfferAsync(json, "The metadata store", editedFrom: null, token);
-        if (answer.Verdict == MapResult.Outdated)
+        if (answer.Result == MapResult.Outdated)
         {
             await PublishAsync(setting.Version, token);
         }

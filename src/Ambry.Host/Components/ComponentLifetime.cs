@@ -9,53 +9,53 @@ namespace Ambry.Host.Components;
 /// </summary>
 internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
 {
-    private readonly Stack<IAsyncDisposable> _parts = new();
+    private readonly Stack<IAsyncDisposable> _components = new();
     private readonly CancellationTokenSource _stopping = new();
 
     /// <summary>Cancelled when shutdown begins.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
     /// <summary>Takes ownership of a component. Its dependencies must have been added earlier.</summary>
-    public T Own<T>(T part)
+    public T Own<T>(T component)
         where T : notnull
     {
-        _parts.Push(part as IAsyncDisposable ?? new Synchronous((IDisposable)part));
-        return part;
+        _components.Push(component as IAsyncDisposable ?? new Synchronous((IDisposable)component));
+        return component;
     }
 
     /// <summary>Runs a worker until shutdown.</summary>
     public void Drive(
         string name,
         Func<CancellationToken, ValueTask<int>> runOnce,
-        LoopInterval pace,
+        LoopInterval interval,
         TimeProvider time,
         ILogger log) =>
-        Own(new BackgroundLoop(name, runOnce, pace, time, log, _stopping.Token));
+        Own(new BackgroundLoop(name, runOnce, interval, time, log, _stopping.Token));
 
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        while (_parts.TryPop(out var part))
+        while (_components.TryPop(out var component))
         {
             try
             {
-                await part.DisposeAsync();
+                await component.DisposeAsync();
             }
             catch (Exception fault)
             {
                 // Continue: a lower component holds the folder lock. Nothing is lost: the next start replays the log.
-                Log.PartNotClosed(logger, fault);
+                Log.ComponentNotClosed(logger, fault);
             }
         }
 
         _stopping.Dispose();
     }
 
-    private sealed class Synchronous(IDisposable part) : IAsyncDisposable
+    private sealed class Synchronous(IDisposable component) : IAsyncDisposable
     {
         public ValueTask DisposeAsync()
         {
-            part.Dispose();
+            component.Dispose();
             return ValueTask.CompletedTask;
         }
     }

@@ -5,17 +5,17 @@ internal static class Opening
 {
     /// <exception cref="StartupException">The folder is unusable, or its contents cannot be opened.</exception>
     public static async Task<T> RunAsync<T>(
-        T parts, Func<T, CancellationToken, Task> open, string folder, CancellationToken token)
+        T node, Func<T, CancellationToken, Task> open, string folder, CancellationToken token)
         where T : IAsyncDisposable
     {
         try
         {
-            await open(parts, token);
-            return parts;
+            await open(node, token);
+            return node;
         }
         catch (Exception fault)
         {
-            await parts.DisposeAsync();
+            await node.DisposeAsync();
             if (fault is StartupException || token.IsCancellationRequested)
             {
                 throw;

@@ -20,8 +20,9 @@ internal sealed class StorageLoops(
         {
             if (!_loops.ContainsKey(worker))
             {
-                LoopInterval pace = PaceOf(worker.Kind);
-                _loops.Add(worker, new BackgroundLoop(worker.Name, worker.RunOnceAsync, pace, time, logger, stopping));
+                LoopInterval interval = IntervalOf(worker.Kind);
+                _loops.Add(
+                    worker, new BackgroundLoop(worker.Name, worker.RunOnceAsync, interval, time, logger, stopping));
             }
         }
 
@@ -30,7 +31,7 @@ internal sealed class StorageLoops(
 
     public ValueTask DisposeAsync() => StopAsync([.. _loops.Keys]);
 
-    private static LoopInterval PaceOf(NodeWorkerKind kind) => kind switch
+    private static LoopInterval IntervalOf(NodeWorkerKind kind) => kind switch
     {
         // Bounds the reaction time to a disk fault; an idle check costs nothing.
         NodeWorkerKind.Disk => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)),

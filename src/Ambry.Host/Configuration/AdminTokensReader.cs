@@ -11,7 +11,7 @@ internal static class AdminTokensReader
 
     private const int NameLengthMax = 64;
 
-    private static readonly (string Word, OperatorRight Right)[] Rights =
+    private static readonly (string Name, OperatorRight Right)[] Rights =
     [
         ("metrics", OperatorRight.Metrics), ("read", OperatorRight.Read), ("operate", OperatorRight.Operate),
     ];
@@ -59,7 +59,7 @@ internal static class AdminTokensReader
             || element.EnumerateObject().Count() != 3
             || !TryText(element, "name", out string name) || !IsName(name)
             || !TryText(element, "may", out string may)
-            || Rights.FirstOrDefault(right => right.Word == may) is not { Word: not null } known)
+            || Rights.FirstOrDefault(right => right.Name == may) is not { Name: not null } known)
         {
             return false;
         }

@@ -14,7 +14,7 @@ internal static class ConfigurationPage
         object with the keys below, a dot standing for an object in an object. Everything that is wrong with it, unknown
         keys too, is listed at once, nothing is opened, and the exit code is 1. A key that is `null` counts as left out;
         relative paths start where the file lies. Bytes are written `"64MiB"`, durations `"30s"`, `"12h"`, `"7d"`.
-        Comments and trailing commas are allowed. With `--check` the process says how it understands the file, without
+        Comments and trailing commas are allowed. With `--check` the process prints the effective configuration, without
         its secrets, and ends.
 
         Sizes may also be written `"64 MiB"`, `"64MB"`, `"64M"` or `67108864`; all units are powers of 1,024. This file,

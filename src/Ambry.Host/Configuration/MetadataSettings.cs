@@ -5,14 +5,14 @@ namespace Ambry.Host.Configuration;
 
 /// <summary>The metadata store settings of a process. Immutable.</summary>
 /// <param name="Members">The initial Raft members for a member; the seed nodes for a client.</param>
-/// <param name="BucketWidth">The shard count of a new bucket; 0 for all shards.</param>
+/// <param name="BucketShards">The shard count of a new bucket; 0 for all shards.</param>
 /// <param name="CacheBytes">The size of the cache of recently read keys.</param>
 /// <param name="ElectionTimeout">The time without leader contact after which members start an election.</param>
 internal sealed record MetadataSettings(
     MetadataPlace Place,
     IReadOnlyList<DataNodeId> Members,
     int Shards,
-    int BucketWidth,
+    int BucketShards,
     long CacheBytes,
     TimeSpan ElectionTimeout)
 {

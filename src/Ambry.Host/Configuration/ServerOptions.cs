@@ -76,7 +76,7 @@ internal sealed record ServerOptions
     public required LogVerbosity LogLevel { get; init; }
 
     /// <summary>Whether unauthenticated peers are served.</summary>
-    public bool TakesStrangers =>
+    public bool AllowsUnauthenticated =>
         PeerListen is not null && PeerTls is null && ClusterSecret is not { IsRequired: true };
 
     public bool Has(NodeRole role) => Roles.Contains(role);

@@ -102,7 +102,7 @@ internal sealed class ServerOptionsReader
             place,
             members ?? [],
             _file.Get(ServerSettings.MetadataShards),
-            _file.Get(ServerSettings.MetadataBucketWidth),
+            _file.Get(ServerSettings.MetadataBucketShards),
             _file.Get(ServerSettings.MetadataCache),
             _file.Get(ServerSettings.MetadataElectionTimeout))
         {
@@ -219,8 +219,8 @@ internal sealed class ServerOptionsReader
     private ClusterSecretSettings? ReadClusterSecret()
     {
         // One line of a systemd unit file may list several secrets.
-        string? text = _environment(ClusterSecretSettings.Variable) is { Length: > 0 } words
-            ? string.Join('\n', words.Split((char[])[' ', ',', '\n'], StringSplitOptions.RemoveEmptyEntries))
+        string? text = _environment(ClusterSecretSettings.Variable) is { Length: > 0 } given
+            ? string.Join('\n', given.Split((char[])[' ', ',', '\n'], StringSplitOptions.RemoveEmptyEntries))
             : null;
         string? file = ToPath(_file.Get(ServerSettings.ClusterSecretFile));
         if (text is not null || file is not null)

@@ -11,10 +11,10 @@ namespace Ambry.Host.Configuration;
 /// <summary>Every key of the file that `ambry server --config` reads. Immutable.</summary>
 internal static class ServerSettings
 {
-    public static readonly SettingsKey<IReadOnlyList<NodeRole>> Roles = SettingsKeys.WordList<NodeRole>(
+    public static readonly SettingsKey<IReadOnlyList<NodeRole>> Roles = SettingsKeys.ChoiceList<NodeRole>(
         "roles",
         "What this process does: `data` holds replicas, `gateway` answers clients, `metadata` holds the metadata "
-        + "store from names to blobs. A gateway with an S3 listener needs `metadata` beside it, or "
+        + "store from keys to blobs. A gateway with an S3 listener needs `metadata` beside it, or "
         + "`metadata.members`.");
 
     public static readonly SettingsKey<string> NodeHost = SettingsKeys.Text(
@@ -108,7 +108,7 @@ internal static class ServerSettings
         "366d",
         "0s",
         "3650d",
-        "How far ahead the end of a URL may lie that was signed with version 2, as boto3 signs unless told otherwise; "
+        "How far ahead the end of a URL may lie that was signed with version 2, as boto3 signs by default; "
         + "`0s` takes no signature of version 2. URLs of version 4 live for 7 days at most.");
 
     public static readonly SettingsKey<bool> S3RequestLog = SettingsKeys.Switch(
@@ -181,7 +181,7 @@ internal static class ServerSettings
         "handle.publicUrl",
         null,
         "http(s)://HOST[:PORT]",
-        "What stands in front of signed URLs; left out, the Host that the client named.");
+        "The prefix of signed URLs; left out, the Host that the client named.");
 
     public static readonly SettingsKey<IReadOnlyList<string>> HandleCorsOrigins = SettingsKeys.TextList(
         "handle.corsOrigins", "origins or `*`", "Origins whose pages may use the handle API.");
@@ -190,7 +190,7 @@ internal static class ServerSettings
         "handle.cacheTtl", "365d", "0s", "3650d", "How long caches may keep a cacheable blob.");
 
     public static readonly SettingsKey<TimeSpan> HandleSignedUrlTtl = SettingsKeys.Duration(
-        "handle.signedUrlTtl", "5m", "1s", "1h", "How long a signed URL is good for when its maker does not say.");
+        "handle.signedUrlTtl", "5m", "1s", "1h", "How long a signed URL is valid by default.");
 
     public static readonly SettingsKey<TimeSpan> HandleChunkTtl = SettingsKeys.Duration(
         "handle.chunkTtl", "28d", "1h", "3650d", "How long a chunk waits for being stitched.");
@@ -247,7 +247,7 @@ internal static class ServerSettings
         },
     };
 
-    public static readonly SettingsKey<DurabilityMode> Durability = SettingsKeys.Word(
+    public static readonly SettingsKey<DurabilityMode> Durability = SettingsKeys.Choice(
         "durability",
         DurabilityMode.Group,
         "When a replica answers a write: `group` after an fdatasync that concurrent writes share, `each` after one of "
@@ -265,7 +265,7 @@ internal static class ServerSettings
         "deletedRetention", "7d", "0s", "3650d", "How long the space of deleted blobs is kept.");
 
     public static readonly SettingsKey<long> CompactionRate = SettingsKeys.Bytes(
-        "compactionRate", "10MiB", "0", null, "Bytes a second that compaction copies at most; 0 knows no limit.");
+        "compactionRate", "10MiB", "0", null, "Bytes a second that compaction copies at most; 0 for no limit.");
 
     public static readonly SettingsKey<long> ScrubRate = SettingsKeys.Bytes(
         "scrubRate", "1MiB", "0", null, "Bytes a second of stored data that are verified; 0 verifies none.");
@@ -273,10 +273,10 @@ internal static class ServerSettings
     public static readonly SettingsKey<bool> HardDelete = SettingsKeys.Switch(
         "hardDelete", false, "Whether deleted content is overwritten with zeros once its retention is over.");
 
-    public static readonly SettingsKey<InterMode> ReplicationMode = SettingsKeys.Word(
+    public static readonly SettingsKey<InterMode> ReplicationMode = SettingsKeys.Choice(
         "replication.between",
         InterMode.AllToAll,
-        "Who pulls between data centres: `allToAll` every replica, `leaderBased` the leader of each data centre.");
+        "Which replicas pull between data centres: `allToAll` all, `leaderBased` the leader of each data centre.");
 
     public static readonly SettingsKey<int> WorkersWithin = SettingsKeys.Number(
         "replication.workersWithin", 4, 1, 64, "Rounds at once with peers of the same data centre.");
@@ -285,10 +285,10 @@ internal static class ServerSettings
         "replication.workersBetween", 2, 1, 64, "Rounds at once with peers of other data centres.");
 
     public static readonly SettingsKey<long> RateWithin = SettingsKeys.Bytes(
-        "replication.rateWithin", "0", "0", null, "Bytes a second pulled within the data centre; 0 knows no limit.");
+        "replication.rateWithin", "0", "0", null, "Bytes a second pulled within the data centre; 0 for no limit.");
 
     public static readonly SettingsKey<long> RateBetween = SettingsKeys.Bytes(
-        "replication.rateBetween", "0", "0", null, "Bytes a second pulled from other data centres; 0 knows no limit.");
+        "replication.rateBetween", "0", "0", null, "Bytes a second pulled from other data centres; 0 for no limit.");
 
     public static readonly SettingsKey<int> MetadataShards = SettingsKeys.Number(
         "metadata.shards",
@@ -299,7 +299,7 @@ internal static class ServerSettings
         + "hold more objects, each costs a thread and some 13 MB of memory beside `metadata.cache`, once it was "
         + "written to.");
 
-    public static readonly SettingsKey<int> MetadataBucketWidth = SettingsKeys.Number(
+    public static readonly SettingsKey<int> MetadataBucketShards = SettingsKeys.Number(
         "metadata.bucketWidth",
         0,
         0,
@@ -328,7 +328,7 @@ internal static class ServerSettings
         "40MiB",
         "0",
         null,
-        "Memory for names that were read lately, about 150 bytes each; each shard has 2 MiB at least. Others are read "
+        "Memory for recently read keys, about 150 bytes each; each shard has 2 MiB at least. Others are read "
         + "from the disk, which costs a request some 50 microseconds of a processor, and a listing of 1,000 about a "
         + "millisecond.");
 
@@ -337,7 +337,7 @@ internal static class ServerSettings
         "1s",
         "1s",
         "30s",
-        "How long members of the metadata store wait for a leader's word before they elect another one; the same in "
+        "How long members of the metadata store wait for a heartbeat before they elect another one; the same in "
         + "all of them and in gateways. Fail-over takes up to three times as long. More suits slow networks and busy "
         + "machines.");
 
@@ -366,8 +366,8 @@ internal static class ServerSettings
     public static readonly SettingsKey<TimeSpan> DrainLimit = SettingsKeys.Duration(
         "drainLimit", "30s", "1s", "1h", "How long requests under way may go on after a stop.");
 
-    public static readonly SettingsKey<LogVerbosity> LogLevel = SettingsKeys.Word(
-        "logLevel", LogVerbosity.Information, "The least that the log says; `debug` has every request.");
+    public static readonly SettingsKey<LogVerbosity> LogLevel = SettingsKeys.Choice(
+        "logLevel", LogVerbosity.Information, "The lowest level that is logged; `debug` logs every request.");
 
     public static readonly IReadOnlyList<SettingsKey> All =
     [
@@ -380,7 +380,7 @@ internal static class ServerSettings
         ClusterSecretFile, ClusterSecretRequired, PeerCertificate, PeerKey, PeerAuthority, PeerRefused, Routes,
         Durability, SegmentSize, ReserveSpace, DeletedRetention, CompactionRate, ScrubRate, HardDelete,
         ReplicationMode, WorkersWithin, WorkersBetween, RateWithin, RateBetween,
-        MetadataShards, MetadataBucketWidth, MetadataBucketsPerOwner, MetadataDocumentsPerOwner, MetadataCache,
+        MetadataShards, MetadataBucketShards, MetadataBucketsPerOwner, MetadataDocumentsPerOwner, MetadataCache,
         MetadataElectionTimeout, MetadataMembers, RouterMemory, DrainLimit, LogLevel,
     ];
 }

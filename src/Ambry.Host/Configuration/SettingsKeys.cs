@@ -115,34 +115,34 @@ internal static class SettingsKeys
         };
     }
 
-    public static SettingsKey<T> Word<T>(string name, T absent, string meaning)
+    public static SettingsKey<T> Choice<T>(string name, T absent, string meaning)
         where T : struct, Enum => new()
         {
             Name = name,
             Type = "word",
-            Default = Quote(ToWord(absent)),
-            Range = Words<T>(),
+            Default = Quote(ToName(absent)),
+            Range = Choices<T>(),
             Meaning = meaning,
             Absent = absent,
             Parse = (JsonElement element, out T value, out string fault) =>
             {
-                fault = $"must be one of {Words<T>()}";
-                return TryWord(element, out value);
+                fault = $"must be one of {Choices<T>()}";
+                return TryChoice(element, out value);
             },
         };
 
-    public static SettingsKey<IReadOnlyList<T>> WordList<T>(string name, string meaning)
+    public static SettingsKey<IReadOnlyList<T>> ChoiceList<T>(string name, string meaning)
         where T : struct, Enum => new()
         {
             Name = name,
             Type = "list of words",
-            Range = Words<T>(),
+            Range = Choices<T>(),
             Meaning = meaning,
             Absent = [],
             Parse = (JsonElement element, out IReadOnlyList<T>? value, out string fault) =>
             {
-                fault = $"must be a list of one or more of {Words<T>()}";
-                return TryList(element, TryWord, out value) && value!.Distinct().Count() == value!.Count
+                fault = $"must be a list of one or more of {Choices<T>()}";
+                return TryList(element, TryChoice, out value) && value!.Distinct().Count() == value!.Count
                     && value.Count > 0;
             },
         };
@@ -205,7 +205,7 @@ internal static class SettingsKeys
         return TryText(element, out string text) && ListenAddress.TryParse(text, out value, out fault);
     }
 
-    private static bool TryWord<T>(JsonElement element, out T value)
+    private static bool TryChoice<T>(JsonElement element, out T value)
         where T : struct, Enum
     {
         value = default;
@@ -216,7 +216,7 @@ internal static class SettingsKeys
 
         foreach (T known in Enum.GetValues<T>())
         {
-            if (element.GetString()!.Trim().Equals(ToWord(known), StringComparison.OrdinalIgnoreCase))
+            if (element.GetString()!.Trim().Equals(ToName(known), StringComparison.OrdinalIgnoreCase))
             {
                 value = known;
                 return true;
@@ -226,10 +226,10 @@ internal static class SettingsKeys
         return false;
     }
 
-    private static string Words<T>()
-        where T : struct, Enum => string.Join(", ", Enum.GetValues<T>().Select(ToWord));
+    private static string Choices<T>()
+        where T : struct, Enum => string.Join(", ", Enum.GetValues<T>().Select(ToName));
 
-    private static string ToWord<T>(T value)
+    private static string ToName<T>(T value)
         where T : struct, Enum
     {
         string name = value.ToString();

@@ -27,12 +27,12 @@ internal sealed class ListenerMetrics
     public void Dropped(string listener, ConnectionEnd end) => _dropped.Add(
         1,
         new KeyValuePair<string, object?>("listener", listener),
-        new KeyValuePair<string, object?>("reason", ToWord(end)));
+        new KeyValuePair<string, object?>("reason", ToName(end)));
 
     public void Refused(string listener, Refusal reason) => _refusals.Add(
         1,
         new KeyValuePair<string, object?>("listener", listener),
-        new KeyValuePair<string, object?>("reason", ToWord(reason)));
+        new KeyValuePair<string, object?>("reason", ToName(reason)));
 
     /// <summary>Registers a gauge for a listener's certificate expiry.</summary>
     public void Watch(string listener, Func<DateTime> end) => _meter.CreateObservableGauge(
@@ -42,7 +42,7 @@ internal sealed class ListenerMetrics
         "s",
         "When the certificate of a listener ends, in seconds since 1970");
 
-    private static string ToWord<T>(T value)
+    private static string ToName<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
 }
 

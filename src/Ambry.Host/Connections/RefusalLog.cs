@@ -50,7 +50,7 @@ internal sealed class RefusalLog(string listener, ListenerMetrics metrics, TimeP
             }
 
             _more[key] = 0;
-            _tick ??= time.CreateTimer(_ => TellMore(), null, Window, Window);
+            _tick ??= time.CreateTimer(_ => LogSuppressed(), null, Window, Window);
         }
 
         Log.Refused(logger, listener, 1, key.Item1, reason);
@@ -63,13 +63,13 @@ internal sealed class RefusalLog(string listener, ListenerMetrics metrics, TimeP
             _tick?.Dispose();
         }
 
-        TellMore();
+        LogSuppressed();
     }
 
     /// <summary>
     /// Drops addresses that were quiet for a window, so that their next rejection is logged immediately.
     /// </summary>
-    private void TellMore()
+    private void LogSuppressed()
     {
         KeyValuePair<(string Origin, Refusal Reason), long>[] ended;
         lock (_gate)

@@ -38,7 +38,7 @@ internal static class DevDefaults
             MetadataPlace.Local,
             [],
             new MetadataOptions().ShardCount,
-            ServerSettings.MetadataBucketWidth.Absent,
+            ServerSettings.MetadataBucketShards.Absent,
             ServerSettings.MetadataCache.Absent,
             ServerSettings.MetadataElectionTimeout.Absent),
 

@@ -80,13 +80,13 @@ internal sealed class HandleServer : IAsyncDisposable
         var app = HttpServers.Create(
             options.Listen, kestrel => Limit(kestrel, options), LogLevel.Warning, certificate, Places);
         var meter = new Meter(HandleMetrics.MeterName);
-        var parts = new HandleApiParts(
+        var setup = new HandleApiSetup(
             router,
             keys ?? new HandleKeys(options.Keys, null),
             new HandleMetrics(meter),
             RefusalLog.Create(Places.Listener, app, loggers).Note,
             fault);
-        var api = new HandleApi(options, parts, time, ids, loggers.CreateLogger<HandleApi>());
+        var api = new HandleApi(options, setup, time, ids, loggers.CreateLogger<HandleApi>());
         app.Run(api.InvokeAsync);
         return new HandleServer(options, app, meter);
     }

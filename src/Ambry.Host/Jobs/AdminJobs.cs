@@ -83,9 +83,9 @@ internal sealed class AdminJobs(TimeProvider time, IIdSource ids, ILogger logger
         JobEnd end;
         try
         {
-            JobResult verdict = await work(job, stop.Token);
-            JobOutcome outcome = verdict.IsClean ? JobOutcome.Done : JobOutcome.Found;
-            end = new JobEnd(outcome, verdict.Line, time.GetUtcNow());
+            JobResult result = await work(job, stop.Token);
+            JobOutcome outcome = result.IsClean ? JobOutcome.Done : JobOutcome.Found;
+            end = new JobEnd(outcome, result.Line, time.GetUtcNow());
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

@@ -47,9 +47,9 @@ internal sealed class ConsistencyJobs(
 
         return report switch
         {
-            { IsComplete: false } => new JobResult(IsClean: false, "a shard did not answer: not every name was seen"),
-            { FaultCount: > 0 } => new JobResult(IsClean: false, "names have lost their blobs"),
-            _ => new JobResult(IsClean: true, "every name has its blob"),
+            { IsComplete: false } => new JobResult(IsClean: false, "a shard did not answer: not every key was seen"),
+            { FaultCount: > 0 } => new JobResult(IsClean: false, "keys have lost their blobs"),
+            _ => new JobResult(IsClean: true, "every key has its blob"),
         };
     };
 
@@ -88,7 +88,7 @@ internal sealed class ConsistencyJobs(
                 IsClean: false, $"partitions were not walked: {string.Join(", ", report.SkippedPartitions)}"),
             { References: null } => new JobResult(
                 IsClean: false, "a shard did not answer: what interrupted copies hold was not looked for"),
-            _ when left > 0 => new JobResult(IsClean: false, $"{left} blobs have no name"),
+            _ when left > 0 => new JobResult(IsClean: false, $"{left} blobs are unreferenced"),
             { References: { } held } when held.Found > held.Released => new JobResult(
                 IsClean: false, $"{held.Found - held.Released} blobs are held by copies that never came to be"),
             _ => new JobResult(IsClean: true, WhatIsLeft(report, options)),
@@ -105,7 +105,7 @@ internal sealed class ConsistencyJobs(
             DateTimeOffset then = time.GetUtcNow() + (named > options.MinAge ? named : options.MinAge);
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{deleted}{young} are too young to tell; ask again after {then:yyyy-MM-dd HH:mm} UTC");
+                $"{deleted}{young} are too recent to decide; run it again after {then:yyyy-MM-dd HH:mm} UTC");
         }
 
         return $"{deleted}none is left";
@@ -140,7 +140,7 @@ internal sealed class ConsistencyJobs(
                 $"the metadata store took no change ({report.Error}): empty it, and begin anew"),
             { IsComplete: false } => new JobResult(
                 IsClean: false,
-                "not every replica was read: names may be missing; empty the metadata store and begin anew"),
+                "not every replica was read: keys may be missing; empty the metadata store and start again"),
             _ => new JobResult(IsClean: true, options.IsDryRun ? "a rehearsal" : "the metadata store is made"),
         };
     };
@@ -157,9 +157,9 @@ internal sealed class ConsistencyJobs(
             job.Count("holders released", references.Released);
         }
 
-        foreach ((GarbageScanResult verdict, BlobTally tally) in report.Results)
+        foreach ((GarbageScanResult result, BlobTally tally) in report.Results)
         {
-            job.Count($"blobs, {verdict}", tally.Blobs);
+            job.Count($"blobs, {result}", tally.Blobs);
         }
     }
 

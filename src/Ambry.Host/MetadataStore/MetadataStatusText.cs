@@ -99,15 +99,15 @@ internal static class MetadataStatusText
 
     private static string? FaultOf(MetadataOverview overview, DataNodeId node)
     {
-        if (overview.Nodes.FirstOrDefault(status => status.Self == node) is not { } said)
+        if (overview.Nodes.FirstOrDefault(status => status.Self == node) is not { } reported)
         {
             return "does not answer";
         }
 
-        int[] notReady = [.. said.Shards.Where(shard => !shard.IsReady).Select(shard => shard.Shard)];
-        int outside = said.Shards.Count(shard => !shard.Members.Contains(node));
-        return outside == said.Shards.Count ? "waits to be added"
-            : outside > 0 ? $"is a member of {said.Shards.Count - outside} of {said.Shards.Count} shards"
+        int[] notReady = [.. reported.Shards.Where(shard => !shard.IsReady).Select(shard => shard.Shard)];
+        int outside = reported.Shards.Count(shard => !shard.Members.Contains(node));
+        return outside == reported.Shards.Count ? "waits to be added"
+            : outside > 0 ? $"is a member of {reported.Shards.Count - outside} of {reported.Shards.Count} shards"
             : notReady.Length > 0 ? $"is not ready in {notReady.Length} shards"
             : null;
     }

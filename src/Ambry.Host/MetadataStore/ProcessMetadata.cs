@@ -46,7 +46,7 @@ internal sealed class ProcessMetadata
     {
         _settings = settings;
         _setup = setup;
-        _logger = setup.Logs.CreateLogger("Ambry.Host.Mapping");
+        _logger = setup.Logs.CreateLogger("Ambry.Host.Metadata");
         _metrics = setup.Meters is null ? MetadataMetrics.None : new MetadataMetrics(setup.Meters, setup.Time);
     }
 
@@ -78,7 +78,7 @@ internal sealed class ProcessMetadata
             return _settings.Place switch
             {
                 MetadataPlace.Local when _local is { IsReady: false } =>
-                    "the metadata store has stopped; the log says why",
+                    "the metadata store has stopped; see the log",
                 MetadataPlace.Member or MetadataPlace.Client when _setup.NeedsStore => FaultOfCluster(),
                 _ => null,
             };
@@ -90,17 +90,18 @@ internal sealed class ProcessMetadata
         _followers.Add((prefix, refresh));
 
     /// <summary>Opens the locally stored metadata. A Raft member then starts serving its peers.</summary>
-    public async ValueTask OpenOwnAsync(ComponentLifetime parts, IDisk disk, DataNodeId? self, CancellationToken token)
+    public async ValueTask OpenOwnAsync(
+        ComponentLifetime lifetime, IDisk disk, DataNodeId? self, CancellationToken token)
     {
         switch (_settings.Place)
         {
             case MetadataPlace.Local:
-                _local = parts.Own(await LocalMetadataStore.OpenAsync(
+                _local = lifetime.Own(await LocalMetadataStore.OpenAsync(
                     disk, Folder, ToOptions(), _setup.Time, _setup.Logs, token));
                 _opened.SetResult(_local);
                 break;
             case MetadataPlace.Member:
-                Member = parts.Own(await MetadataNode.OpenAsync(ToMember(disk, self!.Value), token));
+                Member = lifetime.Own(await MetadataNode.OpenAsync(ToMember(disk, self!.Value), token));
                 break;
             default:
                 break;
@@ -108,15 +109,15 @@ internal sealed class ProcessMetadata
     }
 
     /// <summary>Starts connecting to the metadata store and following its settings.</summary>
-    public void Drive(ComponentLifetime parts)
+    public void Drive(ComponentLifetime lifetime)
     {
         if (_settings.Place == MetadataPlace.None)
         {
             return;
         }
 
-        parts.Own(new ClusterCloser(this));
-        parts.Drive(
+        lifetime.Own(new ClusterCloser(this));
+        lifetime.Drive(
             "mapping", RunOnceAsync, RetryInterval, _setup.Time, _setup.Logs.CreateLogger("Ambry.Host.Workers"));
     }
 
@@ -176,7 +177,7 @@ internal sealed class ProcessMetadata
         Durability = _setup.Durability,
         LogSegmentBytes = SegmentBytes,
         ShardCount = _settings.Shards,
-        BucketShardCount = _settings.BucketWidth,
+        BucketShardCount = _settings.BucketShards,
         CacheBytes = _settings.CacheBytes,
         Limits = _settings.Limits,
         Metrics = _metrics,

@@ -22,7 +22,7 @@ internal sealed class LateGateway : IAsyncDisposable
         """);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly ComponentLifetime _parts;
+    private readonly ComponentLifetime _lifetime;
     private readonly Task _opening;
     private volatile OpenS3? _s3;
 
@@ -30,7 +30,7 @@ internal sealed class LateGateway : IAsyncDisposable
     public LateGateway(
         ProcessMetadata metadataStore, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
     {
-        _parts = new ComponentLifetime(logger);
+        _lifetime = new ComponentLifetime(logger);
         _opening = OpenAsync(metadataStore, open, logger);
     }
 
@@ -47,7 +47,7 @@ internal sealed class LateGateway : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _opening;
-        await _parts.DisposeAsync();
+        await _lifetime.DisposeAsync();
         _stop.Dispose();
     }
 
@@ -75,7 +75,7 @@ internal sealed class LateGateway : IAsyncDisposable
     {
         try
         {
-            _s3 = open(_parts, await metadataStore.StoreAsync(_stop.Token));
+            _s3 = open(_lifetime, await metadataStore.StoreAsync(_stop.Token));
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

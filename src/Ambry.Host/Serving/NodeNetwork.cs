@@ -64,7 +64,7 @@ internal sealed class NodeNetwork
                 fault);
         }
 
-        if (_node.Options.TakesStrangers && !listen.IsLoopback)
+        if (_node.Options.AllowsUnauthenticated && !listen.IsLoopback)
         {
             Log.PeersUnproven(_node.Logs.CreateLogger("Ambry.Host.Peers"), $"{listen.Host}:{listen.Port}");
         }

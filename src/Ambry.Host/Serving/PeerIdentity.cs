@@ -15,11 +15,11 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
     private const long RefusedBytesMax = 1024 * 1024;
 
     /// <summary>The reload interval; reading a small file this often is cheap.</summary>
-    private static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(5));
+    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(5));
 
     /// <exception cref="StartupException">A file cannot be used.</exception>
     public static async Task<PeerIdentity> OpenAsync(
-        ServerOptions options, ComponentLifetime parts, TimeProvider time, ILogger logger, CancellationToken token)
+        ServerOptions options, ComponentLifetime lifetime, TimeProvider time, ILogger logger, CancellationToken token)
     {
         PeerSecrets? secrets = options.ClusterSecret is { } settings
             ? await OpenSecretsAsync(settings, options.PeerListen is not null, Watch, logger, token)
@@ -48,7 +48,7 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
 
         return new PeerIdentity(tls, secrets);
 
-        void Watch(WatchedFile file) => parts.Drive("peers' files", file.RunOnceAsync, Pace, time, logger);
+        void Watch(WatchedFile file) => lifetime.Drive("peers' files", file.RunOnceAsync, Interval, time, logger);
     }
 
     private static async Task<PeerSecrets> OpenSecretsAsync(
@@ -58,9 +58,9 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
         ILogger logger,
         CancellationToken token)
     {
-        if (settings.Text is { } words)
+        if (settings.Text is { } given)
         {
-            return Read(words, listens, out string fault) is { Count: > 0 } known
+            return Read(given, listens, out string fault) is { Count: > 0 } known
                 ? new PeerSecrets(known, settings.IsRequired)
                 : throw new StartupException($"{ClusterSecretSettings.Variable} {fault}.");
         }

@@ -11,7 +11,7 @@ internal static class PeerWarnings
     /// <param name="unproven">The addresses with open unauthenticated connections.</param>
     public static IReadOnlyList<string> Of(ServerOptions options, IReadOnlyCollection<IPAddress> unproven)
     {
-        if (!options.TakesStrangers)
+        if (!options.AllowsUnauthenticated)
         {
             return [];
         }

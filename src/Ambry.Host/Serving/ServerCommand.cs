@@ -21,7 +21,7 @@ internal static class ServerCommand
 
     private static readonly Option<bool> Check = new("--check")
     {
-        Description = "Say how the configuration is understood, without its secrets, and start nothing.",
+        Description = "Print the effective configuration, without its secrets, and start nothing.",
     };
 
     /// <param name="layer">Wraps each disk, for example to inject faults. A disposable wrapper is disposed instead of

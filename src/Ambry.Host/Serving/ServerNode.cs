@@ -271,7 +271,7 @@ internal sealed class ServerNode : IAsyncDisposable
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            Log.LeadershipKept(_node.Logs.CreateLogger("Ambry.Host.Mapping"));
+            Log.LeadershipKept(_node.Logs.CreateLogger("Ambry.Host.Metadata"));
         }
     }
 

@@ -11,7 +11,7 @@ namespace Ambry.Metadata.Raft.Groups;
 /// adding a member run one at a time, and each checks the result of the other. Either returns PreconditionFailed when a
 /// node is too old or does not report its level. Thread safe.
 /// </summary>
-internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
+internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupSetup setup)
 {
     private readonly SemaphoreSlim _gate = new(1, 1);
 
@@ -26,7 +26,7 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
 
     public ValueTask<CommandOutcome> RaiseAsync(ReadOnlyMemory<byte> command, CancellationToken token) => RunAsync(
         recorded => LevelIn(command.Span) is var level && level >= recorded
-            ? (level, shard.Members.Where(member => level > recorded && member != parts.Self))
+            ? (level, shard.Members.Where(member => level > recorded && member != setup.Self))
             : null,
         () => shard.EnqueueAsync(command, token),
         token);
@@ -49,7 +49,7 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
     private async ValueTask<CommandOutcome> RunAsync(
         Requirement toCheck, Func<ValueTask<CommandOutcome>> change, CancellationToken token)
     {
-        if (!await _gate.WaitAsync(parts.Timing.ProposalTimeout, token).ConfigureAwait(false))
+        if (!await _gate.WaitAsync(setup.Timing.ProposalTimeout, token).ConfigureAwait(false))
         {
             return new CommandOutcome(MetadataError.Busy);
         }
@@ -98,11 +98,11 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupParts parts)
 
     private async Task<bool> KnowsLevelAsync(DataNodeId node, int level, CancellationToken token)
     {
-        using var limit = new CancellationTokenSource(parts.Timing.ReadTimeout, parts.Time);
+        using var limit = new CancellationTokenSource(setup.Timing.ReadTimeout, setup.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         try
         {
-            var answer = await parts.Client.CallMetadataAsync(
+            var answer = await setup.Client.CallMetadataAsync(
                 node, MetadataRequestCodec.Encode(new LevelRequest()), either.Token).ConfigureAwait(false);
             return answer.Error == PeerError.None
                 && MetadataReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply

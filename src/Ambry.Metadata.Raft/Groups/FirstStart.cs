@@ -10,7 +10,7 @@ namespace Ambry.Metadata.Raft.Groups;
 /// entries once a majority has started, so a member that checks while others are starting may also stay a learner. Used
 /// once.
 /// </summary>
-internal sealed class FirstStart(MetadataNodeSetup setup, MemberParts parts, ILogger logger)
+internal sealed class FirstStart(MetadataNodeSetup setup, MemberComponents parts, ILogger logger)
 {
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AskPause = TimeSpan.FromMilliseconds(100);

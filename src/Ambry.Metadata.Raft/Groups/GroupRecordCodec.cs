@@ -97,7 +97,7 @@ internal static class GroupRecordCodec
         Require(
             start > 0 && count > 0 && bytes.Length == EntriesHeaderBytes + ((long)SlotBytes * count),
             record,
-            "has not the entries it says");
+            "has a wrong entry count");
         var container = new GroupRecord(record.Header.Lsn, record.Position, record.Part3.Length);
         var slots = new RaftLogSlot[count];
         long offset = 0;

@@ -4,9 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>Decides whether a leader may serve a read: by its lease, or by asking a majority. Thread safe.</summary>
-internal sealed class LeaderReads(RaftGroup group, RaftGroupParts parts, LeaseClock clock, ILogger logger)
+internal sealed class LeaderReads(RaftGroup group, RaftGroupSetup setup, LeaseClock clock, ILogger logger)
 {
-    private readonly ReadLease _lease = new(clock, parts.Timing.ReadLease);
+    private readonly ReadLease _lease = new(clock, setup.Timing.ReadLease);
     private readonly ConfirmedMembers _confirmed = new();
 
     public LeaseInstant Now => clock.Now;
@@ -59,7 +59,7 @@ internal sealed class LeaderReads(RaftGroup group, RaftGroupParts parts, LeaseCl
     private async ValueTask<bool> ConfirmLeadershipAsync(RaftCluster cluster, long term, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(parts.Timing.ReadTimeout);
+        limit.CancelAfter(setup.Timing.ReadTimeout);
         var began = clock.Now;
         try
         {
@@ -79,11 +79,11 @@ internal sealed class LeaderReads(RaftGroup group, RaftGroupParts parts, LeaseCl
         }
         catch (Exception failure) when (!token.IsCancellationRequested)
         {
-            Log.BarrierFailed(logger, failure, parts.Shard);
+            Log.BarrierFailed(logger, failure, setup.Shard);
             return false;
         }
     }
 
     private LeaseInstant? MajorityAsked(long term) =>
-        _confirmed.MajorityAsked(term, parts.Members.Effective.Nodes, parts.Self, clock.Now);
+        _confirmed.MajorityAsked(term, setup.Members.Effective.Nodes, setup.Self, clock.Now);
 }

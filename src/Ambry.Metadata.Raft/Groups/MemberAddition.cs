@@ -21,7 +21,7 @@ namespace Ambry.Metadata.Raft.Groups;
 /// which is correct: the other node may have been removed long ago from a group that continued, so its log may not be
 /// the newest.
 /// </remarks>
-internal sealed class MemberAddition(RaftGroup group, RaftGroupParts parts)
+internal sealed class MemberAddition(RaftGroup group, RaftGroupSetup setup)
 {
     private const int PromotionTries = 5;
 
@@ -63,7 +63,7 @@ internal sealed class MemberAddition(RaftGroup group, RaftGroupParts parts)
     private async ValueTask PromoteNodeAsync(DataNodeId node, long caughtUpTo, CancellationToken token)
     {
         var request = new PromotionRequest(
-            parts.Shard, group.State.Term, caughtUpTo, group.State.LastCommittedEntryIndex, group.Members);
+            setup.Shard, group.State.Term, caughtUpTo, group.State.LastCommittedEntryIndex, group.Members);
         byte[] encoded = MetadataRequestCodec.Encode(request);
         for (int tries = 1; ; tries++)
         {
@@ -75,10 +75,10 @@ internal sealed class MemberAddition(RaftGroup group, RaftGroupParts parts)
 
             if (error is not null || tries == PromotionTries)
             {
-                throw new IOException($"{node} is not ready to be a member of shard {parts.Shard}.");
+                throw new IOException($"{node} is not ready to be a member of shard {setup.Shard}.");
             }
 
-            await Task.Delay(RaftGroup.RetryPause, parts.Time, token).ConfigureAwait(false);
+            await Task.Delay(RaftGroup.RetryPause, setup.Time, token).ConfigureAwait(false);
         }
     }
 
@@ -86,11 +86,11 @@ internal sealed class MemberAddition(RaftGroup group, RaftGroupParts parts)
     private async ValueTask<MetadataError?> TryPromoteAsync(
         DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
     {
-        using var limit = new CancellationTokenSource(parts.Timing.ReadTimeout, parts.Time);
+        using var limit = new CancellationTokenSource(setup.Timing.ReadTimeout, setup.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         try
         {
-            var answer = await parts.Client.CallMetadataAsync(node, request, either.Token).ConfigureAwait(false);
+            var answer = await setup.Client.CallMetadataAsync(node, request, either.Token).ConfigureAwait(false);
             return answer.Error == PeerError.None
                 && MetadataReply.TryDecode(answer.Body) is { Status: ReplyStatus.Done } reply
                     ? ReplyCodec.TryReadError(reply.Payload)

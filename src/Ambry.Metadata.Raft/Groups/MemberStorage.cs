@@ -123,7 +123,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
                 _seen = null;
             }
 
-            await TellAsync().ConfigureAwait(false);
+            await PublishAsync().ConfigureAwait(false);
             return true;
         }
         finally
@@ -141,12 +141,12 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
             if (members is not null && version > _kept.Version)
             {
                 _seen = new Seen(version, members);
-                await TellAsync().ConfigureAwait(false);
+                await PublishAsync().ConfigureAwait(false);
             }
             else if (members is null && _seen is not null)
             {
                 _seen = null;
-                await TellAsync().ConfigureAwait(false);
+                await PublishAsync().ConfigureAwait(false);
             }
         }
         finally
@@ -171,7 +171,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
             var next = _kept with { IsLearner = false };
             await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
             _kept = next;
-            await TellAsync().ConfigureAwait(false);
+            await PublishAsync().ConfigureAwait(false);
             return true;
         }
         finally
@@ -198,7 +198,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
             var next = _kept with { IsLearner = false, Voters = voters };
             await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
             _kept = next;
-            await TellAsync().ConfigureAwait(false);
+            await PublishAsync().ConfigureAwait(false);
             return true;
         }
         finally
@@ -231,7 +231,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
             voters);
     }
 
-    private ValueTask TellAsync() =>
+    private ValueTask PublishAsync() =>
         !_kept.IsLearner && ConfigurationChanged is { } changed
             ? changed(Effective, CancellationToken.None)
             : ValueTask.CompletedTask;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>Changes a group's membership on its leader, and announces the commit. Thread safe.</summary>
-internal sealed class MembershipChanges(RaftGroup group, RaftGroupParts parts, MemberAddition addition, ILogger logger)
+internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, MemberAddition addition, ILogger logger)
 {
     private const int AnnounceTries = 5;
 
@@ -44,7 +44,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupParts parts, M
             return MetadataError.None;
         }
 
-        if (node == parts.Self)
+        if (node == setup.Self)
         {
             await group.ResignAsync(token).ConfigureAwait(false);
             return MetadataError.NoLeader;
@@ -66,14 +66,14 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupParts parts, M
     private async ValueTask<bool> AnnounceCommitAsync(RaftCluster cluster, DataNodeId? added, CancellationToken token)
     {
         long index = group.State.LastCommittedEntryIndex;
-        if (parts.Log.TermAt(index) is not { } term)
+        if (setup.Log.TermAt(index) is not { } term)
         {
             return false;
         }
 
         while (added is { } node && !cluster.Members.Any(m => MemberSet.NodeOf(m.EndPoint) == node))
         {
-            await Task.Delay(PollPause, parts.Time, token).ConfigureAwait(false);
+            await Task.Delay(PollPause, setup.Time, token).ConfigureAwait(false);
         }
 
         bool[] confirmed = await Task.WhenAll(
@@ -105,10 +105,10 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupParts parts, M
             }
             catch (Exception failure) when (!token.IsCancellationRequested)
             {
-                Log.RoundFailed(logger, failure, parts.Shard);
+                Log.RoundFailed(logger, failure, setup.Shard);
             }
 
-            await Task.Delay(RaftGroup.RetryPause, parts.Time, token).ConfigureAwait(false);
+            await Task.Delay(RaftGroup.RetryPause, setup.Time, token).ConfigureAwait(false);
         }
 
         return false;
@@ -118,7 +118,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupParts parts, M
         Func<CancellationToken, Task<bool>> change, DataNodeId node, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(parts.Timing.MemberTimeout);
+        limit.CancelAfter(setup.Timing.MemberTimeout);
         Interlocked.Increment(ref _changes);
         try
         {
@@ -130,7 +130,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupParts parts, M
         }
         catch (Exception failure) when (!token.IsCancellationRequested)
         {
-            Log.MemberChangeFailed(logger, failure, parts.Shard, node.ToString());
+            Log.MemberChangeFailed(logger, failure, setup.Shard, node.ToString());
             return group.IsLeader ? MetadataError.Unavailable : MetadataError.NoLeader;
         }
         finally

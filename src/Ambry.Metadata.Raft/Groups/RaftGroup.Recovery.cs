@@ -7,9 +7,9 @@ namespace Ambry.Metadata.Raft.Groups;
 /// log, but neither leads nor applies until it has fetched a copy.</content>
 internal sealed partial class RaftGroup
 {
-    public bool LacksState => (_parts.State.HasFailed || _parts.State.IsDamaged) && HasOthers;
+    public bool LacksState => (_setup.State.HasFailed || _setup.State.IsDamaged) && HasOthers;
 
-    public bool HasOthers => Members.Any(node => node != _parts.Self);
+    public bool HasOthers => Members.Any(node => node != _setup.Self);
 
     /// <summary>Replaces the lost state with a fetched one and resumes.</summary>
     /// <param name="replace">Replaces the state durably, or returns null if no replacement is ready. After a crash
@@ -27,9 +27,9 @@ internal sealed partial class RaftGroup
         // If nothing was applied since the state failed, the loop is still waiting for an entry.
         await Applier.StopAsync().ConfigureAwait(false);
         await State.TakeStateAsync(installed).ConfigureAwait(false);
-        if (_parts.Shard == 0)
+        if (_setup.Shard == 0)
         {
-            await BucketCacheLoader.LoadAsync(_parts.State, _parts.Buckets, CancellationToken.None)
+            await BucketCacheLoader.LoadAsync(_setup.State, _setup.Buckets, CancellationToken.None)
                 .ConfigureAwait(false);
         }
 

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>The dependencies of a Raft group.</summary>
-internal sealed record RaftGroupParts(
+internal sealed record RaftGroupSetup(
     int Shard,
     DataNodeId Self,
     IRaftLog Log,
@@ -35,7 +35,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
 {
     public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly RaftGroupParts _parts;
+    private readonly RaftGroupSetup _setup;
     private readonly RaftTransport _transport;
     private readonly ILogger _logger;
     private readonly SemaphoreSlim _life = new(1, 1);
@@ -44,17 +44,17 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     private bool _isDraining;
     private bool _isDisposed;
 
-    public RaftGroup(RaftGroupParts parts)
+    public RaftGroup(RaftGroupSetup setup)
     {
-        _parts = parts;
-        _logger = parts.Logs.CreateLogger<RaftGroup>();
-        _transport = new RaftTransport(parts.Shard, parts.Client);
-        var addition = new MemberAddition(this, parts);
-        Reads = new LeaderReads(this, parts, LeaseClock.For(parts.Time), _logger);
-        Membership = new MembershipChanges(this, parts, addition, _logger);
-        var host = new RaftLogHost(this, parts, addition, _logger);
-        State = RaftLogState.Create(parts.Log, host, parts.State.AppliedIndex);
-        Applier = new RaftApplier(State, parts.State, parts.Buckets, OnApplyFailed);
+        _setup = setup;
+        _logger = setup.Logs.CreateLogger<RaftGroup>();
+        _transport = new RaftTransport(setup.Shard, setup.Client);
+        var addition = new MemberAddition(this, setup);
+        Reads = new LeaderReads(this, setup, LeaseClock.For(setup.Time), _logger);
+        Membership = new MembershipChanges(this, setup, addition, _logger);
+        var host = new RaftLogHost(this, setup, addition, _logger);
+        State = RaftLogState.Create(setup.Log, host, setup.State.AppliedIndex);
+        Applier = new RaftApplier(State, setup.State, setup.Buckets, OnApplyFailed);
     }
 
     public RaftLogState State { get; }
@@ -68,7 +68,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     /// <summary>The running library; null while it is stopped.</summary>
     public RaftCluster? Cluster => _cluster;
 
-    public IReadOnlyList<DataNodeId> Members => _parts.Members.Members.Nodes;
+    public IReadOnlyList<DataNodeId> Members => _setup.Members.Members.Nodes;
 
     /// <summary>
     /// Whether the log has failed, or the state has with no replica to recover from. The group serves nothing until the
@@ -92,12 +92,12 @@ internal sealed partial class RaftGroup : IAsyncDisposable
             }
 
             var node = MemberSet.NodeOf(leader.EndPoint);
-            return node != _parts.Self || IsLeader ? node : null;
+            return node != _setup.Self || IsLeader ? node : null;
         }
     }
 
     public MetadataRole Role =>
-        !IsStarted || LacksState || !Members.Contains(_parts.Self)
+        !IsStarted || LacksState || !Members.Contains(_setup.Self)
             ? MetadataRole.None
             : IsLeader ? MetadataRole.Leader : Leader is null ? MetadataRole.Candidate : MetadataRole.Follower;
 
@@ -145,7 +145,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
                 return;
             }
 
-            Log.RaftRestarting(_logger, _parts.Shard);
+            Log.RaftRestarting(_logger, _setup.Shard);
             await StopClusterAsync().ConfigureAwait(false);
             await StartClusterAsync(token).ConfigureAwait(false);
         }
@@ -175,14 +175,14 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(_parts.Timing.ElectionMax);
+        limit.CancelAfter(_setup.Timing.ElectionMax);
         try
         {
             return await cluster.ResignAsync(limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (!token.IsCancellationRequested)
         {
-            Log.ResignFailed(_logger, failure, _parts.Shard);
+            Log.ResignFailed(_logger, failure, _setup.Shard);
             return false;
         }
     }
@@ -200,11 +200,11 @@ internal sealed partial class RaftGroup : IAsyncDisposable
 
         try
         {
-            long began = _parts.Time.GetTimestamp();
-            while ((Leader is not { } leader || leader == _parts.Self)
-                && _parts.Time.GetElapsedTime(began) < 2 * _parts.Timing.ElectionMax)
+            long began = _setup.Time.GetTimestamp();
+            while ((Leader is not { } leader || leader == _setup.Self)
+                && _setup.Time.GetElapsedTime(began) < 2 * _setup.Timing.ElectionMax)
             {
-                await Task.Delay(RetryPause, _parts.Time, token).ConfigureAwait(false);
+                await Task.Delay(RetryPause, _setup.Time, token).ConfigureAwait(false);
             }
         }
         finally
@@ -235,15 +235,15 @@ internal sealed partial class RaftGroup : IAsyncDisposable
                 return MetadataError.Unavailable;
             }
 
-            bool wasLearner = _parts.Members.IsLearner;
-            if (!await _parts.Members.PromoteAsync(new MemberSet(request.Members), request.AsOf).ConfigureAwait(false))
+            bool wasLearner = _setup.Members.IsLearner;
+            if (!await _setup.Members.PromoteAsync(new MemberSet(request.Members), request.AsOf).ConfigureAwait(false))
             {
                 return MetadataError.Unavailable;
             }
 
             if (wasLearner)
             {
-                Log.BecameVoter(_logger, _parts.Shard);
+                Log.BecameVoter(_logger, _setup.Shard);
             }
 
             return MetadataError.None;
@@ -257,7 +257,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     public void OnLogFailed(Exception failure)
     {
         _failure = failure;
-        Metadata.Log.ShardFailed(_logger, failure, _parts.Shard);
+        Metadata.Log.ShardFailed(_logger, failure, _setup.Shard);
         _ = LeaveAsync();
     }
 
@@ -288,19 +288,19 @@ internal sealed partial class RaftGroup : IAsyncDisposable
 
     private async ValueTask StartClusterAsync(CancellationToken token)
     {
-        var end = MemberSet.EndOf(_parts.Self);
-        var timing = _parts.Timing;
+        var end = MemberSet.EndOf(_setup.Self);
+        var timing = _setup.Timing;
         var configuration = new RaftCluster.CustomTransportConfiguration(end, _transport, _transport)
         {
             LowerElectionTimeout = timing.ElectionMinMilliseconds,
             UpperElectionTimeout = timing.ElectionMaxMilliseconds,
             RequestTimeout = timing.RequestTimeout,
             ConnectTimeout = timing.ConnectTimeout,
-            ConfigurationStorage = _parts.Members,
+            ConfigurationStorage = _setup.Members,
             ColdStart = false,
             IsLeaderLeaseEnabled = true,
             WarmupRounds = timing.CatchUpRounds,
-            LoggerFactory = new QuietLoggers(_parts.Logs),
+            LoggerFactory = new QuietLoggers(_setup.Logs),
         };
         State.ResetForStart();
         await State.SeeConfigurationsAsync(token).ConfigureAwait(false);
@@ -338,7 +338,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            Log.RaftStopFailed(_logger, failure, _parts.Shard);
+            Log.RaftStopFailed(_logger, failure, _setup.Shard);
         }
     }
 
@@ -359,7 +359,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         }
         catch (Exception failure) when (failure is not OperationCanceledException || !token.IsCancellationRequested)
         {
-            Log.ResignFailed(_logger, failure, _parts.Shard);
+            Log.ResignFailed(_logger, failure, _setup.Shard);
             return false;
         }
         finally
@@ -370,14 +370,14 @@ internal sealed partial class RaftGroup : IAsyncDisposable
 
     /// <summary>Whether the log matches the leader's up to the index, which is an entry of the leader's term.</summary>
     private bool HasUpTo(long index, long term) =>
-        (_parts.Log.BaseIndex >= index ? _parts.Log.BaseTerm : _parts.Log.TermAt(index)) == term;
+        (_setup.Log.BaseIndex >= index ? _setup.Log.BaseTerm : _setup.Log.TermAt(index)) == term;
 
     private void OnLeaderChanged(RaftCluster<RaftClusterMember> cluster, RaftClusterMember? leader)
     {
-        Log.LeaderChanged(_logger, _parts.Shard, leader?.EndPoint.ToString() ?? "nobody", State.Term);
+        Log.LeaderChanged(_logger, _setup.Shard, leader?.EndPoint.ToString() ?? "nobody", State.Term);
         if (leader is not null)
         {
-            _parts.Metrics.LeaderChanged();
+            _setup.Metrics.LeaderChanged();
         }
     }
 
@@ -389,7 +389,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         }
 
         // A member that lost only its state returns as a voter; see SuperviseAsync.
-        Metadata.Log.ShardFailed(_logger, failure, _parts.Shard);
+        Metadata.Log.ShardFailed(_logger, failure, _setup.Shard);
         _ = LeaveAsync();
     }
 

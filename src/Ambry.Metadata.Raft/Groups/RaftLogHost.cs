@@ -6,16 +6,16 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>Handles the callbacks from a group's log state. Thread safe.</summary>
-internal sealed class RaftLogHost(RaftGroup group, RaftGroupParts parts, MemberAddition addition, ILogger logger)
+internal sealed class RaftLogHost(RaftGroup group, RaftGroupSetup setup, MemberAddition addition, ILogger logger)
     : IRaftLogHost
 {
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(20);
 
     private int _isRoundScheduled;
 
-    public TimeProvider Time => parts.Time;
+    public TimeProvider Time => setup.Time;
 
-    public TimeSpan ReadLease => parts.Timing.ReadLease;
+    public TimeSpan ReadLease => setup.Timing.ReadLease;
 
     public LeaseInstant Now => group.Reads.Now;
 
@@ -29,36 +29,36 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupParts parts, MemberA
     public async ValueTask TakeConfigurationAsync(long index, ReadOnlyMemory<byte> members)
     {
         var set = MemberSet.Decode(members.Span);
-        if (await parts.Members.SaveAsync(set, index).ConfigureAwait(false))
+        if (await setup.Members.SaveAsync(set, index).ConfigureAwait(false))
         {
-            Log.MembersChanged(logger, parts.Shard, string.Join(", ", set.Nodes));
+            Log.MembersChanged(logger, setup.Shard, string.Join(", ", set.Nodes));
         }
     }
 
     public ValueTask SeeConfigurationAsync(long index, ReadOnlyMemory<byte>? members) =>
-        parts.Members.SeeAsync(members is { } bytes ? MemberSet.Decode(bytes.Span) : null, index);
+        setup.Members.SeeAsync(members is { } bytes ? MemberSet.Decode(bytes.Span) : null, index);
 
     public async ValueTask OnCaughtUpAsync()
     {
-        if (parts.Members.IsLearner && await parts.Members.BecomeVoterAsync().ConfigureAwait(false))
+        if (setup.Members.IsLearner && await setup.Members.BecomeVoterAsync().ConfigureAwait(false))
         {
-            Log.BecameVoter(logger, parts.Shard);
+            Log.BecameVoter(logger, setup.Shard);
         }
     }
 
     public SnapshotReference MakeReference()
     {
-        var log = parts.Log;
+        var log = setup.Log;
         long index = group.State.Applied.Value;
         return log.TermAt(index) is { } term
-            ? new SnapshotReference(parts.Shard, index, term, parts.Self, group.Members)
-            : new SnapshotReference(parts.Shard, log.BaseIndex, log.BaseTerm, parts.Self, group.Members);
+            ? new SnapshotReference(setup.Shard, index, term, setup.Self, group.Members)
+            : new SnapshotReference(setup.Shard, log.BaseIndex, log.BaseTerm, setup.Self, group.Members);
     }
 
     public async ValueTask<InstalledSnapshot?> TryInstallAsync(
         ReadOnlyMemory<byte> reference, CancellationToken token)
     {
-        if (parts.Snapshots is not { } snapshots)
+        if (setup.Snapshots is not { } snapshots)
         {
             return null;
         }
@@ -66,7 +66,7 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupParts parts, MemberA
         var wanted = SnapshotReferenceCodec.Decode(reference.Span);
 
         // The membership is committed even if the install fails, and its log entries will not be sent.
-        await parts.Members.SaveAsync(new MemberSet(wanted.Members), wanted.Index).ConfigureAwait(false);
+        await setup.Members.SaveAsync(new MemberSet(wanted.Members), wanted.Index).ConfigureAwait(false);
         using var pause = await group.Applier.PauseAsync(token).ConfigureAwait(false);
         if (group.LacksState)
         {
@@ -74,20 +74,20 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupParts parts, MemberA
             return null;
         }
 
-        long before = parts.State.AppliedIndex;
+        long before = setup.State.AppliedIndex;
         if (await snapshots.TryInstallAsync(wanted, token).ConfigureAwait(false) is not { } installed)
         {
             return null;
         }
 
         Invariant.Check(installed.Index <= wanted.Index && installed.Index >= before);
-        if (parts.Shard == 0)
+        if (setup.Shard == 0)
         {
-            await BucketCacheLoader.LoadAsync(parts.State, parts.Buckets, CancellationToken.None)
+            await BucketCacheLoader.LoadAsync(setup.State, setup.Buckets, CancellationToken.None)
                 .ConfigureAwait(false);
         }
 
-        Log.Installed(logger, parts.Shard, installed.Index, wanted.Source.ToString());
+        Log.Installed(logger, setup.Shard, installed.Index, wanted.Source.ToString());
         return installed;
     }
 
@@ -104,7 +104,7 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupParts parts, MemberA
     {
         try
         {
-            await Task.Delay(RoundPause, parts.Time).ConfigureAwait(false);
+            await Task.Delay(RoundPause, setup.Time).ConfigureAwait(false);
             Volatile.Write(ref _isRoundScheduled, 0);
             if (group.Cluster is { } cluster)
             {
@@ -114,7 +114,7 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupParts parts, MemberA
         catch (Exception failure)
         {
             // This member lost leadership or is closing. The next leader will update the follower.
-            Log.RoundFailed(logger, failure, parts.Shard);
+            Log.RoundFailed(logger, failure, setup.Shard);
         }
     }
 }

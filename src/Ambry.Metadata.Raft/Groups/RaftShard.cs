@@ -16,7 +16,7 @@ internal sealed class RaftShard : IShard
     private const int InFlightMax = 2;
 
     private readonly RaftGroup _group;
-    private readonly RaftGroupParts _parts;
+    private readonly RaftGroupSetup _setup;
     private readonly CommandQueue _queue;
     private readonly CommandLoop _commands;
     private readonly Guid _origin;
@@ -29,22 +29,22 @@ internal sealed class RaftShard : IShard
     private int _hasLeftToOthers;
     private volatile bool _isOpen;
 
-    public RaftShard(RaftGroupParts parts, ShardLimits limits, IIdSource ids)
+    public RaftShard(RaftGroupSetup setup, ShardLimits limits, IIdSource ids)
     {
-        _parts = parts;
-        _group = new RaftGroup(parts);
+        _setup = setup;
+        _group = new RaftGroup(setup);
         _queue = new CommandQueue(limits);
-        _levels = parts.Shard == 0 ? new CommandLevelGuard(this, parts) : null;
+        _levels = setup.Shard == 0 ? new CommandLevelGuard(this, setup) : null;
         _origin = ids.NextId();
-        _logger = parts.Logs.CreateLogger<RaftShard>();
+        _logger = setup.Logs.CreateLogger<RaftShard>();
         _commands = new CommandLoop(
             _queue, InFlightMax, ProposeAsync, failure => Log.ProposalFailed(_logger, failure, Number));
-        _gauge = parts.Metrics.Watch(MetadataGauge.Leading, () => IsLeader ? 1 : 0);
+        _gauge = setup.Metrics.Watch(MetadataGauge.Leading, () => IsLeader ? 1 : 0);
     }
 
-    public int Number => _parts.Shard;
+    public int Number => _setup.Shard;
 
-    public DataNodeId Self => _parts.Self;
+    public DataNodeId Self => _setup.Self;
 
     /// <summary>
     /// Started, not stopped, and its log and state have not failed: it serves requests when it leads.
@@ -52,7 +52,7 @@ internal sealed class RaftShard : IShard
     public bool IsOpen => _isOpen && !_group.HasFailed && !State.HasFailed;
 
     /// <summary>Always the same object; installing a snapshot swaps its content.</summary>
-    public IShardState State => _parts.State;
+    public IShardState State => _setup.State;
 
     public RaftGroup Group => _group;
 
@@ -65,7 +65,7 @@ internal sealed class RaftShard : IShard
     public IReadOnlyList<DataNodeId> Members => _group.Members;
 
     /// <summary>Whether this member is a learner, which neither votes nor leads.</summary>
-    public bool IsLearner => _parts.Members.IsLearner;
+    public bool IsLearner => _setup.Members.IsLearner;
 
     /// <summary>Joins the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
@@ -84,11 +84,11 @@ internal sealed class RaftShard : IShard
         _group.State.LastCommittedEntryIndex,
         State.AppliedIndex,
         State.FlushedIndex,
-        _parts.Log.BaseIndex,
+        _setup.Log.BaseIndex,
         Members);
 
     /// <summary>The term of an entry that the log still has; null otherwise.</summary>
-    public long? TermAt(long index) => _parts.Log.TermAt(index);
+    public long? TermAt(long index) => _setup.Log.TermAt(index);
 
     /// <summary>
     /// Adds a member; leader only. Returns None on success, or Unavailable if the node is still catching up and the
@@ -107,7 +107,7 @@ internal sealed class RaftShard : IShard
     /// </summary>
     /// <returns>Also false if the proposals in flight do not finish in time.</returns>
     public ValueTask<bool> ResignAsync(CancellationToken token) =>
-        _commands.WhilePausedAsync(_group.ResignAsync, _parts.Timing.RequestTimeout, token);
+        _commands.WhilePausedAsync(_group.ResignAsync, _setup.Timing.RequestTimeout, token);
 
     /// <summary>Transfers leadership, if another member wins the election.</summary>
     /// <returns>False if this member still leads, or did not lead.</returns>
@@ -197,7 +197,7 @@ internal sealed class RaftShard : IShard
 
     private async ValueTask<MetadataError> WaitForRoomAsync()
     {
-        using var limit = new CancellationTokenSource(_parts.Timing.ProposalTimeout, _parts.Time);
+        using var limit = new CancellationTokenSource(_setup.Timing.ProposalTimeout, _setup.Time);
         try
         {
             return await State.WaitForRoomAsync(limit.Token).ConfigureAwait(false);
@@ -214,13 +214,13 @@ internal sealed class RaftShard : IShard
     /// </summary>
     private async ValueTask<BatchResult> ReplicateAsync(RaftProposal proposal, Task<CommandOutcome[]?> waiting)
     {
-        long began = _parts.Time.GetTimestamp();
-        var timeout = _parts.Timing.ProposalTimeout;
+        long began = _setup.Time.GetTimestamp();
+        var timeout = _setup.Timing.ProposalTimeout;
         try
         {
-            using var limit = new CancellationTokenSource(timeout, _parts.Time);
+            using var limit = new CancellationTokenSource(timeout, _setup.Time);
             await _group.ReplicateAsync(proposal, limit.Token).AsTask()
-                .WaitAsync(timeout, _parts.Time).ConfigureAwait(false);
+                .WaitAsync(timeout, _setup.Time).ConfigureAwait(false);
             Volatile.Write(ref _hasLeftToOthers, 0);
             NoteLogFull(null);
         }
@@ -234,7 +234,7 @@ internal sealed class RaftShard : IShard
             Log.ProposalFailed(_logger, failure, Number);
         }
 
-        var rest = timeout - _parts.Time.GetElapsedTime(began);
+        var rest = timeout - _setup.Time.GetElapsedTime(began);
         return await OutcomesAsync(waiting, rest).ConfigureAwait(false) is { } outcomes
             ? BatchResult.Applied(outcomes)
             : BatchResult.Failed(MetadataError.Unavailable);
@@ -244,7 +244,7 @@ internal sealed class RaftShard : IShard
     {
         try
         {
-            return await waiting.WaitAsync(rest > TimeSpan.Zero ? rest : TimeSpan.Zero, _parts.Time)
+            return await waiting.WaitAsync(rest > TimeSpan.Zero ? rest : TimeSpan.Zero, _setup.Time)
                 .ConfigureAwait(false);
         }
         catch (TimeoutException)

@@ -6,14 +6,14 @@ namespace Ambry.Metadata.Raft.Remote;
 internal static class ClusterOpening
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan SayEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(5);
 
     /// <exception cref="IOException">The replicas did not respond in time.</exception>
     public static async ValueTask RunAsync(
-        ClusterMetadataParts parts, ClusterMetadataSetup setup, ILogger logger, CancellationToken token)
+        ClusterMetadataComponents parts, ClusterMetadataSetup setup, ILogger logger, CancellationToken token)
     {
         long started = setup.Time.GetTimestamp();
-        var said = TimeSpan.Zero;
+        var logged = TimeSpan.Zero;
         while (await TryAsync(parts, token).ConfigureAwait(false) is { } reason)
         {
             var elapsed = setup.Time.GetElapsedTime(started);
@@ -25,9 +25,9 @@ internal static class ClusterOpening
                     + $"Asked: {members}.");
             }
 
-            if (elapsed - said >= SayEvery)
+            if (elapsed - logged >= LogInterval)
             {
-                said = elapsed;
+                logged = elapsed;
                 Log.ClusterAwaited(logger, elapsed.TotalSeconds, reason, members);
             }
 
@@ -36,7 +36,7 @@ internal static class ClusterOpening
     }
 
     /// <summary>Returns null on success, or else a description of the obstacle.</summary>
-    private static async ValueTask<string?> TryAsync(ClusterMetadataParts parts, CancellationToken token)
+    private static async ValueTask<string?> TryAsync(ClusterMetadataComponents parts, CancellationToken token)
     {
         await parts.Poll.RunOnceAsync(token).ConfigureAwait(false);
         if (parts.Caller.Directory.ShardCount == 0)

@@ -36,7 +36,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
         var page = await system.ReadAsync(query, token).ConfigureAwait(false);
         if (page.Error != MetadataError.None)
         {
-            return $"The metadata store cannot say just now whether {newcomer} knows its commands: try again.";
+            return $"The metadata store cannot check now whether {newcomer} knows its commands: try again.";
         }
 
         int level = CommandLevel.OfStored(page.FirstValue);

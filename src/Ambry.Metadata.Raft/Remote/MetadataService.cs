@@ -11,7 +11,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// <summary>The components that a member exposes to other nodes.</summary>
 /// <param name="Shards">The shards by number.</param>
 /// <param name="Changes">The change journal of shard 0.</param>
-internal sealed record MetadataServiceParts(
+internal sealed record MetadataServiceSetup(
     DataNodeId Self,
     IReadOnlyList<IMemberShard> Shards,
     SystemChanges Changes,
@@ -27,7 +27,7 @@ internal sealed record MetadataServiceParts(
 /// The server side of metadata requests between nodes. NotLeader, Busy and BadRequest guarantee that a request had no
 /// effect. A request is relayed at most once and never retried here. Concurrency is bounded. Thread safe.
 /// </summary>
-internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataService, IMetadataCalls
+internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataService, IMetadataCalls
 {
     /// <summary>The limit on concurrent requests. A gateway has at most a few hundred.</summary>
     private const int MaxCalls = 4096;
@@ -42,7 +42,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
 
     /// <summary>Creates a member's service, once its shards and bucket cache exist.</summary>
     public static MetadataService Of(
-        MetadataNode node, MetadataNodeSetup setup, MemberSnapshots? snapshots = null) => new(new MetadataServiceParts(
+        MetadataNode node, MetadataNodeSetup setup, MemberSnapshots? snapshots = null) => new(new MetadataServiceSetup(
         node.Self,
         [.. node.Shards.Select(shard => new NodeShard(shard))],
         node.BucketCache.Changes,
@@ -68,7 +68,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
     /// <summary>The only streams are Raft's, which the node serves itself.</summary>
     public Task ServeStreamAsync(int channel, Stream stream, CancellationToken token) => Task.CompletedTask;
 
-    public MetadataStatus Status() => new(parts.Self, [.. parts.Shards.Select(shard => shard.Status())]);
+    public MetadataStatus Status() => new(setup.Self, [.. setup.Shards.Select(shard => shard.Status())]);
 
     private async ValueTask<byte[]> AnswerAsync(MetadataRequest request, CancellationToken token)
     {
@@ -85,7 +85,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            Log.MetadataRequestFailed(parts.Logger, failure, request.Kind.ToString());
+            Log.MetadataRequestFailed(setup.Logger, failure, request.Kind.ToString());
             return MetadataReply.Of(ReplyStatus.Failed).Encode();
         }
         finally
@@ -119,12 +119,12 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
 
     private async ValueTask<MetadataReply> SubmitAsync(SubmitRequest request, CancellationToken token)
     {
-        if (request.Shard >= parts.Shards.Count)
+        if (request.Shard >= setup.Shards.Count)
         {
             return MetadataReply.Of(ReplyStatus.BadRequest);
         }
 
-        var member = parts.Shards[request.Shard];
+        var member = setup.Shards[request.Shard];
         if (!member.IsLeader)
         {
             return request.MayForward && FindOther(member) is { } leader
@@ -135,7 +135,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
         // Once in the log, the command would stop every replica that cannot decode it.
         if (!CommandCodec.TryDecode(request.Command.Span, out _))
         {
-            Log.UnknownCommand(parts.Logger, request.Shard);
+            Log.UnknownCommand(setup.Logger, request.Shard);
             return MetadataReply.Done(ReplyCodec.Write(new CommandOutcome(MetadataError.Unavailable)));
         }
 
@@ -148,12 +148,12 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
 
     private async ValueTask<MetadataReply> ReadAsync(ReadRequest request, CancellationToken token)
     {
-        if (request.Shard >= parts.Shards.Count)
+        if (request.Shard >= setup.Shards.Count)
         {
             return MetadataReply.Of(ReplyStatus.BadRequest);
         }
 
-        var member = parts.Shards[request.Shard];
+        var member = setup.Shards[request.Shard];
         if (!member.IsLeader)
         {
             return request.MayForward && FindOther(member) is { } leader
@@ -175,7 +175,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
     /// </summary>
     private async ValueTask<MetadataReply> WatchAsync(WatchRequest request, CancellationToken token)
     {
-        var member = parts.Shards[0];
+        var member = setup.Shards[0];
         if (!member.IsLeader)
         {
             return request.Kind == MetadataRequestKind.WatchThrough && FindOther(member) is { } leader
@@ -238,34 +238,34 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
 
     private async ValueTask<SystemChangePage> WaitAsync(WatchRequest request, CancellationToken token)
     {
-        var page = parts.Changes.Read(request.Since);
+        var page = setup.Changes.Read(request.Since);
         if (!page.IsEmpty || request.WaitMilliseconds == 0)
         {
             return page;
         }
 
         using var limit = new CancellationTokenSource(
-            TimeSpan.FromMilliseconds(request.WaitMilliseconds), parts.Time);
+            TimeSpan.FromMilliseconds(request.WaitMilliseconds), setup.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, token);
         try
         {
-            return await parts.Changes.WaitAsync(request.Since, either.Token).ConfigureAwait(false);
+            return await setup.Changes.WaitAsync(request.Since, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
             // An empty page is a valid response.
-            return parts.Changes.Read(request.Since);
+            return setup.Changes.Read(request.Since);
         }
     }
 
     private async ValueTask<MetadataReply> ChangeAsync(MemberRequest request, CancellationToken token)
     {
-        if (request.Shard >= parts.Shards.Count)
+        if (request.Shard >= setup.Shards.Count)
         {
             return MetadataReply.Of(ReplyStatus.BadRequest);
         }
 
-        var member = parts.Shards[request.Shard];
+        var member = setup.Shards[request.Shard];
         if (!member.IsLeader)
         {
             return MetadataReply.NotLeader(FindOther(member));
@@ -301,7 +301,7 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
                 : await member.RemoveMemberAsync(request.Member, CancellationToken.None).ConfigureAwait(false);
             if (error == MetadataError.None)
             {
-                Log.MemberChanged(parts.Logger, request.Shard, request.Member, isAdding ? "added" : "removed");
+                Log.MemberChanged(setup.Logger, request.Shard, request.Member, isAdding ? "added" : "removed");
             }
 
             return error;
@@ -317,12 +317,12 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
 
     private async ValueTask<MetadataReply> GiveAsync(GiveLeadershipRequest request, CancellationToken token)
     {
-        if (request.Shard >= parts.Shards.Count)
+        if (request.Shard >= setup.Shards.Count)
         {
             return MetadataReply.Of(ReplyStatus.BadRequest);
         }
 
-        var member = parts.Shards[request.Shard];
+        var member = setup.Shards[request.Shard];
         return member.IsLeader
             ? MetadataReply.Done(ReplyCodec.Write(
                 await member.GiveLeadershipAsync(request.To, token).ConfigureAwait(false)))
@@ -330,24 +330,24 @@ internal sealed class MetadataService(MetadataServiceParts parts) : IMetadataSer
     }
 
     private async ValueTask<MetadataReply> PromoteAsync(PromotionRequest request, CancellationToken token) =>
-        request.Shard < parts.Shards.Count
+        request.Shard < setup.Shards.Count
             ? MetadataReply.Done(ReplyCodec.Write(
-                await parts.Shards[request.Shard].PromoteAsync(request, token).ConfigureAwait(false)))
+                await setup.Shards[request.Shard].PromoteAsync(request, token).ConfigureAwait(false)))
             : MetadataReply.Of(ReplyStatus.BadRequest);
 
     private async ValueTask<MetadataReply> SnapshotAsync(SnapshotRequest request, CancellationToken token) =>
-        parts.ServeSnapshot is { } serve
+        setup.ServeSnapshot is { } serve
             ? new MetadataReply(ReplyStatus.Done, null, await serve(request.Body, token).ConfigureAwait(false))
             : MetadataReply.Of(ReplyStatus.BadRequest);
 
     /// <summary>The leader, unless it is this member, which must not receive the same request again.</summary>
     private DataNodeId? FindOther(IMemberShard member) =>
-        member.Leader is { } leader && leader != parts.Self ? leader : null;
+        member.Leader is { } leader && leader != setup.Self ? leader : null;
 
     private async ValueTask<MetadataReply> ForwardAsync(
         DataNodeId leader, MetadataRequest request, CancellationToken token)
     {
-        var answer = await parts.Client.CallMetadataAsync(leader, MetadataRequestCodec.Encode(request), token)
+        var answer = await setup.Client.CallMetadataAsync(leader, MetadataRequestCodec.Encode(request), token)
             .ConfigureAwait(false);
         if (answer.Error == PeerError.None && MetadataReply.TryDecode(answer.Body) is { } reply)
         {

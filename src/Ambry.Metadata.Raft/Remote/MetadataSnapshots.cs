@@ -6,7 +6,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// <summary>Reads snapshots of members through requests to them. Stateless, thread safe.</summary>
 internal static class MetadataSnapshots
 {
-    /// <summary>The other side is <see cref="MetadataServiceParts.ServeSnapshot"/>.</summary>
+    /// <summary>The other side is <see cref="MetadataServiceSetup.ServeSnapshot"/>.</summary>
     public static SnapshotTransport Over(IMetadataClient client, TimeProvider time) =>
         new((node, request, token) => CallAsync(client, node, request, token), time);
 

@@ -3,8 +3,8 @@ namespace Ambry.Metadata.Raft.Remote;
 /// <summary>Timeouts and back-off for calls to members. Immutable.</summary>
 /// <param name="Call">The total, including a failover.</param>
 /// <param name="Attempt">One attempt.</param>
-/// <param name="Patient">The total for steps that must not stop half-way.</param>
-internal sealed record RemoteLimits(TimeSpan Call, TimeSpan Attempt, TimeSpan Patient)
+/// <param name="WithRetry">The total for steps that must not stop half-way.</param>
+internal sealed record RemoteLimits(TimeSpan Call, TimeSpan Attempt, TimeSpan WithRetry)
 {
     /// <summary>
     /// The first pause while there is no leader; doubles up to <see cref="PauseMax"/>, each with jitter.

@@ -39,7 +39,7 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
         {
             var outcome = await SubmitAsync(command, CancellationToken.None).ConfigureAwait(false);
             bool mayGoOn = outcome.Error is MetadataError.Busy or MetadataError.NoLeader
-                && caller.Time.GetElapsedTime(started) < caller.Limits.Patient;
+                && caller.Time.GetElapsedTime(started) < caller.Limits.WithRetry;
             if (!mayGoOn)
             {
                 return outcome;

@@ -79,7 +79,7 @@ internal static class ShardQueryCodec
                 return new ScanQuery(
                     ReadBucket(ref reader), ReadKey(ref reader), ReadKey(ref reader), ReadLimit(ref reader));
             case Names:
-                return ReadNames(ref reader);
+                return ReadKeys(ref reader);
             case Version:
                 return ReadVersion(ref reader);
             case BlobUses:
@@ -90,7 +90,7 @@ internal static class ShardQueryCodec
         }
     }
 
-    private static KeysQuery ReadNames(ref RecordReader reader)
+    private static KeysQuery ReadKeys(ref RecordReader reader)
     {
         var owner = BucketCodec.ReadId(ref reader);
         byte table = reader.Byte();

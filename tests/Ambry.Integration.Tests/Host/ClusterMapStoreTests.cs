@@ -73,7 +73,7 @@ public sealed class ClusterMapStoreTests : IDisposable
             view.ShouldBeSameAs(mapStore.Live.Current);
         });
 
-        (await OfferAsync(mapStore, Version(4), editedFrom: 3)).Verdict.ShouldBe(MapResult.Taken);
+        (await OfferAsync(mapStore, Version(4), editedFrom: 3)).Result.ShouldBe(MapResult.Taken);
 
         durable.ShouldBe(4);
         ClusterLayout.Parse(mapStore.Json).Layout!.Version.ShouldBe(4);
@@ -84,10 +84,10 @@ public sealed class ClusterMapStoreTests : IDisposable
     {
         using var mapStore = await OpenAsync(Version(5));
 
-        (await OfferAsync(mapStore, Version(4), null)).Verdict.ShouldBe(MapResult.Outdated);
+        (await OfferAsync(mapStore, Version(4), null)).Result.ShouldBe(MapResult.Outdated);
         (await OfferAsync(mapStore, Version(6), editedFrom: 4)).ShouldBe(
             new MapAnswer(MapResult.Outdated, 5, 6, []), new SameAnswer());
-        (await OfferAsync(mapStore, Version(5), editedFrom: 5)).Verdict.ShouldBe(MapResult.Known);
+        (await OfferAsync(mapStore, Version(5), editedFrom: 5)).Result.ShouldBe(MapResult.Known);
         mapStore.Live.Current.Layout.Version.ShouldBe(5);
     }
 
@@ -95,7 +95,7 @@ public sealed class ClusterMapStoreTests : IDisposable
     public async Task A_node_that_missed_a_map_takes_a_later_one()
     {
         using var mapStore = await OpenAsync(Version(3));
-        (await OfferAsync(mapStore, Version(7), editedFrom: 6)).Verdict.ShouldBe(MapResult.Taken);
+        (await OfferAsync(mapStore, Version(7), editedFrom: 6)).Result.ShouldBe(MapResult.Taken);
     }
 
     [Fact]
@@ -103,9 +103,9 @@ public sealed class ClusterMapStoreTests : IDisposable
     {
         using var mapStore = await OpenAsync(Version(3));
 
-        (await OfferAsync(mapStore, Version(3, "rack-b"), null)).Verdict.ShouldBe(MapResult.Split);
+        (await OfferAsync(mapStore, Version(3, "rack-b"), null)).Result.ShouldBe(MapResult.Split);
         mapStore.Fault.ShouldBe("two different cluster maps have version 3");
-        (await OfferAsync(mapStore, Version(4), null)).Verdict.ShouldBe(MapResult.Taken);
+        (await OfferAsync(mapStore, Version(4), null)).Result.ShouldBe(MapResult.Taken);
         mapStore.Fault.ShouldBeNull();
     }
 
@@ -120,7 +120,7 @@ public sealed class ClusterMapStoreTests : IDisposable
         };
 
         (await OfferAsync(mapStore, other, null)).Faults.ShouldHaveSingleItem().ShouldContain("clusterName");
-        (await mapStore.OfferAsync("{"u8.ToArray(), "test", null, default)).Verdict.ShouldBe(MapResult.Invalid);
+        (await mapStore.OfferAsync("{"u8.ToArray(), "test", null, default)).Result.ShouldBe(MapResult.Invalid);
         mapStore.Live.Current.Layout.Version.ShouldBe(3);
     }
 
@@ -131,7 +131,7 @@ public sealed class ClusterMapStoreTests : IDisposable
         var fails = true;
         mapStore.Use((_, _) => fails ? throw new IOException("no room") : ValueTask.CompletedTask);
 
-        (await OfferAsync(mapStore, Version(4), null)).Verdict.ShouldBe(MapResult.Taken);
+        (await OfferAsync(mapStore, Version(4), null)).Result.ShouldBe(MapResult.Taken);
         mapStore.Fault.ShouldBe("cluster map 4 is not followed: no room");
         fails = false;
         await mapStore.FollowAsync(default);
@@ -164,7 +164,7 @@ public sealed class ClusterMapStoreTests : IDisposable
     private sealed class SameAnswer : IEqualityComparer<MapAnswer>
     {
         public bool Equals(MapAnswer? x, MapAnswer? y) =>
-            (x?.Verdict, x?.Version, x?.Offered) == (y?.Verdict, y?.Version, y?.Offered);
+            (x?.Result, x?.Version, x?.Offered) == (y?.Result, y?.Version, y?.Offered);
 
         public int GetHashCode(MapAnswer answer) => answer.Version.GetHashCode();
     }

@@ -26,12 +26,12 @@ public sealed class ConsistencyJobsTests
         await ambry.StartAsync();
 
         var verified = await RunAsync(ambry, "verify?content=true");
-        verified.ShouldBe(("done", "every name has its blob"));
+        verified.ShouldBe(("done", "every key has its blob"));
         (await CountAsync(ambry, "names")).ShouldBe(6);
         (await CountAsync(ambry, "faults")).ShouldBe(0);
         var orphans = await RunAsync(ambry, "orphans");
         orphans.State.ShouldBe("done");
-        orphans.Line.ShouldMatch("^0 deleted, [0-9]+ are too young to tell; ask again after 20.* UTC$");
+        orphans.Line.ShouldMatch("^0 deleted, [0-9]+ are too recent to decide; run it again after 20.* UTC$");
         (await CountAsync(ambry, "examined")).ShouldBeGreaterThan(8, "the replicas were walked");
         (await CountAsync(ambry, "blobs, Young")).ShouldBe(await CountAsync(ambry, "examined"));
         (await RunAsync(ambry, "rebuild")).State.ShouldBe("failed", "it has buckets");
@@ -54,7 +54,7 @@ public sealed class ConsistencyJobsTests
         (await client.SendAsync("GET", "/first/replaced")).Body.ShouldBe(Small);
         (await client.SendAsync("GET", "/first/moved")).Body.ShouldBe(Small, "a copy comes back as what it was of");
         (await client.SendAsync("HEAD", "/first/killed")).Status.ShouldBe(404);
-        (await RunAsync(ambry, "verify?bucket=first")).ShouldBe(("done", "every name has its blob"));
+        (await RunAsync(ambry, "verify?bucket=first")).ShouldBe(("done", "every key has its blob"));
         (await RunAsync(ambry, "orphans?delete=true&minAge=1h")).Line.ShouldStartWith("0 deleted, ");
         (await client.SendAsync("GET", "/first/parts")).Body.ShouldBe([.. Part, .. Small]);
     }
@@ -71,7 +71,7 @@ public sealed class ConsistencyJobsTests
         Directory.Delete(Path.Combine(ambry.DataFolder, "disk0"), recursive: true);
         await ambry.StartAsync();
 
-        (await RunAsync(ambry, "verify")).ShouldBe(("found", "names have lost their blobs"));
+        (await RunAsync(ambry, "verify")).ShouldBe(("found", "keys have lost their blobs"));
 
         var job = await JobAsync(ambry, HttpMethod.Get, "/jobs");
         job.Body.GetProperty("findings")[0].GetString().ShouldNotBeNull().ShouldStartWith("first/lost: BlobMissing");

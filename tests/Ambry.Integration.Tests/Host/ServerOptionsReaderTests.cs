@@ -74,15 +74,15 @@ public sealed class ServerOptionsReaderTests
     public void A_cluster_secret_is_required_unless_the_file_says_otherwise()
     {
         ServerOptions plain = Good(Data);
-        (plain.ClusterSecret, plain.TakesStrangers).ShouldBe((null, true));
+        (plain.ClusterSecret, plain.AllowsUnauthenticated).ShouldBe((null, true));
 
         ServerOptions closed = Good($$"""{{Data}}, "clusterSecret": {"file": "secret"}""");
         closed.ClusterSecret.ShouldBe(new ClusterSecretSettings(null, "/etc/ambry/secret", IsRequired: true));
-        closed.TakesStrangers.ShouldBeFalse();
+        closed.AllowsUnauthenticated.ShouldBeFalse();
 
         ServerOptions open = Good($$"""{{Data}}, "clusterSecret": {"file": "/s", "required": false}""");
         open.ClusterSecret.ShouldBe(new ClusterSecretSettings(null, "/s", IsRequired: false));
-        open.TakesStrangers.ShouldBeTrue();
+        open.AllowsUnauthenticated.ShouldBeTrue();
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class SharedClusterMapTests : IAsyncLifetime
     {
         await Shared(_one).RefreshAsync(default);
         await Shared(_two).RefreshAsync(default);
-        (await Shared(_one).OfferAsync(Version(4), 3, default)).Verdict.ShouldBe(MapResult.Taken);
+        (await Shared(_one).OfferAsync(Version(4), 3, default)).Result.ShouldBe(MapResult.Taken);
         _one.Live.Current.Layout.Version.ShouldBe(4);
         _two.Live.Current.Layout.Version.ShouldBe(3);
 
@@ -44,11 +44,11 @@ public sealed class SharedClusterMapTests : IAsyncLifetime
     public async Task Of_two_edits_of_one_version_at_different_processes_one_is_refused_and_changes_nothing()
     {
         await Shared(_one).RefreshAsync(default);
-        (await Shared(_one).OfferAsync(Version(4), 3, default)).Verdict.ShouldBe(MapResult.Taken);
+        (await Shared(_one).OfferAsync(Version(4), 3, default)).Result.ShouldBe(MapResult.Taken);
 
         MapAnswer late = await Shared(_two).OfferAsync(Version(4, "other"), 3, default);
 
-        (late.Verdict, late.Version).ShouldBe((MapResult.Outdated, 4));
+        (late.Result, late.Version).ShouldBe((MapResult.Outdated, 4));
         _two.Live.Current.Layout.Version.ShouldBe(3);
     }
 
@@ -60,7 +60,7 @@ public sealed class SharedClusterMapTests : IAsyncLifetime
             .PutAsync(SharedClusterMap.SettingName, Version(4), null, default).AsTask().IsCompletedSuccessfully
             .ShouldBeTrue();
 
-        (await Shared(_two).OfferAsync(Version(4, "other"), 3, default)).Verdict.ShouldBe(MapResult.Outdated);
+        (await Shared(_two).OfferAsync(Version(4, "other"), 3, default)).Result.ShouldBe(MapResult.Outdated);
 
         await Shared(_two).RefreshAsync(default);
         _two.Json.ToArray().ShouldBe(Version(4));
@@ -72,7 +72,7 @@ public sealed class SharedClusterMapTests : IAsyncLifetime
         await Shared(_one).RefreshAsync(default);
         await Shared(_one).OfferAsync(Version(4), 3, default);
 
-        (await Shared(_two).OfferAsync(Version(4), 3, default)).Verdict.ShouldBe(MapResult.Taken);
+        (await Shared(_two).OfferAsync(Version(4), 3, default)).Result.ShouldBe(MapResult.Taken);
         _two.Live.Current.Layout.Version.ShouldBe(4);
     }
 
@@ -95,7 +95,7 @@ public sealed class SharedClusterMapTests : IAsyncLifetime
 
         MapAnswer answer = await Shared(_one).OfferAsync(Version(4), 3, default);
 
-        answer.Verdict.ShouldBe(MapResult.Unavailable);
+        answer.Result.ShouldBe(MapResult.Unavailable);
         answer.Faults.ShouldHaveSingleItem().ShouldContain("no leader");
         _one.Live.Current.Layout.Version.ShouldBe(3);
     }

@@ -22,7 +22,7 @@ public sealed class RaftLogDamageTests
         ["is not of a known kind and version"] = [(77, new byte[40], [])],
         ["has a false flag"] = [Change(Entries(0, 1, 1), 1, 1)],
         ["is of shard 3 of 3"] = [Entries(3, 1, 1)],
-        ["has not the entries it says"] = [Change(Entries(0, 1, 1), 12, 2)],
+        ["has a wrong entry count"] = [Change(Entries(0, 1, 1), 12, 2)],
         ["has a false entry"] = [Change(Entries(0, 1, 1), 16 + 8, 9)],
         ["has more bytes than entries"] = [Change(Entries(0, 1, 1), 16 + 8, 1)],
         ["lacks entries of shard 0"] = [Entries(0, 2, 1)],

@@ -67,7 +67,7 @@ internal sealed class ScriptedMembers : IAsyncDisposable
 
         _services =
         [
-            .. Names.Select(name => new MetadataService(new MetadataServiceParts(
+            .. Names.Select(name => new MetadataService(new MetadataServiceSetup(
                 name,
                 [.. Enumerable.Range(0, shards).Select(shard => new Member(this, name, shard))],
                 BucketCache.Changes,

@@ -5,12 +5,12 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>The components of a replicated metadata store's client, created before the first request.</summary>
-internal sealed class ClusterMetadataParts
+internal sealed class ClusterMetadataComponents
 {
     private readonly ILocalMember? _local;
     private readonly TimeSpan _leaderlessLimit;
 
-    public ClusterMetadataParts(ClusterMetadataSetup setup, ILogger logger)
+    public ClusterMetadataComponents(ClusterMetadataSetup setup, ILogger logger)
     {
         _local = setup.Local switch
         {

@@ -13,7 +13,7 @@ namespace Ambry.Metadata.Raft.Groups;
 /// single-process folder is migrated to Raft: the local store brings its shards up to date, and the groups start from
 /// there.
 /// </summary>
-internal sealed class MemberParts(MetadataNodeSetup setup, ILogger logger) : IAsyncDisposable
+internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) : IAsyncDisposable
 {
     private readonly IDisk _disk = setup.Disk;
     private readonly string _folder = setup.Folder;
