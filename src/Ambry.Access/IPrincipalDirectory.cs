@@ -1,3 +1,5 @@
+using Ambry.Access.Policies;
+
 namespace Ambry.Access;
 
 /// <summary>Finds principals without their credentials, to validate policies and to explain decisions.</summary>
@@ -6,4 +8,7 @@ public interface IPrincipalDirectory
     /// <summary>Returns null for an unknown name, and a session without session policies for a role.</summary>
     /// <param name="name">An ARN, an account's number, name or id, "account/user", or an access key.</param>
     Principal? FindPrincipal(string name) => null;
+
+    /// <summary>Returns null for an unknown role.</summary>
+    Policy? FindTrustPolicy(string roleArn) => null;
 }

@@ -16,6 +16,7 @@ public static class OperatorActions
         ["ambry:GetHealth"] = OperatorRight.None,
         ["ambry:GetMetrics"] = OperatorRight.Metrics,
         [GetHealthReason] = OperatorRight.Read,
+        ["ambry:ExplainAccess"] = OperatorRight.Read,
         ["ambry:GetClusterMap"] = OperatorRight.Read,
         ["ambry:GetClusterStatus"] = OperatorRight.Read,
         ["ambry:GetMappingStatus"] = OperatorRight.Read,

@@ -51,4 +51,14 @@ internal static partial class Log
     [LoggerMessage(
         7007, LogLevel.Warning, "Refused {Count} more requests without a valid proof, of other keys or clients")]
     public static partial void OtherProofsRefused(ILogger logger, long count);
+
+    [LoggerMessage(7100, LogLevel.Information, "{RequestId} {AccessKey} at {Address} changed access with {Operation}")]
+    public static partial void AccessChanged(
+        ILogger logger, string requestId, string accessKey, string address, string operation);
+
+    [LoggerMessage(
+        7101,
+        LogLevel.Error,
+        "The policy of bucket {BucketId} is unreadable and denies all requests until its owner replaces or deletes it")]
+    public static partial void PolicyUnreadable(ILogger logger, ulong bucketId);
 }

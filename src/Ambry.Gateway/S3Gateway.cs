@@ -1,7 +1,8 @@
 using System.Diagnostics.Metrics;
-using Ambry.Access;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
@@ -30,7 +31,7 @@ public sealed class S3Gateway : IDisposable
     private readonly SignatureVerifier _verifier;
     private readonly RefusedProofs _refusals;
     private readonly Owners _owners;
-    private readonly AccessState _access;
+    private readonly Permissions _permissions;
     private readonly FormAuthentication _forms;
     private readonly Authorizer _authorizer;
     private readonly OperationHandlers _handlers;
@@ -38,6 +39,7 @@ public sealed class S3Gateway : IDisposable
 
     public S3Gateway(
         IObjectStore store,
+        ISystemSettings settings,
         ICredentialStore credentials,
         TimeProvider time,
         IIdSource ids,
@@ -54,15 +56,20 @@ public sealed class S3Gateway : IDisposable
         _refusals = new RefusedProofs(time, _metrics, _logger);
         _forms = new FormAuthentication(_verifier, _refusals, time);
         _owners = new Owners(options, credentials);
-        _access = new AccessState(options.OwnerId);
-        _authorizer = new Authorizer(store, _refusals);
-        _handlers = new OperationHandlers(store, options, _cors, time);
+        _permissions = new Permissions(options, time);
+        var blocks = new AccountBlocks(settings, time);
+        var buckets = new BucketAccessCache(store, blocks, _logger);
+        Explainer = new AccessExplainer(store, credentials, buckets, options, time);
+        _authorizer = new Authorizer(store, buckets, _refusals, options);
+        _handlers = new OperationHandlers(store, blocks, options, _cors, time);
         _errors = new ErrorResponses(options, call =>
         {
             ApplyStandardHeaders(call);
             Cors.Apply(call);
         });
     }
+
+    public AccessExplainer Explainer { get; }
 
     /// <summary>Applies the limits and encodings that the gateway relies on; every listener gets them.</summary>
     public static void ConfigureKestrel(KestrelServerOptions kestrel, GatewayOptions options) =>
@@ -71,7 +78,7 @@ public sealed class S3Gateway : IDisposable
     public async Task InvokeAsync(HttpContext context)
     {
         var started = _time.GetTimestamp();
-        var call = new S3Call(context, RequestIds.Next(_ids), _owners, _access) { CorsRules = _cors.Default };
+        var call = new S3Call(context, RequestIds.Next(_ids), _owners, _permissions) { CorsRules = _cors.Default };
         ApplyStandardHeaders(call);
         ServerTiming.Promise(call, _time, started);
         try
@@ -148,6 +155,16 @@ public sealed class S3Gateway : IDisposable
         {
             await _authorizer.CheckGoneAsync(call);
             throw;
+        }
+        catch (S3Exception fault) when (Authorizer.HideAbsence(call, fault) is { } denial)
+        {
+            throw denial;
+        }
+
+        if (call.Operation.ChangesAccess)
+        {
+            var origin = ClientOrigin.Of(call.Http, _options.TrustedProxies);
+            Log.AccessChanged(_logger, call.Ids.RequestId, call.AccessKey, $"{origin.Address}", call.OperationName);
         }
     }
 

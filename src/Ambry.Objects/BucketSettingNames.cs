@@ -23,4 +23,12 @@ public static class BucketSettingNames
     /// removed.
     /// </summary>
     public const string Ownership = "ownership";
+
+    /// <summary>The bucket policy, with the unique ids of the principals that it names.</summary>
+    public const string Policy = "policy";
+
+    public const string PublicAccessBlock = "public-access-block";
+
+    /// <summary>The bucket's ACL; absent for a private bucket.</summary>
+    public const string Acl = "acl";
 }

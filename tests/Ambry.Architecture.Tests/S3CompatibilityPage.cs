@@ -55,7 +55,7 @@ internal static class S3CompatibilityPage
     {
         var path = row.Level switch
         {
-            S3Level.Service => "/",
+            S3Level.Service => row.ControlPath ?? "/",
             S3Level.Bucket => "/{bucket}",
             _ => "/{bucket}/{key}",
         };

@@ -5,6 +5,7 @@ using Ambry.Control.Certificates;
 using Ambry.Control.Cluster;
 using Ambry.Control.Credentials;
 using Ambry.Control.MetadataStore;
+using Ambry.Control.Policies;
 using Ambry.Host;
 
 namespace Ambry.Control;
@@ -33,6 +34,7 @@ internal static class ControlLine
             MetadataCommand.Create(io),
             UserCommand.Create(io),
             CredentialCommand.Create(io, "credential"),
+            AccessCommand.Create(io),
             CorsCommand.Create(io),
             CertificateCommand.Create(io),
             AdminLink.Ca,

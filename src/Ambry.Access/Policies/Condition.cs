@@ -44,9 +44,14 @@ internal sealed class Condition
     /// <summary>Whether the condition holds only for requests that have one of the listed values.</summary>
     public bool PinsValue { get; }
 
-    public bool Holds(in Evaluation evaluation)
+    public bool Holds(in Evaluation evaluation, bool isInDeny)
     {
         var actual = evaluation.Find(Key);
+        if (actual.IsCheckedEarlier)
+        {
+            return !isInDeny;
+        }
+
         if (_isNullTest)
         {
             return IsListed(actual.Count == 0 ? "true" : "false", evaluation);

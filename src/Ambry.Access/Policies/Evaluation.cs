@@ -43,6 +43,8 @@ internal readonly ref struct Evaluation
 
         // A client must not satisfy a condition with a header or parameter that its operation ignores.
         _ when S3Action is not null && key.Actions?.Contains(S3Action) == false => default(ConditionValue),
-        _ => _context?.Find(key) is { Count: > 0 } value ? value : Who.Keys.Find(key),
+        _ => _context?.Find(key) is ({ Count: > 0 } or { IsCheckedEarlier: true }) and { } value
+            ? value
+            : Who.Keys.Find(key),
     };
 }

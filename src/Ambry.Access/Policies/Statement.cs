@@ -75,7 +75,7 @@ internal sealed class Statement
     {
         foreach (var condition in Conditions)
         {
-            if (!condition.Holds(evaluation))
+            if (!condition.Holds(evaluation, IsDeny))
             {
                 return condition;
             }

@@ -43,7 +43,10 @@ internal static class BucketDocuments
     public static Task AnswerAsync(S3Call call, ReadOnlyMemory<byte>? document, S3Error absence) =>
         document is { IsEmpty: false } text
             ? ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, text)
-            : throw new S3Exception(absence) { Extras = [new("BucketName", call.BucketName)] };
+            : throw Absent(call, absence);
+
+    public static S3Exception Absent(S3Call call, S3Error absence) =>
+        new(absence) { Extras = [new("BucketName", call.BucketName)] };
 
     public static ReadOnlyMemory<byte> ToBytes(IXmlDocument document)
     {

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -31,6 +32,7 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
         var named = call.Source;
         var replacement = IsReplacing(call) ? ObjectMetadata.Read(call, options.UserMetadataBytesMax) : null;
         var tags = ObjectTags.ReadReplacement(call);
+        var fields = ObjectAcls.FieldsOf(call);
         ChecksumAlgorithm? algorithm =
             call.Header(Checksums.AlgorithmHeader) is { } name ? Checksums.Parse(name.Trim()) : null;
         await LookAhead.CheckAsync(store, call, conditions);
@@ -55,6 +57,7 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
                         return Decide(call, current, replacement, conditions, checksum) with
                         {
                             Tags = tags ?? current.Version.Tags,
+                            Fields = fields,
                         };
                     },
                     call.Aborted);
@@ -85,6 +88,12 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
 
     private static void Check(S3Call call, NamedSource named, StoredObject source, ObjectMetadata? replacement)
     {
+        ObjectPermissions.RequireSource(call, source.Version);
+        if (ObjectTags.ReadReplacement(call) is null)
+        {
+            ObjectPermissions.RequireCopiedTags(call, source.Version);
+        }
+
         CopySources.CheckConditions(call, source);
         if (replacement is null && call.Header(StorageClasses.HeaderName) is null
             && CopySources.IsSame(named, call.Path))

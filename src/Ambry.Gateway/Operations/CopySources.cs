@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
@@ -16,6 +17,11 @@ internal static class CopySources
     public static async ValueTask<StoredObject> FindAsync(IObjectStore store, S3Call call, NamedSource source)
     {
         var found = await store.FindObjectAsync(source.Path, source.VersionId, call.Aborted);
+        if (found.Error == ObjectError.None)
+        {
+            ObjectPermissions.RequireSource(call, found.Value!.Version);
+        }
+
         var key = new KeyValuePair<string, string>("Key", Encoding.UTF8.GetString(source.Path.Key.Span));
         return found.Error switch
         {
@@ -58,4 +64,7 @@ internal static class CopySources
 
 /// <summary>The source of a copy as the client names it.</summary>
 /// <param name="VersionId">Null for the current version.</param>
-internal readonly record struct NamedSource(ObjectPath Path, string? VersionId);
+internal sealed record NamedSource(ObjectPath Path, string? VersionId)
+{
+    public AccessTarget Target { get; init; }
+}

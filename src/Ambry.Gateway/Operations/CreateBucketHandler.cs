@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -15,7 +16,8 @@ namespace Ambry.Gateway.Operations;
 /// PUT on a bucket. If the client already owns it, the request succeeds in us-east-1, where scripts rely on that, and
 /// returns BucketAlreadyOwnedByYou elsewhere.
 /// </summary>
-internal sealed class CreateBucketHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
+internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks accounts, GatewayOptions options)
+    : IOperationHandler
 {
     // The legacy name of AWS's first region outside America, which older clients still send.
     private const string OldEurope = "EU";
@@ -28,13 +30,8 @@ internal sealed class CreateBucketHandler(IObjectStore store, GatewayOptions opt
     public async Task HandleAsync(S3Call call)
     {
         BucketName.Validate(call.BucketName);
-        var settings = new List<KeyValuePair<string, ReadOnlyMemory<byte>>>();
-        if (call.Header(OwnershipControls.HeaderName) is { } ownership)
-        {
-            var controls = OwnershipControls.ParseHeader(ownership);
-            settings.Add(new(BucketSettingNames.Ownership, BucketDocuments.ToBytes(controls)));
-        }
-
+        var target = AccessTarget.Unowned(new Resource(call.BucketName, Key: default));
+        var settings = await ReadAccessAsync(call, target);
         var body = await RequestBody.ReadDocumentAsync(call, BodyRules.Document, options.SmallDocumentBytesMax);
         if (!body.IsEmpty)
         {
@@ -42,11 +39,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, GatewayOptions opt
             CheckLocation(wanted.LocationConstraint);
             if (wanted.Tags.Count > 0)
             {
-                if (call.Ask("s3:TagResource", new Resource(call.BucketName, Key: default), owner: null) is null)
-                {
-                    throw new S3Exception(S3Errors.AccessDenied);
-                }
-
+                call.Permissions.Require(call, "s3:TagResource", target);
                 settings.Add(new(BucketSettingNames.Tagging, BucketDocuments.ToBytes(new Tagging(wanted.Tags))));
             }
         }
@@ -68,6 +61,29 @@ internal sealed class CreateBucketHandler(IObjectStore store, GatewayOptions opt
 
         call.Http.Response.Headers.Location = $"/{call.BucketName}";
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
+    }
+
+    /// <summary>The settings for the requested object ownership and ACL.</summary>
+    private async Task<List<KeyValuePair<string, ReadOnlyMemory<byte>>>> ReadAccessAsync(
+        S3Call call, AccessTarget target)
+    {
+        var settings = new List<KeyValuePair<string, ReadOnlyMemory<byte>>>();
+        if (call.Header(OwnershipControls.HeaderName) is { } header)
+        {
+            var controls = OwnershipControls.ParseHeader(header);
+            settings.Add(new(BucketSettingNames.Ownership, BucketDocuments.ToBytes(controls)));
+            var ownership = Enum.Parse<ObjectOwnership>(controls.ObjectOwnership);
+            var block = await accounts.ReadAsync(call.Owner, call.Aborted) ?? default;
+            target = target with { Access = new BucketAccess(Policy: null, ownership, Acl: null, block) };
+        }
+
+        if (RequestedAcls.FromHeaders(call, target, call.Owner) is { } acl
+            && AclCodec.Write(acl, call.Owner) is { } value)
+        {
+            settings.Add(new(BucketSettingNames.Acl, value));
+        }
+
+        return settings;
     }
 
     private void CheckLocation(string? location)

@@ -22,6 +22,7 @@ internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOp
         var request = new CreateUploadRequest(call.Owner, metadata.Headers, metadata.UserMetadata, name, isComposite)
         {
             Tags = tags,
+            Fields = ObjectAcls.FieldsOf(call),
         };
         var upload = (await store.CreateUploadAsync(call.Path, request, call.Aborted)).Require(call);
         if (name is not null)

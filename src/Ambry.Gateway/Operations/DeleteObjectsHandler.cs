@@ -1,3 +1,5 @@
+using Ambry.Access;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -20,9 +22,6 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
     private const int ConcurrencyMax = 16;
 
     private static readonly BodyRules Rules = BodyRules.Document with { RequiresIntegrityHeader = true };
-
-    /// <summary>The pipeline authorized the request as a whole; each key is authorized separately.</summary>
-    private static readonly S3Ask Right = S3OperationTable.Find(S3OperationKind.DeleteObject).Asks[0];
 
     public S3OperationKind Kind => S3OperationKind.DeleteObjects;
 
@@ -50,13 +49,25 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
 
         var match = string.IsNullOrWhiteSpace(item.ETag) ? null : item.ETag.Trim().Trim('"');
         var condition = new WriteCondition(match, IfNoneMatch: null, item.LastModified, item.SizeBytes);
-        if (call.Ask(Right.ActionFor(item.VersionId), item.Key) is not { } path)
+        var target = call.TargetFor(item.Key) with
         {
-            return Failed(item, S3Errors.AccessDenied);
+            VersionId = item.VersionId,
+            Keys = match is null ? null : ConditionValues.Empty.With("s3:if-match", match),
+        };
+        if (call.Access.Acl is not null && !item.Key.IsEmpty)
+        {
+            target = target with { Version = (await target.InspectAsync(store, token)).Value?.Version };
+        }
+
+        var decision = call.Permissions.DecideOperation(call, target, ofSource: false, out var action);
+        if (decision.Grant is null)
+        {
+            var denial = Permissions.Deny(call, action, target, decision.Denial);
+            return Failed(item, denial.Error) with { Message = denial.Message };
         }
 
         var deleted = await store.DeleteObjectAsync(
-            path,
+            ObjectPath.Of(decision.Grant, call.Approved),
             new DeleteObjectRequest(call.BucketOwner, item.VersionId, condition),
             token);
         if (deleted.Error == ObjectError.NoSuchBucket)

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -17,7 +18,7 @@ internal sealed class GetObjectAttributesHandler(IObjectStore store) : IOperatio
     public async Task HandleAsync(S3Call call)
     {
         var query = ObjectAttributesQuery.Parse(call.Request.Headers);
-        var found = (await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)).Require(call);
+        var found = (await store.FindTargetAsync(call)).Require(call);
         VersionHeaders.Apply(call, found);
         call.Http.Response.Headers.LastModified = S3Dates.FormatHttp(found.Version.LastModified);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, Show(found, query));

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -14,7 +15,7 @@ internal sealed class GetObjectHandler(IObjectStore store) : IOperationHandler
     public async Task HandleAsync(S3Call call)
     {
         ObjectHeaders.CheckOverrides(call);
-        var source = (await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)).Require(call);
+        var source = (await store.FindTargetAsync(call)).Require(call);
         var selection = ObjectSelection.Of(call, source);
         if (selection.Length == 0)
         {

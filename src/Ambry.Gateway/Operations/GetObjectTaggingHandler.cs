@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -13,7 +14,7 @@ internal sealed class GetObjectTaggingHandler(IObjectStore store) : IOperationHa
 
     public async Task HandleAsync(S3Call call)
     {
-        var found = (await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)).Require(call);
+        var found = (await store.FindTargetAsync(call)).Require(call);
         VersionHeaders.Apply(call, found);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new Tagging(found.Version.Tags));
     }

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -12,7 +13,7 @@ internal sealed class HeadObjectHandler(IObjectStore store) : IOperationHandler
     public async Task HandleAsync(S3Call call)
     {
         ObjectHeaders.CheckOverrides(call);
-        var source = (await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)).Require(call);
+        var source = (await store.FindTargetAsync(call)).Require(call);
         ObjectHeaders.Apply(call, source, ObjectSelection.Of(call, source));
     }
 }

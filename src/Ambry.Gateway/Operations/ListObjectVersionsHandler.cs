@@ -33,6 +33,8 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
         // An empty page has no next marker: the client would loop forever.
         var next = listing.IsTruncated && listing.Items.Count > 0 ? listing.Items[^1] : default(VersionListItem?);
         var owner = call.Owners.Show(call.BucketOwner);
+        var versions = listing.Items.Where(item => item.Version is not null)
+            .Select(item => Show(item, item.Version!, ObjectAcls.ShowOwner(call, item.Version!, owner)));
         return new ListVersionsDocument(
             call.BucketName,
             query.Prefix,
@@ -44,7 +46,7 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
             query.MaxKeys,
             next is not null,
             query.IsUrlEncoded,
-            [.. listing.Items.Where(item => item.Version is not null).Select(item => Show(item, item.Version!, owner))],
+            [.. versions],
             [.. listing.Items.Where(item => item.Version is null).Select(item => item.Key)]);
     }
 

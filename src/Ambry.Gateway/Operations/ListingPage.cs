@@ -26,7 +26,7 @@ internal sealed record ListingPage(
         {
             if (item.Version is { } found)
             {
-                contents.Add(Show(item.Key, found, owner));
+                contents.Add(Show(item.Key, found, owner is null ? null : ObjectAcls.ShowOwner(call, found, owner)));
             }
             else
             {

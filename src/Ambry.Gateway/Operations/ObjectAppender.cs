@@ -40,6 +40,7 @@ internal sealed class ObjectAppender(IObjectStore store)
         }
 
         CheckMetadata(call, current);
+        ObjectAcls.CheckAppend(call, current.Version);
         await using var body = RequestBody.Open(
             call, BodyRules.Object with { ExtraAlgorithms = Combinable(current) is { } algorithm ? [algorithm] : [] });
         var request = new AppendObjectRequest(

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -24,6 +25,13 @@ internal static class ObjectHeaders
     {
         foreach (var (parameter, _) in Overrides)
         {
+            if (!call.Caller.IsOfAccount && call.Parameter(parameter) is not null)
+            {
+                throw new S3Exception(
+                    S3Errors.InvalidRequest,
+                    "Request specific response headers cannot be used for anonymous GET requests.");
+            }
+
             if (call.Parameter(parameter) is { } value && !HeaderValues.IsSendable(value))
             {
                 throw new S3Exception(S3Errors.InvalidArgument)
@@ -79,7 +87,7 @@ internal static class ObjectHeaders
             headers[ObjectMetadata.UserPrefix + item.Key] = HeaderValues.ToMailSafe(item.Value);
         }
 
-        if (source.Version.Tags.Count > 0)
+        if (source.Version.Tags.Count > 0 && ObjectPermissions.MayReadTags(call, source.Version))
         {
             headers[ObjectTags.CountHeader] = source.Version.Tags.Count.ToString();
         }

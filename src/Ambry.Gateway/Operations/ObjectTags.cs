@@ -30,7 +30,6 @@ internal static class ObjectTags
 
         var tags = Tagging.Parse(Encoding.UTF8.GetBytes(document)).Tags;
         TagRules.Check(tags, TagOwner.Object);
-        call.Require("s3:PutObjectTagging", call.Target.Key);
         return tags;
     }
 

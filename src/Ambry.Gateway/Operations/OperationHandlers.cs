@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -11,31 +12,29 @@ internal sealed class OperationHandlers
     private readonly FrozenDictionary<S3OperationKind, IOperationHandler> _handlers;
     private readonly UnbuiltOperation _unbuilt;
 
-    public OperationHandlers(IObjectStore store, GatewayOptions options, Cors cors, TimeProvider time)
+    public OperationHandlers(
+        IObjectStore store, AccountBlocks accounts, GatewayOptions options, Cors cors, TimeProvider time)
     {
         IOperationHandler[] handlers =
         [
+            .. OfAccess(store, accounts, options),
             new AbortMultipartUploadHandler(store),
             new CompleteMultipartUploadHandler(store, options, time),
             new CopyObjectHandler(store, options, time),
             new CorsPreflightHandler(cors),
-            new CreateBucketHandler(store, options),
+            new CreateBucketHandler(store, accounts, options),
             new CreateMultipartUploadHandler(store, options),
             new DeleteBucketHandler(store),
             new DeleteBucketCorsHandler(store),
-            new DeleteBucketOwnershipControlsHandler(store),
             new DeleteBucketTaggingHandler(store),
             new DeleteObjectHandler(store),
             new DeleteObjectTaggingHandler(store),
             new DeleteObjectsHandler(store, options),
-            new GetBucketAclHandler(),
             new GetBucketCorsHandler(store),
             new GetBucketLocationHandler(store),
-            new GetBucketOwnershipControlsHandler(store),
             new GetBucketTaggingHandler(store),
             new GetBucketVersioningHandler(store),
             new GetObjectHandler(store),
-            new GetObjectAclHandler(store),
             new GetObjectAttributesHandler(store),
             new GetObjectTaggingHandler(store),
             new HeadBucketHandler(store),
@@ -47,13 +46,10 @@ internal sealed class OperationHandlers
             new ListObjectsV2Handler(store),
             new ListPartsHandler(store),
             new PostObjectHandler(store, options),
-            new PutBucketAclHandler(options),
             new PutBucketCorsHandler(store, options),
-            new PutBucketOwnershipControlsHandler(store, options),
             new PutBucketTaggingHandler(store, options),
             new PutBucketVersioningHandler(store, options),
             new PutObjectHandler(store, options),
-            new PutObjectAclHandler(store, options),
             new PutObjectTaggingHandler(store, options),
             new RenameObjectHandler(store),
             new UploadPartHandler(store),
@@ -69,4 +65,25 @@ internal sealed class OperationHandlers
     public Task HandleAsync(S3Call call) => _handlers.TryGetValue(call.Operation.Kind, out var handler)
         ? handler.HandleAsync(call)
         : _unbuilt.HandleAsync(call);
+
+    private static IOperationHandler[] OfAccess(IObjectStore store, AccountBlocks accounts, GatewayOptions options) =>
+    [
+        new DeleteAccountPublicAccessBlockHandler(accounts),
+        new DeleteBucketOwnershipControlsHandler(store),
+        new DeleteBucketPolicyHandler(store),
+        new DeletePublicAccessBlockHandler(store),
+        new GetAccountPublicAccessBlockHandler(accounts),
+        new GetBucketAclHandler(),
+        new GetBucketOwnershipControlsHandler(store),
+        new GetBucketPolicyHandler(store),
+        new GetBucketPolicyStatusHandler(store),
+        new GetObjectAclHandler(store),
+        new GetPublicAccessBlockHandler(store),
+        new PutAccountPublicAccessBlockHandler(accounts, options),
+        new PutBucketAclHandler(store, options),
+        new PutBucketOwnershipControlsHandler(store, options),
+        new PutBucketPolicyHandler(store, accounts, options),
+        new PutObjectAclHandler(store, options),
+        new PutPublicAccessBlockHandler(store, options),
+    ];
 }

@@ -24,6 +24,11 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
         var conditions = WriteConditions.Parse(call.Request.Headers);
         var metadata = ObjectMetadata.Read(call, options.UserMetadataBytesMax);
         var tags = ObjectTags.ReadForm(call, upload.Form);
+        if (tags.Count > 0)
+        {
+            call.Require("s3:PutObjectTagging", call.Target.Key);
+        }
+
         var rules = BodyRules.Object with
         {
             RequiresLength = false,
@@ -40,6 +45,7 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
             conditions.ToCondition())
         {
             Tags = tags,
+            Fields = ObjectAcls.FieldsOf(call),
         };
         var stored = (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
         await AnswerAsync(call, upload.Form, stored);

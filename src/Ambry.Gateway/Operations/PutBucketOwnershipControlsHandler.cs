@@ -1,5 +1,6 @@
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 using Ambry.S3.Operations;
 using Ambry.S3.Payload;
 using Ambry.S3.Xml;
@@ -15,7 +16,13 @@ internal sealed class PutBucketOwnershipControlsHandler(IObjectStore store, Gate
     public async Task HandleAsync(S3Call call)
     {
         var body = await BucketDocuments.ReadAsync(store, call, BodyRules.Document, options.SmallDocumentBytesMax);
-        await BucketDocuments.KeepAsync(
-            store, call, BucketSettingNames.Ownership, OwnershipControls.Parse(body), StatusCodes.Status200OK);
+        var controls = OwnershipControls.Parse(body);
+        if (controls == OwnershipControls.Default
+            && call.Access.Acl?.Grants.Any(grant => grant.Account != call.BucketOwner) == true)
+        {
+            throw new S3Exception(S3Errors.InvalidBucketAclWithObjectOwnership);
+        }
+
+        await BucketDocuments.KeepAsync(store, call, BucketSettingNames.Ownership, controls, StatusCodes.Status200OK);
     }
 }

@@ -50,6 +50,7 @@ internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions option
             conditions.ToCondition())
         {
             Tags = tags,
+            Fields = ObjectAcls.FieldsOf(call),
         };
         return (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
     }

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
@@ -21,10 +22,10 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
     public async Task HandleAsync(S3Call call)
     {
         var key = RenameSource.ParseKey(call.Header(RenameSource.HeaderName), call.BucketName);
-
-        // A rename deletes the old key and makes its content readable under the new one.
-        call.Require("s3:GetObject", key);
-        var source = call.Require("s3:DeleteObject", key);
+        var found = call.Access.DependsOnObject(call.Caller)
+            ? await call.TargetFor(key).InspectAsync(store, call.Aborted)
+            : default;
+        var source = ObjectPermissions.RequireRename(call, key, found.Value?.Version);
         if (CopySources.IsSame(new NamedSource(source, VersionId: null), call.Path))
         {
             throw new S3Exception(S3Errors.InvalidRequest, "An object cannot be renamed to the name that it has.");
@@ -48,6 +49,7 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
 
     private static void Check(S3Call call, StoredObject source, StoredObject? displaced)
     {
+        ObjectPermissions.RequireRename(call, source.Path.Key, source.Version);
         var headers = call.Request.Headers;
         if (!RenameConditions.HoldOfSource(headers, source.Version.ETag, source.Version.LastModified))
         {

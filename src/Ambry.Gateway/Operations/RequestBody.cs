@@ -20,7 +20,15 @@ internal static class RequestBody
     /// <summary>Reads a bounded document whole; empty when there is none.</summary>
     public static async Task<ReadOnlyMemory<byte>> ReadDocumentAsync(S3Call call, BodyRules rules, int bytesMax)
     {
-        await using var body = Open(call, rules with { LengthMaxBytes = bytesMax });
+        rules = rules with { LengthMaxBytes = bytesMax };
+        if (call.Prefetched?.Document is { } document)
+        {
+            // Authorization has read and verified the body. Only the handler's rules for its headers remain.
+            await S3BodyStream.Create(call.Request, call.Authentication, Stream.Null, rules).DisposeAsync();
+            return document;
+        }
+
+        await using var body = Open(call, rules);
         return await S3SmallBody.ReadAsync(body, bytesMax, call.Aborted);
     }
 

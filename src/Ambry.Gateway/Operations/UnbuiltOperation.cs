@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -22,7 +23,7 @@ internal sealed class UnbuiltOperation(IObjectStore store)
 
         if (call.Operation.Level == S3Level.Object)
         {
-            (await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)).Require(call);
+            (await store.FindTargetAsync(call)).Require(call);
         }
         else
         {

@@ -52,7 +52,10 @@ internal sealed class ErrorResponses(GatewayOptions options, Action<S3Call> appl
             return;
         }
 
-        await ResponseDocuments.WriteAsync(call, exception.Error.Status, Describe(call, exception));
+        IXmlDocument document = call.IsControl
+            ? new ControlErrorDocument(exception.Error.Code, exception.Message, call.Ids.RequestId)
+            : Describe(call, exception);
+        await ResponseDocuments.WriteAsync(call, exception.Error.Status, document);
     }
 
     private static ErrorDocument Describe(S3Call call, S3Exception exception) => new(

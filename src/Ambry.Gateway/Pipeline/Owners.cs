@@ -1,3 +1,4 @@
+using Ambry.Access;
 using Ambry.S3.Auth;
 using Ambry.S3.Xml;
 
@@ -8,13 +9,15 @@ namespace Ambry.Gateway.Pipeline;
 /// </summary>
 internal sealed class Owners(GatewayOptions options, ICredentialStore accounts)
 {
+    public IPrincipalDirectory Directory => accounts;
+
     /// <summary>The Owner element for an id. A deleted owner is shown by its id.</summary>
     public XmlOwner Show(string id) => new(id, Find(id)?.DisplayName ?? id);
 
     /// <summary>Whether the client's expected owner matches this owner.</summary>
     public bool IsNamed(string id, string expected) => Find(id)?.IsNamed(expected) ?? id == expected;
 
-    private S3Owner? Find(string id) => id == options.OwnerId
+    public S3Owner? Find(string id) => id == options.OwnerId
         ? new S3Owner(options.OwnerId, options.OwnerDisplayName, options.AccountId)
         : accounts.FindOwner(id);
 }

@@ -16,7 +16,8 @@ internal static class ResponseDocuments
     }
 
     /// <summary>Sends an already serialised document.</summary>
-    public static async Task WriteAsync(S3Call call, int status, ReadOnlyMemory<byte> document)
+    public static async Task WriteAsync(
+        S3Call call, int status, ReadOnlyMemory<byte> document, string contentType = ContentType)
     {
         var response = call.Http.Response;
         if (call.IsKeptAlive)
@@ -29,7 +30,7 @@ internal static class ResponseDocuments
         }
 
         response.StatusCode = status;
-        response.ContentType = ContentType;
+        response.ContentType = contentType;
         response.ContentLength = document.Length;
         await response.BodyWriter.WriteAsync(document, call.Aborted);
         call.BytesSent += document.Length;

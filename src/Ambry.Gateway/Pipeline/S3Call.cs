@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Operations;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -13,7 +14,7 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>The state of one request, filled in by each pipeline step. Not thread safe: one thread at a time.</summary>
-internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, AccessState access)
+internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Permissions permissions)
 {
     private S3Request? _request;
     private S3Target? _target;
@@ -30,6 +31,18 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
 
     /// <summary>Resolves owners for display.</summary>
     public Owners Owners { get; } = owners;
+
+    public Permissions Permissions { get; } = permissions;
+
+    /// <summary>The access settings of the requested bucket.</summary>
+    public BucketAccess Access { get; set; } = BucketAccess.Default;
+
+    public Prefetched? Prefetched { get; set; }
+
+    public Principal Caller => Authentication.Principal;
+
+    /// <summary>Whether the request is known to belong to the S3 Control API.</summary>
+    public bool IsControl => _request is not null && S3ControlRows.IsControl(_request, Target);
 
     public CancellationToken Aborted => Http.RequestAborted;
 
@@ -81,7 +94,7 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     /// <summary>The path as sent, for error documents.</summary>
     public string Resource => _target?.RawPath ?? "/";
 
-    /// <summary>The caller's account. Written objects belong to <see cref="BucketOwner"/>.</summary>
+    /// <summary>The caller's account.</summary>
     public string Owner => Authentication.Principal.Account;
 
     /// <summary>The authorized bucket, as of the time of authorization.</summary>
@@ -115,8 +128,8 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     public string BucketName => Target.Bucket ?? throw NotYet(nameof(BucketName));
 
     /// <summary>
-    /// The owner of the bucket and of all its objects, regardless of the writer (AWS's BucketOwnerEnforced). A metadata
-    /// store rebuilt from blobs takes a bucket's owner from its objects.
+    /// The owner of the bucket. Every version records it, even if its ACL names another owner: a metadata store
+    /// rebuilt from blobs takes a bucket's owner from its objects.
     /// </summary>
     public string BucketOwner => Approved.Owner;
 
@@ -147,19 +160,15 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Ac
     /// Authorizes an action; null when denied. The pipeline authorizes the resources in the request head; handlers
     /// authorize those they discover later.
     /// </summary>
-    /// <param name="owner">The bucket's owner; null when there is no bucket.</param>
-    public Grant? Ask(string action, Resource resource, string? owner) =>
-        AccessRules.Decide(Authentication.Principal, new Ask(action, resource), new Facts(owner), access).Grant;
-
-    /// <summary>Authorizes an action on another object of the authorized bucket.</summary>
     public ObjectPath? Ask(string action, ReadOnlyMemory<byte> key) =>
-        Ask(action, new Resource(Approved.Name, key), Approved.Owner) is { } grant
-            ? ObjectPath.Of(grant, Approved)
-            : null;
+        Permissions.Decide(this, action, TargetFor(key)).Grant is { } grant ? ObjectPath.Of(grant, Approved) : null;
 
     /// <exception cref="S3Exception">AccessDenied.</exception>
     public ObjectPath Require(string action, ReadOnlyMemory<byte> key) =>
-        Ask(action, key) ?? throw new S3Exception(S3Errors.AccessDenied);
+        ObjectPath.Of(Permissions.Require(this, action, TargetFor(key)), Approved);
+
+    /// <summary>An object of the authorized bucket, or the bucket itself for an empty key.</summary>
+    public AccessTarget TargetFor(ReadOnlyMemory<byte> key) => new(Approved, Access, new Resource(Approved.Name, key));
 
     /// <summary>
     /// A request header; null when absent or empty, because some clients send empty headers for absent ones.

@@ -38,6 +38,7 @@ internal static class AdminActions
         ["POST /users"] = "ambry:CreateUser",
         ["DELETE /users/{}"] = "ambry:DeleteUser",
         ["POST /buckets/{}/cors/uploads"] = "ambry:PutUploadCors",
+        ["GET /access/explain"] = "ambry:ExplainAccess",
         ["POST /compact"] = "ambry:Compact",
         ["GET /disks/check"] = "ambry:CheckDisk",
         ["POST /replicas/{}/stop"] = "ambry:SwitchReplica",

@@ -40,12 +40,13 @@ internal static class S3Component
     }
 
     /// <summary>Opens the gateway on top of the already open components.</summary>
-    public static OpenS3 Open(ComponentLifetime parts, S3ComponentSetup setup, IMetadataStore metadataStore)
+    public static OpenS3 Open(ComponentLifetime parts, S3ComponentSetup setup, ShardedMetadataStore metadataStore)
     {
         (TimeProvider time, ILoggerFactory logs) = (setup.Time, setup.Logs);
         ObjectsMetrics? metrics = setup.Meters is null ? null : new ObjectsMetrics(setup.Meters);
         var objects = new ObjectStore(metadataStore, setup.Router, setup.Ids, time, logs.CreateLogger<ObjectStore>());
-        var gateway = parts.Own(new S3Gateway(objects, setup.Accounts, time, setup.Ids, logs, setup.Options));
+        var gateway = parts.Own(
+            new S3Gateway(objects, metadataStore.Settings, setup.Accounts, time, setup.Ids, logs, setup.Options));
         var garbageCollector = new GarbageCollector(
             metadataStore,
             setup.Router,

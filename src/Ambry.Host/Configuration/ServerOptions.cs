@@ -1,3 +1,4 @@
+using System.Net;
 using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
@@ -100,6 +101,8 @@ internal sealed record S3Options(
 {
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
+
+    public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
     /// <summary>The maximum lifetime of version 2 URLs; zero rejects them all.</summary>
     public required TimeSpan OldUrlLifeMax { get; init; }

@@ -163,6 +163,7 @@ internal sealed class ServerOptionsReader
             _file.Get(ServerSettings.S3RequestLog))
         {
             AbandonedUploadsAfter = _file.Get(ServerSettings.S3AbandonedUploadsAfter),
+            TrustedProxies = _file.Get(ServerSettings.S3TrustedProxies)!,
             OldUrlLifeMax = _file.Get(ServerSettings.S3OldUrlLifeMax),
         };
     }

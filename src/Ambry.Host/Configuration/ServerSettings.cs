@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Ambry.Handles;
 using Ambry.Host.Admin;
@@ -102,6 +103,10 @@ internal static class ServerSettings
 
     public static readonly SettingsKey<IReadOnlyList<string>> S3CorsOrigins = SettingsKeys.TextList(
         "s3.corsOrigins", "origins or `*`", "Origins whose pages may use buckets without CORS rules of their own.");
+
+    public static readonly SettingsKey<IReadOnlyList<IPNetwork>> S3TrustedProxies = SettingsKeys.Networks(
+        "s3.trustedProxies",
+        "Proxies whose `X-Forwarded-For` and `X-Forwarded-Proto` set `aws:SourceIp` and `aws:SecureTransport`.");
 
     public static readonly SettingsKey<TimeSpan> S3OldUrlLifeMax = SettingsKeys.Duration(
         "s3.oldUrlLifeMax",
@@ -373,7 +378,8 @@ internal static class ServerSettings
     [
         Roles, NodeHost, NodePort, NodeListen, DataCenter, DataDir, ClusterMap, Admin, AdminToken, AdminTokens,
         AdminCertificate, AdminKey, KeyRing,
-        S3Listen, S3Region, S3Domains, S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog,
+        S3Listen, S3Region, S3Domains, S3TrustedProxies,
+        S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog,
         S3Certificate, S3Key,
         HandleListen, HandleKey, HandleKeys, HandleKeyFile, HandleCertificate, HandleCertificateKey, HandleAccounts,
         HandlePublicUrl, HandleCorsOrigins, HandleCacheTtl, HandleSignedUrlTtl, HandleChunkTtl,

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Net;
 using System.Text.Json;
+using Ambry.Access;
 using Ambry.ClusterMap;
 
 namespace Ambry.Host.Configuration;
@@ -159,6 +161,24 @@ internal static class SettingsKeys
         {
             fault = $"must be a list of at most {ListLengthMax} texts";
             return TryList(element, TryText, out value);
+        },
+    };
+
+    public static SettingsKey<IReadOnlyList<IPNetwork>> Networks(string name, string meaning) => new()
+    {
+        Name = name,
+        Type = "list of texts",
+        Default = "[]",
+        Range = "addresses or CIDR ranges",
+        Meaning = meaning,
+        Absent = [],
+        Parse = (JsonElement element, out IReadOnlyList<IPNetwork>? value, out string fault) =>
+        {
+            fault = $"must be a list of at most {ListLengthMax} addresses or ranges, such as 10.0.0.0/8";
+            return TryList(
+                element,
+                (JsonElement item, out IPNetwork range) => AddressRanges.TryParse($"{item}", out range),
+                out value);
         },
     };
 

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Net;
+using Ambry.Access;
 using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
@@ -73,6 +75,21 @@ internal static class DevCommand
         HelpName = "NAME",
     };
 
+    private static readonly Option<IPNetwork[]> TrustedProxy = new("--trusted-proxy")
+    {
+        Description = "Address or range of a proxy whose X-Forwarded-For and -Proto are believed; may be repeated.",
+        HelpName = "CIDR",
+        CustomParser = result => result.Tokens.Select(text =>
+        {
+            if (!AddressRanges.TryParse(text.Value, out IPNetwork range))
+            {
+                result.AddError("--trusted-proxy must be an address or a range, such as 10.0.0.0/8");
+            }
+
+            return range;
+        }).ToArray(),
+    };
+
     private static readonly Option<string[]> CorsOrigin = new(DevFlags.NameOf(ServerSettings.S3CorsOrigins))
     {
         Description = "Origin whose pages may use buckets without CORS rules of their own, or '*'; may be repeated.",
@@ -128,6 +145,7 @@ internal static class DevCommand
         var command = new Command("dev", "Run everything in one process on one disk (the default verb).")
         {
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
+            TrustedProxy,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
             AbandonedUploadsAfter, HardDelete, Verbose,
         };
@@ -270,6 +288,7 @@ internal static class DevCommand
             Tls = tls,
             Region = parsed.GetValue(Region)!,
             Domains = parsed.GetValue(Domain) ?? [],
+            TrustedProxies = parsed.GetValue(TrustedProxy) ?? [],
             CorsOrigins = parsed.GetValue(CorsOrigin) ?? [],
             AbandonedUploadsAfter = abandoned,
         };

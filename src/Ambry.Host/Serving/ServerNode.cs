@@ -209,6 +209,7 @@ internal sealed class ServerNode : IAsyncDisposable
         {
             Region = s3.Region,
             Domains = s3.Domains,
+            TrustedProxies = s3.TrustedProxies,
             Cors = new CorsOptions { AllowedOrigins = s3.CorsOrigins },
             LogsRequests = s3.LogsRequests,
             Signatures = new SignatureOptions { OldUrlLifeMax = s3.OldUrlLifeMax },

@@ -19,6 +19,7 @@ internal static class ServerRoutes
             .. CredentialRoutes.Create(() => node()?.MetadataStore.Settings, () => node()!.Seal, TimeProvider.System),
             BucketRoutes.Create(() => node()?.MetadataStore.Store),
             .. UserRoutes.Create(() => node()?.MetadataStore.Store, () => node()!.Seal, TimeProvider.System),
+            ExplainRoute.Create(() => node()?.Gateway?.S3?.Gateway.Explainer),
             StatusRoute.Create(node),
             CompactRoute.Create(async token =>
                 readiness.Reason is null && node() is { } open ? await open.TryCompactAsync(token) : null),

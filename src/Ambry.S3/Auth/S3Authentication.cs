@@ -53,6 +53,9 @@ public sealed class S3Authentication
     /// <summary>Whether the signature came in the URL.</summary>
     public bool IsPresigned { get; }
 
+    /// <summary>The time of a version 4 signature in a header or URL; otherwise null.</summary>
+    public DateTimeOffset? SignedAt => _signed?.Time;
+
     /// <summary>The headers that the signature covers; case-insensitive.</summary>
     public IReadOnlySet<string> SignedHeaders => _signed?.Names ?? NoHeaders;
 

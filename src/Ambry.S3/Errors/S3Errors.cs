@@ -109,6 +109,10 @@ public static class S3Errors
         "MissingAuthenticationToken",
         403,
         "The request was not signed.");
+    public static readonly S3Error MalformedPolicy = new("MalformedPolicy", 400, "The policy is not valid.");
+
+    public static readonly S3Error MalformedACLError = new("MalformedACLError", 400, "The ACL is not valid.");
+
     public static readonly S3Error MissingSecurityHeader = new(
         "MissingSecurityHeader",
         400,
@@ -387,6 +391,7 @@ public static class S3Errors
         MalformedPOSTRequest, MaxPostPreDataLengthExceeded, InvalidPolicyDocument, AccessDenied, AccountProblem,
         AllAccessDisabled, AuthorizationHeaderMalformed, AuthorizationQueryParametersError, CredentialsNotSupported,
         ExpiredToken, InvalidAccessKeyId, InvalidSecurity, InvalidToken, MissingAuthenticationToken,
+        MalformedPolicy, MalformedACLError,
         MissingSecurityHeader, NotSignedUp, RequestExpired, RequestTimeTooSkewed, SignatureDoesNotMatch,
         UnauthorizedAccess, BadDigest, EntityTooLarge, EntityTooSmall, IncompleteBody, InvalidChunkSizeError,
         InvalidDigest, MalformedTrailerError, MissingContentLength, RequestTimeout, UnexpectedContent,

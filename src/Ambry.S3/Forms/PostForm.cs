@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.S3.Auth;
 using Ambry.S3.Errors;
 using Ambry.S3.Requests;
 
@@ -65,6 +66,9 @@ public sealed class PostForm
 
     /// <summary>In order, names as sent.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Fields => _fields;
+
+    /// <summary>The time of a version 4 signature; otherwise null.</summary>
+    public DateTimeOffset? SignedAt => AmzDate.TryParseBasic(this["x-amz-date"], out var time) ? time : null;
 
     /// <summary>The value of a field; null when absent.</summary>
     public string? this[string name]

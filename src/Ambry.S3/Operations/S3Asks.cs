@@ -1,3 +1,4 @@
+using Ambry.S3.Acls;
 using Ambry.S3.Requests;
 
 namespace Ambry.S3.Operations;
@@ -8,27 +9,17 @@ namespace Ambry.S3.Operations;
 /// </summary>
 internal static class S3Asks
 {
-    private const string Acl = "x-amz-acl";
-    private const string GrantPrefix = "x-amz-grant-";
-
     private static readonly S3Ask Read = new("s3:GetObject") { OfVersion = "s3:GetObjectVersion" };
 
     private static readonly S3Ask Source = Read with { IsOfSource = true };
-
-    private static readonly S3Ask SourceTags = new("s3:GetObjectTagging")
-    {
-        OfVersion = "s3:GetObjectVersionTagging",
-        IsOfSource = true,
-        When = headers => headers["x-amz-tagging-directive"] is not "REPLACE",
-    };
 
     private static readonly S3Ask[] Put = [new("s3:PutObject")];
 
     private static readonly S3Ask[] Writes =
     [
         .. Put,
-        new("s3:PutObjectAcl") { When = NamesAcl },
-        new("s3:PutObjectTagging") { When = headers => headers["x-amz-tagging"] is not null },
+        new("s3:PutObjectAcl") { When = AclHeaders.Shares },
+        new("s3:PutObjectTagging") { When = headers => !string.IsNullOrWhiteSpace(headers["x-amz-tagging"]) },
         new("s3:PutObjectRetention") { When = headers => headers["x-amz-object-lock-mode"] is not null },
         new("s3:PutObjectLegalHold") { When = headers => headers["x-amz-object-lock-legal-hold"] is not null },
     ];
@@ -44,7 +35,7 @@ internal static class S3Asks
     private static readonly S3Ask[] Creation =
     [
         new("s3:CreateBucket"),
-        new("s3:PutBucketAcl") { When = NamesAcl },
+        new("s3:PutBucketAcl") { When = AclHeaders.Shares },
         new("s3:PutBucketOwnershipControls") { When = headers => headers["x-amz-object-ownership"] is not null },
         new("s3:PutBucketObjectLockConfiguration") { When = WantsLocks },
         new("s3:PutBucketVersioning") { When = WantsLocks },
@@ -54,13 +45,14 @@ internal static class S3Asks
     {
         [S3OperationKind.AbortMultipartUpload] = [new("s3:AbortMultipartUpload")],
         [S3OperationKind.CompleteMultipartUpload] = Put,
-        [S3OperationKind.CopyObject] = [.. Writes, Source, SourceTags],
+        [S3OperationKind.CopyObject] = [.. Writes, Source],
         [S3OperationKind.CorsPreflight] = [],
         [S3OperationKind.CreateBucket] = Creation,
         [S3OperationKind.CreateBucketMetadataConfiguration] = [new("s3:CreateBucketMetadataTableConfiguration")],
         [S3OperationKind.CreateBucketMetadataTableConfiguration] = [new("s3:CreateBucketMetadataTableConfiguration")],
         [S3OperationKind.CreateMultipartUpload] = Writes,
         [S3OperationKind.CreateSession] = [new("s3express:CreateSession")],
+        [S3OperationKind.DeleteAccountPublicAccessBlock] = [new("s3:PutAccountPublicAccessBlock")],
         [S3OperationKind.DeleteBucket] = [new("s3:DeleteBucket")],
         [S3OperationKind.DeleteBucketAnalyticsConfiguration] = [new("s3:PutAnalyticsConfiguration")],
         [S3OperationKind.DeleteBucketCors] = [new("s3:PutBucketCORS")],
@@ -82,6 +74,7 @@ internal static class S3Asks
             [new("s3:DeleteObjectTagging") { OfVersion = "s3:DeleteObjectVersionTagging" }],
         [S3OperationKind.DeleteObjects] = Deletion,
         [S3OperationKind.DeletePublicAccessBlock] = [new("s3:PutBucketPublicAccessBlock")],
+        [S3OperationKind.GetAccountPublicAccessBlock] = [new("s3:GetAccountPublicAccessBlock")],
         [S3OperationKind.GetBucketAbac] = [new("s3:GetBucketAbac")],
         [S3OperationKind.GetBucketAccelerateConfiguration] = [new("s3:GetAccelerateConfiguration")],
         [S3OperationKind.GetBucketAcl] = [new("s3:GetBucketAcl")],
@@ -133,6 +126,7 @@ internal static class S3Asks
         [S3OperationKind.ListObjectsV2] = [new("s3:ListBucket")],
         [S3OperationKind.ListParts] = [new("s3:ListMultipartUploadParts")],
         [S3OperationKind.PostObject] = Writes,
+        [S3OperationKind.PutAccountPublicAccessBlock] = [new("s3:PutAccountPublicAccessBlock")],
         [S3OperationKind.PutBucketAbac] = [new("s3:PutBucketAbac")],
         [S3OperationKind.PutBucketAccelerateConfiguration] = [new("s3:PutAccelerateConfiguration")],
         [S3OperationKind.PutBucketAcl] = [new("s3:PutBucketAcl")],
@@ -180,19 +174,6 @@ internal static class S3Asks
     /// <summary>Empty when the operation needs none. An operation missing from the table fails at startup.</summary>
     public static S3Ask[] Of(S3OperationKind kind) => Table[kind];
 
-    private static bool WantsLocks(S3Headers headers) => headers["x-amz-bucket-object-lock-enabled"] is not null;
-
-    private static bool NamesAcl(S3Headers headers)
-    {
-        foreach (var field in headers.AsSpan())
-        {
-            if (field.Key.Equals(Acl, StringComparison.OrdinalIgnoreCase)
-                || field.Key.StartsWith(GrantPrefix, StringComparison.OrdinalIgnoreCase))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    private static bool WantsLocks(S3Headers headers) =>
+        headers["x-amz-bucket-object-lock-enabled"] is not (null or "" or "false" or "False");
 }

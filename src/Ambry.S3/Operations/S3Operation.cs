@@ -43,6 +43,13 @@ public sealed record S3Operation(S3OperationKind Kind, string Method, S3Level Le
     /// <summary>A header that must be present, even if empty.</summary>
     public string? Header { get; init; }
 
+    /// <summary>The fixed path of an operation of the S3 Control API; null for all others.</summary>
+    public string? ControlPath { get; init; }
+
+    /// <summary>Whether the operation changes the access settings of a bucket or an account.</summary>
+    public bool ChangesAccess => Level != S3Level.Object && Method != "GET"
+        && (ControlPath is not null || Selector is "policy" or "acl" or "publicAccessBlock" or "ownershipControls");
+
     public S3OperationState State { get; init; }
 
     /// <summary>The error for an unset configuration, if the response is an error.</summary>

@@ -68,7 +68,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "DeleteBucketOwnershipControlsTests",
         },
-        new(S3OperationKind.DeleteBucketPolicy, "DELETE", S3Level.Bucket, "policy"),
+        new(S3OperationKind.DeleteBucketPolicy, "DELETE", S3Level.Bucket, "policy")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketPolicyTests",
+        },
         new(S3OperationKind.DeleteBucketReplication, "DELETE", S3Level.Bucket, "replication"),
         new(S3OperationKind.DeleteBucketTagging, "DELETE", S3Level.Bucket, "tagging")
         {
@@ -81,7 +85,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "DeleteObjectsTests",
         },
-        new(S3OperationKind.DeletePublicAccessBlock, "DELETE", S3Level.Bucket, "publicAccessBlock"),
+        new(S3OperationKind.DeletePublicAccessBlock, "DELETE", S3Level.Bucket, "publicAccessBlock")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "PublicAccessBlockTests",
+        },
         new(S3OperationKind.GetBucketAbac, "GET", S3Level.Bucket, "abac"),
         new(S3OperationKind.GetBucketAccelerateConfiguration, "GET", S3Level.Bucket, "accelerate")
         {
@@ -145,13 +153,13 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.GetBucketPolicy, "GET", S3Level.Bucket, "policy")
         {
-            State = S3OperationState.Absent,
-            AbsenceError = S3Errors.NoSuchBucketPolicy,
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketPolicyTests",
         },
         new(S3OperationKind.GetBucketPolicyStatus, "GET", S3Level.Bucket, "policyStatus")
         {
-            State = S3OperationState.Absent,
-            AbsenceError = S3Errors.NoSuchBucketPolicy,
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketPolicyTests",
         },
         new(S3OperationKind.GetBucketReplication, "GET", S3Level.Bucket, "replication")
         {
@@ -186,8 +194,8 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.GetPublicAccessBlock, "GET", S3Level.Bucket, "publicAccessBlock")
         {
-            State = S3OperationState.Absent,
-            AbsenceError = S3Errors.NoSuchPublicAccessBlockConfiguration,
+            State = S3OperationState.Implemented,
+            ProvenBy = "PublicAccessBlockTests",
         },
         new(S3OperationKind.HeadBucket, "HEAD", S3Level.Bucket, null)
         {
@@ -253,7 +261,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "PutBucketOwnershipControlsTests",
         },
-        new(S3OperationKind.PutBucketPolicy, "PUT", S3Level.Bucket, "policy"),
+        new(S3OperationKind.PutBucketPolicy, "PUT", S3Level.Bucket, "policy")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketPolicyTests",
+        },
         new(S3OperationKind.PutBucketReplication, "PUT", S3Level.Bucket, "replication"),
         new(S3OperationKind.PutBucketRequestPayment, "PUT", S3Level.Bucket, "requestPayment"),
         new(S3OperationKind.PutBucketTagging, "PUT", S3Level.Bucket, "tagging")
@@ -268,7 +280,11 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.PutBucketWebsite, "PUT", S3Level.Bucket, "website"),
         new(S3OperationKind.PutObjectLockConfiguration, "PUT", S3Level.Bucket, "object-lock"),
-        new(S3OperationKind.PutPublicAccessBlock, "PUT", S3Level.Bucket, "publicAccessBlock"),
+        new(S3OperationKind.PutPublicAccessBlock, "PUT", S3Level.Bucket, "publicAccessBlock")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "PublicAccessBlockTests",
+        },
         new(
             S3OperationKind.UpdateBucketMetadataInventoryTableConfiguration,
             "PUT",

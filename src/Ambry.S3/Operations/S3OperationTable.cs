@@ -19,7 +19,10 @@ public static class S3OperationTable
         };
 
     private static readonly S3Operation[] Rows =
-        [.. S3OperationRows.Service, .. S3OperationRows.Bucket, .. S3OperationRows.Object, Preflight];
+    [
+        .. S3OperationRows.Service, .. S3OperationRows.Bucket, .. S3OperationRows.Object, .. S3ControlRows.All,
+        Preflight,
+    ];
 
     private static readonly HashSet<string> Selectors =
         [.. SubResources.Foreign, .. Rows.Where(row => row.Selector is not null).Select(row => row.Selector!)];
@@ -47,6 +50,11 @@ public static class S3OperationTable
         if (request.Method == Preflight.Method)
         {
             return Preflight;
+        }
+
+        if (S3ControlRows.IsControl(request, target))
+        {
+            return S3ControlRows.Resolve(request, target);
         }
 
         var level = target.IsObject ? S3Level.Object : target.Bucket is null ? S3Level.Service : S3Level.Bucket;

@@ -22,9 +22,6 @@ public static class UnsupportedHeaders
         S3OperationKind.CreateMultipartUpload,
     ];
 
-    private static readonly S3OperationKind[] ListWrites =
-        [.. Writes, S3OperationKind.PutBucketAcl, S3OperationKind.PutObjectAcl];
-
     private static readonly S3OperationKind[] PartWrites =
     [
         .. Writes,
@@ -37,11 +34,6 @@ public static class UnsupportedHeaders
         [S3OperationKind.GetObject, S3OperationKind.HeadObject, S3OperationKind.ListParts];
 
     private static readonly S3OperationKind[] Copies = [S3OperationKind.CopyObject, S3OperationKind.UploadPartCopy];
-
-    private static readonly string[] PrivateAcls = ["private", "bucket-owner-full-control", "bucket-owner-read"];
-
-    private static readonly string[] OpenAcls =
-        ["public-read", "public-read-write", "authenticated-read", "aws-exec-read", "log-delivery-write"];
 
     private static readonly UnsupportedHeader[] Table =
     [
@@ -59,20 +51,6 @@ public static class UnsupportedHeaders
         },
         new("x-amz-website-redirect-location", Writes, S3Errors.NotImplemented),
         new("x-amz-storage-class", Writes, S3Errors.InvalidStorageClass) { Accepted = StorageClasses.Immediate },
-        new("x-amz-acl", ListWrites, S3Errors.InvalidArgument)
-        {
-            Accepted = PrivateAcls,
-            Known = OpenAcls,
-            KnownError = S3Errors.AccessControlListNotSupported,
-        },
-        new("x-amz-acl", [S3OperationKind.CreateBucket], S3Errors.InvalidArgument)
-        {
-            Accepted = PrivateAcls,
-            Known = OpenAcls,
-            KnownError = S3Errors.InvalidBucketAclWithObjectOwnership,
-        },
-        new("x-amz-grant-*", ListWrites, S3Errors.AccessControlListNotSupported),
-        new("x-amz-grant-*", [S3OperationKind.CreateBucket], S3Errors.InvalidBucketAclWithObjectOwnership),
         new("x-amz-bucket-object-lock-enabled", [S3OperationKind.CreateBucket], S3Errors.NotImplemented)
         {
             Accepted = ["false"],

@@ -59,6 +59,10 @@ internal static class ErrorTable
         + GatewayOptions.DefaultOwnerId
         + "</ID></Grantee><Permission>FULL_CONTROL</Permission></Grant></AccessControlList></AccessControlPolicy>";
 
+    private const string Block = "<PublicAccessBlockConfiguration/>";
+
+    private static readonly (string, string)[] Account = [("x-amz-account-id", GatewayOptions.DefaultAccountId)];
+
     private static readonly Malformation BadXml = new("400 MalformedXML") { Body = "<broken" };
 
     private static readonly Malformation BadDigest =
@@ -67,6 +71,24 @@ internal static class ErrorTable
     public static readonly ErrorRow[] Rows =
     [
         new(S3OperationKind.ListBuckets) { Malformed = BadQuery("max-buckets") },
+
+        // Policies and public access blocks.
+        new(S3OperationKind.DeleteAccountPublicAccessBlock) { Headers = Account },
+        new(S3OperationKind.GetAccountPublicAccessBlock) { Headers = Account },
+        new(S3OperationKind.PutAccountPublicAccessBlock) { Headers = Account, Body = Block, Malformed = BadXml },
+        new(S3OperationKind.DeletePublicAccessBlock),
+        new(S3OperationKind.GetPublicAccessBlock),
+        new(S3OperationKind.PutPublicAccessBlock) { Body = Block, Malformed = BadXml },
+        new(S3OperationKind.DeleteBucketPolicy),
+        new(S3OperationKind.GetBucketPolicy),
+        new(S3OperationKind.GetBucketPolicyStatus),
+        new(S3OperationKind.PutBucketPolicy)
+        {
+            Body = """
+                {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "*", "Resource": "arn:aws:s3:::bucket/x"}}
+                """,
+            Malformed = new("400 MalformedPolicy") { Body = "{broken" },
+        },
 
         // Buckets.
         new(

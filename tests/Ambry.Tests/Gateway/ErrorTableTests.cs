@@ -145,14 +145,14 @@ public sealed class ErrorTableTests : GatewayTest
         var key = fault == RequestFault.MalformedInput ? "source" : own;
         var path = operation.Level switch
         {
-            S3Level.Service => "/",
+            S3Level.Service => operation.ControlPath ?? "/",
             S3Level.Bucket => $"/{bucket}",
             _ => $"/{bucket}/{key}",
         };
         string?[] selectors = [operation.Selector, .. operation.Refinements];
         var query = Merge([.. selectors.OfType<string>().Select(ToParameter), .. row.Query], malformed?.Query);
         List<(string, string)> headers = [.. row.Headers];
-        if (operation.Header is { } header)
+        if (operation.Header is { } header && operation.ControlPath is null)
         {
             headers.Add((header, fault == RequestFault.MissingKey && operation.Selector is null
                 ? "/bucket/none"

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Ambry.Access;
 using Ambry.Gateway;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
@@ -40,13 +41,24 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
             kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = protocols);
         });
         _app = builder.Build();
-        _gateway = new S3Gateway(Store.Objects, this, Time, new RandomIdSource(), new RecordingLoggers(this), options);
+        _gateway = new S3Gateway(
+            Store.Objects, Store.Metadata.Settings, this, Time, new RandomIdSource(), new RecordingLoggers(this), options);
         _app.Run(_gateway.InvokeAsync);
     }
 
     public GatewayOptions Options { get; }
 
     public FakeTimeProvider Time { get; } = new(Start);
+
+    /// <summary>By access key. A session's token is its access key.</summary>
+    public Dictionary<string, Principal> Callers { get; } = new()
+    {
+        [AccessKey] = new(PrincipalKind.Account, GatewayOptions.DefaultOwnerId, "root")
+        {
+            AccountNumber = GatewayOptions.DefaultAccountId,
+        },
+        [StrangerKey] = new(PrincipalKind.Account, Stranger.Id, "Stranger") { AccountNumber = Stranger.AccountId },
+    };
 
     public GatewayStore Store { get; }
 
@@ -69,14 +81,20 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
     public ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token) =>
         ValueTask.FromResult(Find(accessKey));
 
-    public S3Credential? Find(string accessKey) => accessKey switch
-    {
-        AccessKey => new S3Credential(AccessKey, Encoding.UTF8.GetBytes(Secret), GatewayOptions.DefaultOwnerId, "root"),
-        StrangerKey => new S3Credential(StrangerKey, Encoding.UTF8.GetBytes(Secret), Stranger.Id, "Stranger"),
-        _ => null,
-    };
+    public S3Credential? Find(string accessKey) => Callers.TryGetValue(accessKey, out var who)
+        ? new S3Credential(accessKey, Encoding.UTF8.GetBytes(Secret), who)
+        {
+            SessionToken = who.ExpiresAt is null ? null : accessKey,
+        }
+        : null;
 
-    public S3Owner? FindOwner(string id) => id == Stranger.Id ? Stranger : null;
+    public Principal? FindPrincipal(string name) =>
+        Callers.Values.FirstOrDefault(who => who.Arn == name || who.IssuerArn == name || who.UniqueId == name);
+
+    public S3Owner? FindOwner(string id) => Callers.Values
+        .Where(who => who.Kind == PrincipalKind.Account && who.Account == id)
+        .Select(who => new S3Owner(id, who.Name, who.AccountNumber!))
+        .FirstOrDefault();
 
     /// <summary>Signs and sends; the path and the parameters are given decoded.</summary>
     public Task<Answer> SendAsync(

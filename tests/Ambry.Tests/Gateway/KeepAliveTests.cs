@@ -1,6 +1,5 @@
 using System.Text;
 using System.Xml.Linq;
-using Ambry.Access;
 using Ambry.Gateway;
 using Ambry.Gateway.Pipeline;
 using Ambry.Protocol;
@@ -25,7 +24,7 @@ public sealed class KeepAliveTests
         var http = new DefaultHttpContext();
         http.Response.Body = _body;
         var owners = new Owners(new GatewayOptions(), new AuthWorld());
-        _call = new S3Call(http, RequestIds.Next(new RandomIdSource()), owners, new AccessState("root"));
+        _call = new S3Call(http, RequestIds.Next(new RandomIdSource()), owners, new(new(), TimeProvider.System));
     }
 
     private string Sent => Encoding.UTF8.GetString(_body.ToArray());

@@ -1,4 +1,5 @@
 using Ambry.Gateway;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Operations;
@@ -13,8 +14,10 @@ public sealed class OperationHandlersTests
     public void What_the_table_calls_implemented_is_handled_and_nothing_else()
     {
         var options = new GatewayOptions();
-        var store = new GatewayStore(TimeProvider.System).Objects;
-        var handlers = new OperationHandlers(store, options, new Cors(store, options.Cors), TimeProvider.System);
+        var world = new GatewayStore(TimeProvider.System);
+        var (store, blocks) = (world.Objects, new AccountBlocks(world.Metadata.Settings, TimeProvider.System));
+        var handlers = new OperationHandlers(
+            store, blocks, options, new Cors(store, options.Cors), TimeProvider.System);
         var implemented = S3OperationTable.All
             .Where(row => row.State == S3OperationState.Implemented)
             .Select(row => row.Kind)

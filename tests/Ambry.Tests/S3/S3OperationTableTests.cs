@@ -74,7 +74,8 @@ public sealed class S3OperationTableTests
         ];
         foreach (var row in S3OperationTable.All.Where(row => !unreachable.Contains(row.Kind)))
         {
-            var path = row.Level switch { S3Level.Service => "/", S3Level.Bucket => "/b", _ => "/b/k" };
+            var path = row.ControlPath
+                ?? row.Level switch { S3Level.Service => "/", S3Level.Bucket => "/b", _ => "/b/k" };
             var refinements = row.Refinements.Select(name => name.Contains('=') ? name : name + "=1");
             string?[] query = [row.Selector, .. refinements];
             (string, string)[] headers = row.Header is null ? [] : [(row.Header, "x")];

@@ -1,0 +1,168 @@
+using System.Text;
+using Ambry.Access;
+using Ambry.Access.Acls;
+using Ambry.Access.Policies;
+using Ambry.Gateway.Pipeline;
+using Ambry.Objects;
+using Ambry.S3.Auth;
+using Ambry.S3.Requests;
+
+namespace Ambry.Gateway.Authorization;
+
+/// <param name="User">A name that <see cref="IPrincipalDirectory"/> knows, or "anonymous".</param>
+/// <param name="Resource">An ARN, "bucket", "bucket/key", the same after "s3://", or "*".</param>
+/// <param name="Context">The condition keys of the imagined request.</param>
+public sealed record AccessQuestion(string User, string Action, string Resource, ConditionValues Context);
+
+/// <param name="Cause">The clause that follows "allowed" or "denied".</param>
+/// <param name="Settings">The inputs other than statements: owner, public access block and ACLs.</param>
+public sealed record AccessExplanation(
+    string Principal,
+    string Action,
+    string Resource,
+    bool IsAllowed,
+    string Cause,
+    IReadOnlyList<StatementResult> Statements,
+    IReadOnlyList<string> Settings);
+
+/// <summary>Decides an imagined request with the gateway's own rules and caches, for operators. Thread safe.</summary>
+public sealed class AccessExplainer
+{
+    private readonly IObjectStore _store;
+    private readonly ICredentialStore _directory;
+    private readonly BucketAccessCache _buckets;
+    private readonly GatewayOptions _options;
+    private readonly TimeProvider _time;
+    private readonly Owners _owners;
+
+    internal AccessExplainer(
+        IObjectStore store,
+        ICredentialStore directory,
+        BucketAccessCache buckets,
+        GatewayOptions options,
+        TimeProvider time)
+    {
+        (_store, _directory, _buckets, _options, _time) = (store, directory, buckets, options, time);
+        _owners = new Owners(options, directory);
+    }
+
+    /// <summary>Returns an explanation, or a sentence that names the fault in the question.</summary>
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public async Task<(AccessExplanation? Explanation, string? Fault)> ExplainAsync(
+        AccessQuestion question, CancellationToken token)
+    {
+        var who = question.User == "anonymous" ? Principal.Anonymous : _directory.FindPrincipal(question.User);
+        var ask = new Ask(question.Action, ReadResource(question.Resource));
+        if ((who is null ? $"there is no account, user, role or access key {question.User}" : Check(ask)) is { } fault)
+        {
+            return (null, fault);
+        }
+
+        var target = await FindTargetAsync(ask, question.Context, token);
+        var facts = target.ToFacts(context: null, isUpload: false);
+        if (ask.Resource.Bucket is null && question.Resource.Split(':') is [_, _, _, _, not "" and var number, _, ..])
+        {
+            facts = facts with
+            {
+                Owner = _directory.FindPrincipal(number)?.Account ?? number,
+                Policy = ask.Action.StartsWith("sts:", StringComparison.OrdinalIgnoreCase)
+                    ? _directory.FindTrustPolicy(question.Resource)
+                    : null,
+            };
+        }
+
+        var account = _owners.Find(facts.Owner ?? who!.Account)?.AccountId ?? "";
+        var defaults = ConditionValues.OfConnection(_time.GetUtcNow(), address: null, isSecure: true)
+            .With("aws:RequestedRegion", _options.Region)
+            .With("aws:ResourceAccount", account)
+            .With("s3:ResourceAccount", account);
+        facts = facts with { Context = new Context(question.Context, defaults, target) };
+        var trace = new List<StatementResult>();
+        var decision = AccessRules.Decide(who!, ask, facts, new AccessState(_options.OwnerId), trace);
+        var explanation = new AccessExplanation(
+            who!.Arn ?? who.Name,
+            ask.Action,
+            ask.Resource.ToArn(),
+            decision.Grant is not null,
+            CauseOf(decision, ask.Action),
+            trace,
+            [.. Describe(target, facts)]);
+        return (explanation, null);
+    }
+
+    private static string? Check(Ask ask) => ask.Resource.Key.Length > S3Target.KeyLengthMaxBytes
+        ? $"a key has at most {S3Target.KeyLengthMaxBytes} bytes"
+        : ask.FindFault();
+
+    private static Resource ReadResource(string text)
+    {
+        var name = text.Split(':', 6) is ["arn", _, "s3", "", "", var rest] ? rest
+            : text.StartsWith("s3://", StringComparison.Ordinal) ? text["s3://".Length..]
+            : text;
+        var parts = name.Split('/', 2);
+        return name is "*" or "" ? Resource.Store
+            : name.StartsWith("arn:", StringComparison.Ordinal) ? Resource.OfArn(name)
+            : new Resource(parts[0], Encoding.UTF8.GetBytes(parts.ElementAtOrDefault(1) ?? ""));
+    }
+
+    private static string CauseOf(Decision decision, string action) => decision.Reason switch
+    {
+        AccessReason.None => Denials.Cause(decision.Denial, action),
+        AccessReason.Root => "because the caller is the store's root account",
+        AccessReason.IdentityPolicy => "by an identity-based policy",
+        AccessReason.ResourcePolicy => "by a resource-based policy",
+        AccessReason.Acl => "by an access control list",
+        _ => "because an account has full access to its own resources",
+    };
+
+    private async Task<AccessTarget> FindTargetAsync(Ask ask, ConditionValues keys, CancellationToken token)
+    {
+        if (ask.Resource.Bucket is not { } name
+            || ask.Action.Equals("s3:CreateBucket", StringComparison.OrdinalIgnoreCase)
+            || (await _store.FindBucketAsync(name, token)).Value is not { } bucket)
+        {
+            return AccessTarget.Unowned(ask.Resource);
+        }
+
+        var target = new AccessTarget(bucket, await _buckets.FindAsync(bucket, token), ask.Resource)
+        {
+            VersionId = keys.Find(new ConditionKey("s3:versionid")) is [var id] ? id : null,
+        };
+        return ask.Resource.Key.IsEmpty
+            ? target
+            : target with { Version = (await target.InspectAsync(_store, token)).Value?.Version };
+    }
+
+    private IEnumerable<string> Describe(AccessTarget target, Facts facts)
+    {
+        if (target.Bucket is not { } bucket)
+        {
+            return target.Resource.Bucket is null ? [] : ["evaluated for a bucket that does not exist yet"];
+        }
+
+        string?[] lines =
+        [
+            $"bucket owner: {_owners.Show(bucket.Owner).DisplayName}; object ownership: {target.Access.Ownership}",
+            facts.Policy is null ? "the bucket has no policy" : null,
+            facts.Policy == Policy.DenyAll ? "the bucket policy is unreadable and denies everything" : null,
+            facts.Block == PublicAccessBlock.None ? null : $"public access block: {facts.Block}",
+            !target.Resource.Key.IsEmpty && target.Version is null ? "the object does not exist" : null,
+            Describe("bucket", facts.BucketAcl),
+            Describe("object", facts.ObjectAcl),
+        ];
+        return lines.OfType<string>();
+    }
+
+    private string? Describe(string kind, Acl? acl) => acl is null
+        ? null
+        : $"{kind} ACL of {_owners.Show(acl.Owner).DisplayName}: " + string.Join(", ", acl.Grants.Select(grant =>
+            $"{(grant.Account == "" ? grant.Grantee : _owners.Show(grant.Account).DisplayName)} {grant.Permission}"));
+
+    private sealed class Context(ConditionValues given, ConditionValues defaults, AccessTarget target) : IRequestContext
+    {
+        public ConditionValue Find(ConditionKey key) =>
+            given.Find(key) is { Count: > 0 } value ? value
+            : key.Name == "s3:existingobjecttag/" ? key.FindTag(target.Version?.Tags)
+            : defaults.Find(key);
+    }
+}

@@ -1,0 +1,51 @@
+using Ambry.Access;
+using Ambry.Metadata;
+using Ambry.Objects;
+
+namespace Ambry.Gateway.Authorization;
+
+/// <summary>One resource that a request touches, with the stored attributes that decide access to it.</summary>
+/// <param name="Bucket">Null when the request names no existing bucket.</param>
+internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess Access, Resource Resource)
+{
+    public string? VersionId { get; init; }
+
+    /// <summary>The existing version, if the decision depends on it.</summary>
+    public ObjectVersion? Version { get; init; }
+
+    /// <summary>Condition keys that belong to this resource instead of to the whole request.</summary>
+    public ConditionValues? Keys { get; init; }
+
+    public static AccessTarget Unowned(Resource resource) => new(null, BucketAccess.Default, resource);
+
+    public Facts ToFacts(IRequestContext? context, bool isUpload)
+    {
+        var owner = Bucket?.Owner;
+        return new Facts(owner)
+        {
+            Context = context,
+            Policy = Access.Policy,
+            Block = Access.Block,
+            BucketAcl = Access.Acl,
+            ObjectAcl = owner is null ? null : Access.AclOf(Version, owner),
+            IsUpload = isUpload,
+        };
+    }
+
+    /// <summary>
+    /// Looks up the version with the rights of the bucket's owner, because its ACL and tags are needed before the
+    /// caller has a grant.
+    /// </summary>
+    /// <exception cref="IOException">The look-up failed, which must not pass for an untagged object.</exception>
+    public async ValueTask<Outcome<StoredObject>> InspectAsync(IObjectStore store, CancellationToken token)
+    {
+        var owner = new Principal(PrincipalKind.Account, Bucket!.Owner, "bucket owner");
+        var ask = new Ask("s3:GetObjectAcl", Resource);
+        var grant = AccessRules.Decide(owner, ask, new Facts(owner.Account), AccessState.Empty).Grant!;
+        var found = await store.FindObjectAsync(ObjectPath.Of(grant, Bucket), VersionId, token);
+        return found.Error is ObjectError.None or ObjectError.NoSuchKey or ObjectError.NoSuchVersion
+            or ObjectError.DeleteMarker or ObjectError.InvalidVersionId
+            ? found
+            : throw new IOException($"The ACL and the tags of an object cannot be read: {found.Error}.");
+    }
+}

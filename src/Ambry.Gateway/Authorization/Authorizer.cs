@@ -1,0 +1,198 @@
+using Ambry.Access;
+using Ambry.Gateway.Operations;
+using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.S3.Conditions;
+using Ambry.S3.Errors;
+using Ambry.S3.Operations;
+using Ambry.S3.Payload;
+
+namespace Ambry.Gateway.Authorization;
+
+/// <summary>
+/// Checks the permissions that the operation's row lists, and resolves the buckets they apply to. Bucket records come
+/// from the cache; only a miss causes a look-up.
+/// </summary>
+internal sealed class Authorizer(
+    IObjectStore store, BucketAccessCache buckets, RefusedProofs refusals, GatewayOptions options)
+{
+    private const string ExpectedOwner = "x-amz-expected-bucket-owner";
+    private const string ExpectedSourceOwner = "x-amz-source-expected-bucket-owner";
+    private const int AccountIdLength = 12;
+
+    /// <summary>Authorizes the request and records the authorized buckets and objects in the call.</summary>
+    /// <exception cref="S3Exception">AccessDenied or NoSuchBucket, also for a copy source.</exception>
+    public async ValueTask CheckAsync(S3Call call)
+    {
+        var kind = call.Operation.Kind;
+        var isOfService = call.Operation.Level == S3Level.Service;
+        var resource = isOfService ? Resource.Store : new Resource(call.BucketName, call.Target.Key);
+        if (isOfService || kind == S3OperationKind.CreateBucket)
+        {
+            await PrefetchDocumentAsync(call);
+            Require(call, AccessTarget.Unowned(resource), found: null, ofSource: false);
+            CheckAccount(call);
+            return;
+        }
+
+        var bucket = RequireBucket(call, call.BucketName, await store.FindBucketAsync(call.BucketName, call.Aborted));
+        call.Access = await buckets.FindAsync(bucket, call.Aborted);
+        await PrefetchDocumentAsync(call);
+        var target = new AccessTarget(bucket, call.Access, resource) { VersionId = call.VersionId };
+        if (call.Access.DependsOnObject(call.Caller) && ConcernsExistingObject(call))
+        {
+            call.Prefetched = new(call.Prefetched?.Document, await target.InspectAsync(store, call.Aborted));
+        }
+
+        // DeleteObjects is authorized key by key, unless nothing could give the caller access to any key.
+        if (kind != S3OperationKind.DeleteObjects
+            || (call.Owner != bucket.Owner && call.Access is { Policy: null, Acl: null }))
+        {
+            var grant = Require(call, target, call.Prefetched?.Target, ofSource: false);
+            if (call.Target.IsObject)
+            {
+                call.Path = ObjectPath.Of(grant, bucket);
+            }
+        }
+
+        CheckCaller(call, bucket);
+        CheckExpected(call, bucket, ExpectedOwner);
+        call.Approved = bucket;
+        if (HasSource(call))
+        {
+            call.Source = await CheckSourceAsync(call);
+        }
+    }
+
+    /// <summary>Returns the AccessDenied that replaces a 404 for a caller that may not list the bucket.</summary>
+    public static S3Exception? HideAbsence(S3Call call, S3Exception fault) =>
+        fault.Error != S3Errors.NoSuchKey && fault.Error != S3Errors.NoSuchVersion ? null
+        : HasSource(call) ? call.Permissions.HideAbsence(call, call.Source.Target)
+        : call.Operation.Kind == S3OperationKind.RenameObject ? call.Permissions.HideAbsence(
+            call, call.TargetFor(RenameSource.ParseKey(call.Header(RenameSource.HeaderName), call.BucketName)))
+        : ConcernsExistingObject(call) ? call.Permissions.HideAbsence(call, call.TargetFor(call.Target.Key))
+        : null;
+
+    /// <summary>
+    /// Repeats the look-up after an authorized bucket has disappeared. A bucket with the same name was created since,
+    /// or through a gateway that was ahead of this one, and the request is not authorized for it.
+    /// </summary>
+    /// <exception cref="S3Exception">ServiceUnavailable, so that SDKs retry and are authorized again.</exception>
+    public async ValueTask CheckGoneAsync(S3Call call)
+    {
+        if (await IsAnewAsync(call, call.Bucket)
+            || (HasSource(call) && await IsAnewAsync(call, call.Source.Path.Bucket)))
+        {
+            throw new S3Exception(S3Errors.ServiceUnavailable);
+        }
+    }
+
+    private static bool HasSource(S3Call call) => call.Operation.Header == CopySource.HeaderName;
+
+    private async ValueTask<bool> IsAnewAsync(S3Call call, BucketRef approved) =>
+        (await store.FindBucketAsync(approved.Name, call.Aborted)).Value is { } present && present.Ref != approved;
+
+    private static bool ConcernsExistingObject(S3Call call) =>
+        call.Target.IsObject && !OperationKeys.IsUpload(call)
+        && call.Operation is not ({ Selector: "uploadId" } or { Kind: S3OperationKind.RenameObject });
+
+    private async ValueTask PrefetchDocumentAsync(S3Call call)
+    {
+        if (OperationKeys.NeedsDocument(call)
+            && (call.Access.HasAcls || Permissions.HasPolicies(call.Caller, call.Access)))
+        {
+            var body = await RequestBody.ReadDocumentAsync(call, BodyRules.Document, options.SmallDocumentBytesMax);
+            call.Prefetched = new Prefetched(body, Target: null);
+        }
+    }
+
+    private async ValueTask<NamedSource> CheckSourceAsync(S3Call call)
+    {
+        var source = CopySource.Parse(call.Header(CopySource.HeaderName) ?? string.Empty);
+        var bucket = source.Bucket == call.BucketName
+            ? call.Approved
+            : RequireBucket(call, source.Bucket, await store.FindBucketAsync(source.Bucket, call.Aborted));
+        var access = await buckets.FindAsync(bucket, call.Aborted);
+        var target = new AccessTarget(bucket, access, new(source.Bucket, source.Key)) { VersionId = source.VersionId };
+        var found = access.DependsOnObject(call.Caller)
+            ? await target.InspectAsync(store, call.Aborted)
+            : default(Outcome<StoredObject>?);
+        var grant = Require(call, target, found, ofSource: true);
+        CheckExpected(call, bucket, ExpectedSourceOwner);
+        return new NamedSource(ObjectPath.Of(grant, bucket), source.VersionId) { Target = target };
+    }
+
+    /// <summary>Anonymous callers do not learn which buckets exist.</summary>
+    private BucketRecord RequireBucket(S3Call call, string name, Outcome<BucketRecord> found) =>
+        found.Error != ObjectError.NoSuchBucket ? found.Require(call)
+        : call.Caller.IsOfAccount ? throw new S3Exception(S3Errors.NoSuchBucket) { Extras = [new("BucketName", name)] }
+        : throw Count(call, new S3Exception(S3Errors.AccessDenied));
+
+    /// <summary>Requires all permissions and returns the first grant, which is for the resource itself.</summary>
+    /// <param name="found">The existing object, if the decision depends on it.</param>
+    private Grant Require(S3Call call, AccessTarget target, Outcome<StoredObject>? found, bool ofSource)
+    {
+        target = target with { Version = found?.Value?.Version };
+        var decision = call.Permissions.DecideOperation(call, target, ofSource, out var action);
+        if (decision.Grant is { } grant)
+        {
+            return grant;
+        }
+
+        // A missing object has no ACL or tag that could allow the read.
+        var isKnownAbsent = found is { Error: ObjectError.NoSuchKey } && call.Request.Method is "GET" or "HEAD"
+            && !decision.IsExplicitDeny && call.Permissions.HideAbsence(call, target) is null;
+        throw isKnownAbsent
+            ? ObjectErrorMap.ToException(ObjectError.NoSuchKey, call)
+            : Count(call, Permissions.Deny(call, action, target, decision.Denial));
+    }
+
+    private S3Exception Count(S3Call call, S3Exception denial)
+    {
+        if (call.Authentication.Credential is null)
+        {
+            refusals.Add(accessKey: null, address: null, S3Errors.AccessDenied);
+        }
+
+        return denial;
+    }
+
+    /// <summary>Rejects the requests that S3 rejects whatever a policy allows.</summary>
+    private static void CheckCaller(S3Call call, BucketRecord bucket)
+    {
+        if (call.Operation.Selector == "policy" && call.Owner != bucket.Owner && !call.Permissions.IsRoot(call.Caller))
+        {
+            throw new S3Exception(S3Errors.MethodNotAllowed)
+            {
+                Extras = [new("Method", call.Request.Method), new("ResourceType", "BUCKETPOLICY")],
+            };
+        }
+
+        if (!call.Caller.IsOfAccount
+            && (HasSource(call) || call.Operation.Kind == S3OperationKind.CreateMultipartUpload))
+        {
+            throw new S3Exception(
+                S3Errors.AccessDenied, "Anonymous users cannot copy objects or initiate multipart uploads.");
+        }
+    }
+
+    /// <summary>An S3 Control request works on the caller's own account only.</summary>
+    private static void CheckAccount(S3Call call)
+    {
+        if (call.Operation.ControlPath is not null
+            && !call.Owners.IsNamed(call.Owner, call.Header(S3ControlRows.AccountHeader) ?? ""))
+        {
+            throw new S3Exception(S3Errors.AccessDenied, "The account id is not that of the caller's account.");
+        }
+    }
+
+    private static void CheckExpected(S3Call call, BucketRecord bucket, string expectation)
+    {
+        if (call.Header(expectation) is { } expected && !call.Owners.IsNamed(bucket.Owner, expected))
+        {
+            var isAccount = expected.Length == AccountIdLength && expected.All(char.IsAsciiDigit);
+            throw new S3Exception(isAccount ? S3Errors.AccessDenied : S3Errors.InvalidBucketOwnerAWSAccountID);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using System.Text;
+using Ambry.Access;
+using Ambry.Gateway.Pipeline;
+using Ambry.S3.Errors;
+
+namespace Ambry.Gateway.Authorization;
+
+/// <summary>Puts single questions about a request to <see cref="AccessRules"/>. Thread safe.</summary>
+internal sealed class Permissions(GatewayOptions options, TimeProvider time)
+{
+    private readonly AccessState _state = new(options.OwnerId);
+
+    /// <summary>Whether any policy takes part in the caller's decisions on a bucket.</summary>
+    public static bool HasPolicies(Principal who, BucketAccess access) =>
+        access.Policy is not null || (who.IsOfAccount && !who.IsUnlimitedAccount);
+
+    public static S3Exception Deny(S3Call call, string action, in AccessTarget target, Denial denial) => new(
+        S3Errors.AccessDenied,
+        Denials.Explain(
+            call.Caller,
+            new Ask(action, target.Resource),
+            new Decision(null, AccessReason.None, denial),
+            target.Bucket?.Owner));
+
+    public bool IsRoot(Principal who) => AccessRules.IsRoot(who, _state);
+
+    public Decision Decide(S3Call call, string action, in AccessTarget target)
+    {
+        var context = HasPolicies(call.Caller, target.Access) ? new RequestContext(call, target, options, time) : null;
+        var facts = target.ToFacts(context, OperationKeys.IsUpload(call));
+        return AccessRules.Decide(call.Caller, new Ask(action, target.Resource), facts, _state);
+    }
+
+    /// <summary>Returns the first denial among the operation's permissions, or else the first grant.</summary>
+    /// <param name="action">The action that was denied.</param>
+    public Decision DecideOperation(S3Call call, in AccessTarget target, bool ofSource, out string action)
+    {
+        Decision? first = null;
+        var asks = call.Operation.Asks;
+        action = "";
+        for (var i = 0; i < asks.Count; i++)
+        {
+            var ask = asks[i];
+            if (ask.IsOfSource == ofSource && (ask.When is null || ask.When(call.Request.Headers)))
+            {
+                action = ask.ActionFor(target.VersionId);
+                var decision = Decide(call, action, target);
+                if (decision.Grant is null)
+                {
+                    return decision;
+                }
+
+                first ??= decision;
+            }
+        }
+
+        return first ?? throw new InvalidOperationException($"{call.Operation.Name} asks for no right.");
+    }
+
+    /// <exception cref="S3Exception">AccessDenied.</exception>
+    public Grant Require(S3Call call, string action, in AccessTarget target)
+    {
+        var decision = Decide(call, action, target);
+        return decision.Grant ?? throw Deny(call, action, target, decision.Denial);
+    }
+
+    /// <summary>Returns AccessDenied unless the caller could learn from a listing that the key is absent.</summary>
+    public S3Exception? HideAbsence(S3Call call, in AccessTarget target)
+    {
+        const string List = "s3:ListBucket";
+        var bucket = new AccessTarget(target.Bucket, target.Access, target.Resource with { Key = default })
+        {
+            Keys = ConditionValues.Empty.With("s3:prefix", Encoding.UTF8.GetString(target.Resource.Key.Span)),
+        };
+        return Decide(call, List, bucket) is { Grant: null } denied ? Deny(call, List, bucket, denied.Denial) : null;
+    }
+}
