@@ -20,6 +20,7 @@ public static class OperatorActions
         ["ambry:GetClusterMap"] = OperatorRight.Read,
         ["ambry:GetClusterStatus"] = OperatorRight.Read,
         ["ambry:GetMappingStatus"] = OperatorRight.Read,
+        ["ambry:GetUsage"] = OperatorRight.Read,
         ["ambry:ListAccessKeys"] = OperatorRight.Read,
         ["ambry:ListBlobs"] = OperatorRight.Read,
         ["ambry:ListJobs"] = OperatorRight.Read,
@@ -35,6 +36,7 @@ public static class OperatorActions
         // Reveals whether a folder exists, anywhere on the node.
         ["ambry:CheckDisk"] = OperatorRight.Operate,
         ["ambry:Compact"] = OperatorRight.Operate,
+        ["ambry:CountUsage"] = OperatorRight.Operate,
         ["ambry:CreateAccessKey"] = OperatorRight.Operate,
         ["ambry:CreateUser"] = OperatorRight.Operate,
         ["ambry:DeleteAccessKey"] = OperatorRight.Operate,
@@ -42,6 +44,7 @@ public static class OperatorActions
         ["ambry:FindOrphans"] = OperatorRight.Operate,
         ["ambry:GiveUpBlob"] = OperatorRight.Operate,
         ["ambry:PutClusterMap"] = OperatorRight.Operate,
+        ["ambry:PutQuota"] = OperatorRight.Operate,
         ["ambry:PutUploadCors"] = OperatorRight.Operate,
         ["ambry:RebuildMapping"] = OperatorRight.Operate,
         ["ambry:RemoveMappingMember"] = OperatorRight.Operate,

@@ -28,6 +28,7 @@ internal static class ObjectErrorMap
         ObjectError.TooManyParts => S3Errors.TooManyParts,
         ObjectError.ParametersDiffer => S3Errors.IdempotencyParameterMismatch,
         ObjectError.Conflict => S3Errors.ConditionalRequestConflict,
+        ObjectError.BucketQuotaExceeded or ObjectError.OwnerQuotaExceeded => S3Errors.QuotaExceeded,
         ObjectError.Busy => S3Errors.SlowDown,
         ObjectError.Unavailable or ObjectError.NotUpgraded => S3Errors.ServiceUnavailable,
         ObjectError.InsufficientCapacity => S3Errors.ServiceUnavailable,
@@ -39,6 +40,8 @@ internal static class ObjectErrorMap
     {
         ObjectError.NotUpgraded =>
             "The first use of this feature needs every metadata replica to be up and to run a release that has it.",
+        ObjectError.OwnerQuotaExceeded =>
+            "The write would exceed the quota of the bucket's owner. Delete objects, versions or unfinished uploads.",
         _ => ToS3Error(error).Message,
     };
 

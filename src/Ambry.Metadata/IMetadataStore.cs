@@ -53,6 +53,10 @@ public interface IMetadataStore
     ValueTask<ObjectResult> FindVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token);
 
+    /// <summary>Forecasts whether a new version of this size fits the quotas. Reserves nothing.</summary>
+    ValueTask<MetadataError> CheckQuotaAsync(
+        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token);
+
     /// <summary>
     /// Installs a version as current if the condition holds. With versioning enabled, the previous version is kept.
     /// Otherwise the new one is the null version, and the previous null version is queued as garbage. The versioning

@@ -45,4 +45,13 @@ public enum MetadataError
 
     /// <summary>A metadata replica is down or runs a release that lacks the feature. Nothing changed.</summary>
     NotUpgraded,
+
+    /// <summary>The write does not fit one shard's share of a quota. The store handles this itself.</summary>
+    ShareExceeded,
+
+    /// <summary>The write does not fit the bucket's quota.</summary>
+    BucketQuotaExceeded,
+
+    /// <summary>The write does not fit the quota of the bucket's owner.</summary>
+    OwnerQuotaExceeded,
 }

@@ -1,5 +1,6 @@
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Operations;
+using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
@@ -36,11 +37,14 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _uploads = new UploadOperations(_shards);
         _references = new ReferenceOperations(_shards);
         _uses = new BlobUseSearch(_shards);
+        Quotas = new QuotaOperations(_shards, ListBucketsAsync);
         _identity = new StoreIdentity(Settings, ids ?? new RandomIdSource(), time ?? TimeProvider.System);
     }
 
     /// <summary>The store-wide settings.</summary>
     public ISystemSettings Settings => _shards.Settings;
+
+    public IQuotas Quotas { get; }
 
     public int ShardCount => _shards.Count;
 
@@ -63,15 +67,27 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         BucketRecord bucket, string name, CancellationToken token) =>
         _buckets.FindBucketSettingAsync(bucket, name, token);
 
-    public ValueTask<BucketResult> SetBucketSettingAsync(
-        BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
-        _buckets.SetBucketSettingAsync(bucket, name, value, token);
+    public async ValueTask<BucketResult> SetBucketSettingAsync(
+        BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
+    {
+        var result = await _buckets.SetBucketSettingAsync(bucket, name, value, token);
+        if (name == BucketSettings.Owner && result.Error == MetadataError.None)
+        {
+            await Quotas.ReconcileOwnersAsync(token);
+        }
+
+        return result;
+    }
 
     public ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token) =>
         _buckets.DeleteBucketAsync(bucket, token);
 
     public ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token) =>
         _objects.FindObjectAsync(bucket, key, token);
+
+    public ValueTask<MetadataError> CheckQuotaAsync(
+        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token) =>
+        _objects.CheckQuotaAsync(bucket, key, sizeBytes, token);
 
     public ValueTask<ObjectResult> CommitObjectAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>

@@ -55,6 +55,12 @@ public enum ObjectError
 
     /// <summary>A metadata replica is down or runs a release that lacks the feature. Nothing changed.</summary>
     NotUpgraded,
+
+    /// <summary>The write does not fit the bucket's quota.</summary>
+    BucketQuotaExceeded,
+
+    /// <summary>The write does not fit the quota of the bucket's owner.</summary>
+    OwnerQuotaExceeded,
 }
 
 /// <summary>A value, or the reason why there is none.</summary>

@@ -13,6 +13,9 @@ internal sealed class ObjectWrites(
     ObjectReads reads,
     PendingBlobs pending)
 {
+    /// <summary>From this size on, two more reads cost nothing beside an upload that a quota would refuse.</summary>
+    private const long QuotaPreviewBytes = 16 * 1024 * 1024;
+
     public async ValueTask<Outcome<StoredObject>> PutObjectAsync(
         ObjectPath path, PutObjectRequest request, CancellationToken token)
     {
@@ -24,6 +27,11 @@ internal sealed class ObjectWrites(
 
         var key = new ObjectKey(path.Key);
         var early = await CheckConditionEarlyAsync(bucket, key, request.Condition, token);
+        if (early == ObjectError.None && request.Content.LengthBytes is >= QuotaPreviewBytes and long length)
+        {
+            early = ObjectErrorMap.From(await metadata.CheckQuotaAsync(bucket, key, length, token));
+        }
+
         if (early != ObjectError.None)
         {
             return early;

@@ -31,7 +31,7 @@ internal static class MetricsPage
         page.Append("# Metrics\n\n");
         page.Append("Generated from the instruments and compared with them in a test; to write it anew, run the\n");
         page.Append("architecture tests with `AMBRY_UPDATE_DOCS=1`. Tags come from closed sets: operations, status\n");
-        page.Append("codes, errors, and the disks and partitions of a node.\n\n");
+        page.Append("codes, errors, and the disks and partitions of a node. Only usage names buckets and owners.\n\n");
         page.Append("`GET /metrics` on the admin listener has all of these, and the `dotnet.*` instruments of the\n");
         page.Append("runtime: memory, its collector, threads and exceptions. [monitoring.md](monitoring.md) has\n");
         page.Append("alerts and a dashboard.\n");
@@ -97,6 +97,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         var router = new RouterMetrics(collected._meters);
         Measure(router);
         Measure(new ObjectsMetrics(collected._meters));
+        new UsageMetrics(collected._meters).Publish(new UsageReport([new("b", "o", default, new Quota(1, 1))], []));
         Measure(new MetadataMetrics(collected._meters, TimeProvider.System));
         var server = new ServerMetrics(collected._meters);
         Measure(server);

@@ -33,6 +33,8 @@ internal static class ControlLine
             ClusterCommand.Create(io),
             MetadataCommand.Create(io),
             UserCommand.Create(io),
+            QuotaCommand.Create(io),
+            UsageCommand.Create(io, "usage"),
             CredentialCommand.Create(io, "credential"),
             AccessCommand.Create(io),
             CorsCommand.Create(io),

@@ -63,6 +63,8 @@ internal static class S3Component
             parts.Drive("uploads", sweep.RunOnceAsync, SweepInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
         }
 
+        var usage = new UsageWorker(metadataStore.Quotas, setup.Meters);
+        parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
         return new OpenS3(gateway, consistency);
     }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Ambry.Log;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Quotas;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
 
@@ -38,7 +39,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     /// <exception cref="IOException">The disk has no room.</exception>
     public async ValueTask AddAsync(int shard, IReadOnlyList<ShardItem> items, CancellationToken token)
     {
-        var context = new ApplyContext(new WriteSet(shards[shard]));
+        var context = await BeginAsync(shards[shard], token).ConfigureAwait(false);
         foreach (var item in items)
         {
             if (item.Key.Length <= BlobId.EncodedLength || !BlobId.TryRead(item.Key.Span[1..], out var blob)
@@ -106,7 +107,7 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         var copies = versions.Select(Read).Where(used => used.Blob?.OwningKey is not null);
         foreach (var group in copies.GroupBy(copy => ShardOf(copy.Blob!.OwningKey!)))
         {
-            var context = new ApplyContext(new WriteSet(shards[group.Key]));
+            var context = await BeginAsync(shards[group.Key], token).ConfigureAwait(false);
             foreach (var (referenceId, blob) in group)
             {
                 byte[] added = StateKeys.ReferenceId(blob!.Id, referenceId);
@@ -124,8 +125,17 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
         }
     }
 
-    private async ValueTask ApplyAsync(IShardState shard, ApplyContext context, CancellationToken token)
+    public static async ValueTask<ApplyContext> BeginAsync(IShardState shard, CancellationToken token)
     {
+        var writes = new WriteSet(shard);
+        var counters = await UsageCounters.OpenAsync(writes, token).ConfigureAwait(false);
+        return new ApplyContext(writes) { Counters = counters };
+    }
+
+    /// <summary>Applies a repair at the next index.</summary>
+    public async ValueTask ApplyAsync(IShardState shard, ApplyContext context, CancellationToken token)
+    {
+        context.Counters?.Flush();
         if (context.Writes.Changes.Count == 0)
         {
             return;
@@ -214,13 +224,19 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
                 token);
             await foreach (var row in rows.ConfigureAwait(false))
             {
-                context.Writes.Remove(row.Key);
+                var usage = table == StateKeys.PartTable ? Usage.Of(StoredValues.Part(row.Value)) : default;
+                context.Remove(row.Key.ToArray(), usage);
             }
+        }
+
+        if (context.Counters is { } counters)
+        {
+            await counters.ChargeReportedAsync(token).ConfigureAwait(false);
         }
     }
 
     /// <summary>The caller may remove returned items during the scan.</summary>
-    private static async IAsyncEnumerable<ShardItem> WalkAsync(
+    public static async IAsyncEnumerable<ShardItem> WalkAsync(
         WriteSet writes,
         ReadOnlyMemory<byte> from,
         ReadOnlyMemory<byte> to,

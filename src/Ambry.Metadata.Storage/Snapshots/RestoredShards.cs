@@ -50,6 +50,7 @@ internal sealed class RestoredShards : IAsyncDisposable
     public async ValueTask AlignAsync(CancellationToken token)
     {
         await ReferenceIds.AddCopiesAsync(token).ConfigureAwait(false);
+        await QuotaRepair.RunAsync(_states, ReferenceIds, token).ConfigureAwait(false);
         foreach (var state in _states)
         {
             state.Apply(ReferenceIds.Index, []);

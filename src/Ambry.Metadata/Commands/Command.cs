@@ -40,6 +40,11 @@ internal enum CommandKind : byte
 
     /// <summary>Like ExchangeVersion, but the new version inherits the old one's tags.</summary>
     ExtendVersion = 71,
+
+    CountUsage = 80,
+    AssignOwners = 81,
+    FreezeShare = 82,
+    GrantShare = 83,
 }
 
 /// <summary>

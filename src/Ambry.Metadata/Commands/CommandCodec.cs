@@ -1,4 +1,5 @@
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Quotas;
 
 namespace Ambry.Metadata.Commands;
 
@@ -26,6 +27,9 @@ internal static class CommandCodec
                 break;
             case CreateUploadCommand or PutPartCommand or AbortUploadCommand or CompleteUploadCommand:
                 UploadCommandCodec.Write(writer, command);
+                break;
+            case QuotaCommand quota:
+                QuotaCommandCodec.Write(writer, quota);
                 break;
             case SetFieldCommand set:
                 FieldCommandCodec.Write(writer, set);
@@ -55,6 +59,7 @@ internal static class CommandCodec
             CommandKind.CreateBucket or CommandKind.SetBucketSetting or CommandKind.CreateBucketWithSettings =>
                 BucketCommandCodec.Read(ref reader, kind),
             >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
+            >= CommandKind.CountUsage and <= CommandKind.GrantShare => QuotaCommandCodec.Read(ref reader, kind),
             CommandKind.SetField => FieldCommandCodec.Read(ref reader),
             CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>
                 UploadCommandCodec.Read(ref reader, kind),

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
@@ -63,6 +64,11 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
         var outcome = buckets.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);
+        if (outcome.Error == MetadataError.ShareExceeded)
+        {
+            outcome = await QuotaAdmission.RetryAsync(this, bucket, ShardOf(bucket, key), command, outcome);
+        }
+
         return new ObjectResult(outcome.Error, outcome.Version);
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Quotas;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.State;
@@ -18,6 +19,9 @@ internal sealed class ApplyContext(WriteSet writes)
 
     public WriteSet Writes => writes;
 
+    /// <summary>Null while the shard does not count usage.</summary>
+    public UsageCounters? Counters { get; set; }
+
     public IReadOnlyList<BucketChange> BucketChanges => _bucketChanges;
 
     public IReadOnlyList<SettingChange> SettingChanges => _settingChanges;
@@ -33,6 +37,21 @@ internal sealed class ApplyContext(WriteSet writes)
         await writes.GetAsync(StateKeys.Older(bucket, key, version), token) is { } bytes
             ? StoredValues.Version(bytes)
             : null;
+
+    /// <summary>Stores a version and reports its usage.</summary>
+    /// <param name="replaced">The version that the state key holds so far.</param>
+    public void SetVersion(byte[] stateKey, ObjectVersion version, ObjectVersion? replaced)
+    {
+        writes.Set(stateKey, VersionCodec.Encode(version));
+        Counters?.Report(stateKey, Usage.Of(version) - (replaced is null ? default : Usage.Of(replaced)));
+    }
+
+    /// <summary>Removes a version or a part and reports the usage that it had.</summary>
+    public void Remove(byte[] stateKey, Usage usage)
+    {
+        writes.Remove(stateKey);
+        Counters?.Report(stateKey, -usage);
+    }
 
     public async ValueTask<bool> IsAnyAsync(ReadOnlyMemory<byte> prefix, CancellationToken token)
     {

@@ -88,6 +88,7 @@ internal static class DeletionCommands
         }
 
         context.Writes.Set(mark, new byte[] { 1 });
+        await (context.Counters?.CloseAsync(command.Bucket, token) ?? ValueTask.CompletedTask);
         return CommandOutcome.Done;
     }
 

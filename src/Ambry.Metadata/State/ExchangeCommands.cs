@@ -37,11 +37,11 @@ internal static class ExchangeCommands
         byte[] at = StateKeys.Object(command.Bucket, command.Key);
         if (installed is null)
         {
-            context.Writes.Remove(at);
+            context.Remove(at, Usage.Of(current));
         }
         else
         {
-            context.Writes.Set(at, VersionCodec.Encode(installed));
+            context.SetVersion(at, installed, current);
         }
 
         if (!command.Absorbs)

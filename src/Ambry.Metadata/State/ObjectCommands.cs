@@ -107,7 +107,7 @@ internal static class ObjectCommands
             return new CommandOutcome(error);
         }
 
-        context.Writes.Remove(StateKeys.Object(command.Bucket, command.Key));
+        context.Remove(StateKeys.Object(command.Bucket, command.Key), Usage.Of(current!));
         await context.ReleaseAsync(current!, token);
         return new CommandOutcome(MetadataError.None, current);
     }

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Quotas;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.State;
@@ -21,16 +22,35 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         var commands = BatchCodec.Decode(batch.Span);
         var outcomes = new CommandOutcome[commands.Count];
         var context = new ApplyContext(new WriteSet(state));
+        context.Counters = commands.Count == 0 ? null : await UsageCounters.OpenAsync(context.Writes, token);
         for (int i = 0; i < outcomes.Length; i++)
         {
             context.Number = ((ulong)index << VersionBits) | (uint)i;
-            outcomes[i] = await ApplyAsync(context, commands[i], token);
+            outcomes[i] = context.Counters is { } counters
+                ? await ApplyCountedAsync(context, counters, commands[i], token)
+                : await ApplyAsync(context, commands[i], token);
         }
 
+        context.Counters?.Flush();
         state.Apply(index, context.Writes.Changes);
         buckets.Apply(context.BucketChanges);
         buckets.Changes.Apply((ulong)index, context.BucketChanges, context.SettingChanges);
         return outcomes;
+    }
+
+    /// <summary>Checks quotas against a command's actual effect, so no kind of write can miss them.</summary>
+    private static async ValueTask<CommandOutcome> ApplyCountedAsync(
+        ApplyContext context, UsageCounters counters, Command command, CancellationToken token)
+    {
+        context.Writes.SetSavepoint();
+        var outcome = await ApplyAsync(context, command, token);
+        if (await counters.ChargeReportedAsync(token) is not { } need)
+        {
+            return outcome;
+        }
+
+        context.Writes.RollBack();
+        return new CommandOutcome(MetadataError.ShareExceeded, Number: QuotaCodec.PackNeed(need));
     }
 
     private static ValueTask<CommandOutcome> ApplyAsync(
@@ -44,6 +64,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
             CommitObjectCommand or DeleteObjectCommand or DeleteVersionCommand or SetTagsCommand =>
                 ObjectCommands.ApplyAsync(context, command, token),
             SetFieldCommand set => FieldCommands.ApplyAsync(context, set, token),
+            QuotaCommand quota => QuotaCommands.ApplyAsync(context, quota, token),
             ExchangeCommand exchange => ExchangeCommands.ApplyAsync(context, exchange, token),
             PutSettingCommand or DeleteSettingCommand => SettingCommands.ApplyAsync(context, command, token),
             CreateUploadCommand or PutPartCommand or AbortUploadCommand or CompleteUploadCommand =>

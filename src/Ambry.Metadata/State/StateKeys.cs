@@ -16,6 +16,8 @@ internal static class StateKeys
     public const byte ClosedTable = 0x04;
     public const byte SettingTable = 0x05;
     public const byte DeletionTable = 0x06;
+    public const byte BucketUsageTable = 0x07;
+    public const byte OwnerUsageTable = 0x08;
     public const byte ObjectTable = 0x10;
     public const byte OlderNullTable = 0x11;
     public const byte UploadTable = 0x20;
@@ -40,6 +42,8 @@ internal static class StateKeys
 
     public static byte[] SettingCount { get; } = [CounterTable, 3];
 
+    public static byte[] CountProgress { get; } = [CounterTable, 4];
+
     public static byte[] Table(byte table) => [table];
 
     public static byte[] Bucket(string name) => Text(BucketTable, name);
@@ -56,6 +60,10 @@ internal static class StateKeys
         WriteBucket(key, table, bucket);
         return key;
     }
+
+    /// <summary>The bucket of a key that begins with <see cref="BucketPrefix"/>.</summary>
+    public static BucketId BucketOf(ReadOnlySpan<byte> stateKey) =>
+        new(BinaryPrimitives.ReadUInt32BigEndian(stateKey[1..]));
 
     /// <summary>The current version.</summary>
     public static byte[] Object(BucketId bucket, ObjectKey key) => WithSuffix(bucket, key, CurrentVersion);

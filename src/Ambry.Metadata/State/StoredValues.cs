@@ -38,6 +38,6 @@ internal static class StoredValues
     public static (BucketId Bucket, ObjectKey Key) OwningKey(ReadOnlyMemory<byte> bytes) =>
         OwningKeyCodec.TryDecode(bytes.Span, out var bucket, out var key) ? (bucket, key) : throw Corrupt("owning key");
 
-    private static CorruptRecordException Corrupt(string what) =>
+    public static CorruptRecordException Corrupt(string what) =>
         new($"A stored {what} does not decode: it is damaged, older than format 1, or from a newer release.");
 }

@@ -57,6 +57,7 @@ internal static class UploadCommands
         if (await context.Writes.GetAsync(key, token) is { } bytes)
         {
             var displaced = StoredValues.Part(bytes);
+            context.Remove(key, Usage.Of(displaced));
             if (displaced.Blob != command.Part.Blob)
             {
                 await context.QueueDeletionAsync(displaced.Blob, token);
@@ -64,6 +65,7 @@ internal static class UploadCommands
         }
 
         context.Writes.Set(key, UploadCodec.EncodePart(command.Part));
+        context.Counters?.Report(key, Usage.Of(command.Part));
         return CommandOutcome.Done;
     }
 
@@ -154,7 +156,7 @@ internal static class UploadCommands
     {
         foreach (var part in parts)
         {
-            context.Writes.Remove(StateKeys.Part(bucket, key, upload, part.Number));
+            context.Remove(StateKeys.Part(bucket, key, upload, part.Number), Usage.Of(part));
             if (!kept.Contains(part.Blob))
             {
                 await context.QueueDeletionAsync(part.Blob, token);

@@ -53,7 +53,7 @@ internal static class VersionChain
             Keep(context, bucket, key, current);
         }
 
-        context.Writes.Set(StateKeys.Object(bucket, key), VersionCodec.Encode(installed));
+        context.SetVersion(StateKeys.Object(bucket, key), installed, current);
         if (displaced is not null)
         {
             await context.ReleaseAsync(displaced, token);
@@ -73,11 +73,11 @@ internal static class VersionChain
     {
         if (isCurrent)
         {
-            context.Writes.Remove(StateKeys.Object(bucket, key));
+            context.Remove(StateKeys.Object(bucket, key), Usage.Of(version));
             if (await FindNewestOlderAsync(context, bucket, key, version.Number, token) is { } next)
             {
                 RemoveOlder(context, bucket, key, next);
-                context.Writes.Set(StateKeys.Object(bucket, key), VersionCodec.Encode(next));
+                context.SetVersion(StateKeys.Object(bucket, key), next, replaced: null);
             }
         }
         else
@@ -111,7 +111,7 @@ internal static class VersionChain
 
     private static void Keep(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion current)
     {
-        context.Writes.Set(StateKeys.Older(bucket, key, current.Number), VersionCodec.Encode(current));
+        context.SetVersion(StateKeys.Older(bucket, key, current.Number), current, replaced: null);
         if (current.IsNull)
         {
             byte[] pointer = new byte[sizeof(ulong)];
@@ -122,7 +122,7 @@ internal static class VersionChain
 
     private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)
     {
-        context.Writes.Remove(StateKeys.Older(bucket, key, version.Number));
+        context.Remove(StateKeys.Older(bucket, key, version.Number), Usage.Of(version));
         if (version.IsNull)
         {
             context.Writes.Remove(StateKeys.OlderNull(bucket, key));

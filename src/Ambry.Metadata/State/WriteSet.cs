@@ -9,6 +9,7 @@ internal sealed class WriteSet(IShardState state)
     private const int ScanPage = 256;
 
     private readonly SortedSet<ShardChange> _changes = new(ByKey.Instance);
+    private List<(ShardChange Made, ShardChange? Replaced)>? _undo;
 
     public IReadOnlyList<ShardChange> Changes => [.. _changes];
 
@@ -22,6 +23,21 @@ internal sealed class WriteSet(IShardState state)
     public void Set(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) => Change(new ShardChange(key, value));
 
     public void Remove(ReadOnlyMemory<byte> key) => Change(new ShardChange(key, null));
+
+    public void SetSavepoint() => (_undo ??= []).Clear();
+
+    /// <summary>Undoes the changes since <see cref="SetSavepoint"/>.</summary>
+    public void RollBack()
+    {
+        foreach (var (made, replaced) in Enumerable.Reverse(_undo!))
+        {
+            _changes.Remove(made);
+            if (replaced is { } earlier)
+            {
+                _changes.Add(earlier);
+            }
+        }
+    }
 
     /// <summary>The first items with <paramref name="from"/> ≤ key &lt; <paramref name="to"/>, in order.</summary>
     public async ValueTask<IReadOnlyList<ShardItem>> ScanAsync(
@@ -104,6 +120,7 @@ internal sealed class WriteSet(IShardState state)
 
     private void Change(ShardChange change)
     {
+        _undo?.Add((change, _changes.TryGetValue(change, out var replaced) ? replaced : null));
         _changes.Remove(change);
         _changes.Add(change);
     }

@@ -250,6 +250,12 @@ public static class S3Errors
         "TemporaryRedirect",
         307,
         "You are being redirected to the bucket while the DNS server is being updated.");
+    /// <summary>AWS has no storage quotas. SDKs do not retry this status.</summary>
+    public static readonly S3Error QuotaExceeded = new(
+        "QuotaExceeded",
+        403,
+        "The write would exceed the quota of the bucket. Delete objects, versions or unfinished uploads.");
+
     public static readonly S3Error TooManyBuckets = new(
         "TooManyBuckets",
         400,
@@ -400,7 +406,7 @@ public static class S3Errors
         IllegalLocationConstraintException, InvalidBucketName,
         InvalidBucketState, InvalidBucketAclWithObjectOwnership, InvalidBucketOwnerAWSAccountID,
         InvalidLocationConstraint, NoSuchBucket,
-        OperationAborted, PermanentRedirect, Redirect, TemporaryRedirect, TooManyBuckets,
+        OperationAborted, PermanentRedirect, Redirect, TemporaryRedirect, TooManyBuckets, QuotaExceeded,
         AccessControlListNotSupported, AccessForbidden, ConditionalRequestConflict, InvalidEncryptionAlgorithmError,
         InvalidObjectState, InvalidRange, InvalidStorageClass, InvalidTag, NoSuchKey, NoSuchVersion, NotModified,
         PreconditionFailed, InvalidPart, InvalidPartOrder, InvalidPartNumber, TooManyParts, InvalidWriteOffset,

@@ -22,8 +22,14 @@ public sealed class InMemoryMetadataStore : ShardedMetadataStore
         : base(shards, bucketCache, options.BucketShardCount, options.Limits, gate: null, ids, time)
     {
         Logs = logs;
+        Shards = shards;
+        BucketCache = bucketCache;
         States = [.. shards.Select(shard => (MemoryShardState)shard.State)];
     }
+
+    internal IReadOnlyList<Shard> Shards { get; }
+
+    internal BucketCache BucketCache { get; }
 
     internal IReadOnlyList<MemoryShardLog> Logs { get; }
 

@@ -165,6 +165,10 @@ public sealed class ModelMetadataStore : IMetadataStore
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token) =>
         _objects.FindVersionAsync(bucket, key, version, token);
 
+    public ValueTask<MetadataError> CheckQuotaAsync(
+        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token) =>
+        ValueTask.FromResult(MetadataError.None);
+
     public ValueTask<ObjectResult> CommitObjectAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
         _objects.CommitObjectAsync(bucket, key, version, condition, token);

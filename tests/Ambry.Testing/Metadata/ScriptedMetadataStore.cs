@@ -44,6 +44,10 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
     public ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token) =>
         inner.FindObjectAsync(bucket, key, token);
 
+    public ValueTask<MetadataError> CheckQuotaAsync(
+        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token) =>
+        inner.CheckQuotaAsync(bucket, key, sizeBytes, token);
+
     public ValueTask<ObjectResult> CommitObjectAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
         ChangeAsync(

@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
+using Ambry.Testing.Metadata;
 
 namespace Ambry.Testing.Simulation;
 
@@ -43,6 +44,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
             SimModel.Demand(await world.IsLiveAsync(id), $"blob {id} was deleted though a name or a part stands on it");
         }
 
+        await CheckUsageAsync();
         model.OpenCreations.Clear();
     }
 
@@ -70,6 +72,16 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
         }
 
         return leaks;
+    }
+
+    private async Task CheckUsageAsync()
+    {
+        foreach (var line in (await world.Metadata.Quotas.ReadAsync(default))?.Buckets ?? [])
+        {
+            var bucket = await world.Metadata.FindBucketAsync(line.Bucket!, default);
+            var listed = await UsageScan.RunAsync(world.Metadata, bucket!);
+            SimModel.Demand(line.Used == listed, $"{line.Bucket} counts {line.Used} and lists {listed}");
+        }
     }
 
     private async Task CheckNamesAsync(string bucket, bool isThere)

@@ -45,6 +45,10 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
         }
 
         await KeepVersionsAsync();
+        if (random.Next(2) == 0)
+        {
+            await world.Metadata.Quotas.SetAsync(Owner, new Quota(Objects: 1_000_000), default);
+        }
     }
 
     private async Task RunImpatientlyAsync(int operation)

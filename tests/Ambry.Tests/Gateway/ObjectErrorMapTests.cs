@@ -20,6 +20,8 @@ public sealed class ObjectErrorMapTests
         [ObjectError.InvalidVersionId] = S3Errors.InvalidArgument,
         [ObjectError.TooLarge] = S3Errors.EntityTooLarge,
         [ObjectError.NotUpgraded] = S3Errors.ServiceUnavailable,
+        [ObjectError.BucketQuotaExceeded] = S3Errors.QuotaExceeded,
+        [ObjectError.OwnerQuotaExceeded] = S3Errors.QuotaExceeded,
         [ObjectError.TooManyBuckets] = S3Errors.TooManyBuckets,
         [ObjectError.NoSuchUpload] = S3Errors.NoSuchUpload,
         [ObjectError.InvalidPart] = S3Errors.InvalidPart,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Quotas;
 using Shouldly;
 using Xunit;
 
@@ -167,6 +168,10 @@ public sealed class CommandCodecTests
             new DeleteVersionCommand(bucket, key, new VersionRef(300), whole),
             new SetTagsCommand(bucket, key, VersionRef.Null, tagged.Tags),
             new SetFieldCommand(bucket, key, VersionRef.Null, samples.Id(), new VersionField(2, new byte[] { 7 })),
+            new CountUsageCommand(),
+            new AssignOwnersCommand([new(bucket, null, "ann"), new(bucket, "ann", "bob")]),
+            new FreezeShareCommand(QuotaScope.Of("ann"), new QuotaRound(7, Usage.Unlimited, 3, new Usage(9, 1))),
+            new GrantShareCommand(QuotaScope.Of(bucket), 7, new Usage(1L << 40, 5)),
             new CreateUploadCommand(bucket, upload),
             new PutPartCommand(bucket, key, samples.Id(), samples.Part(10_000)),
             new AbortUploadCommand(bucket, key, samples.Id()),

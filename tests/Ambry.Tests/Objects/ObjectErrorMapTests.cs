@@ -20,6 +20,7 @@ public sealed class ObjectErrorMapTests
                 MetadataError.Full => ObjectError.InsufficientCapacity,
                 MetadataError.NoLeader => ObjectError.Unavailable,
                 MetadataError.Shared => ObjectError.Conflict,
+                MetadataError.ShareExceeded => ObjectError.Busy,
                 _ => Enum.Parse<ObjectError>(error.ToString()),
             };
             ObjectErrorMap.From(error).ShouldBe(expected);
