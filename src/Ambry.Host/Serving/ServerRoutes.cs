@@ -22,7 +22,6 @@ internal static class ServerRoutes
             ExplainRoute.Create(() => node()?.Gateway?.S3?.Gateway.Explainer),
             StatusRoute.Create(node),
             .. QuotaRoutes.Create(() => node()?.MetadataStore.Store, TimeProvider.System),
-        StatusRoute.Create(node),
             CompactRoute.Create(async token =>
                 readiness.Reason is null && node() is { } open ? await open.TryCompactAsync(token) : null),
             .. StorageRoutes.Create(() => node()?.Storage),
