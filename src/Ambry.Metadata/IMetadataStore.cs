@@ -137,7 +137,7 @@ public interface IMetadataStore
     ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token);
 
     /// <summary>Lists all versions and delete markers, by key and then newest first.</summary>
-    /// <remarks>Large version records are trimmed as in <see cref="ListObjectsAsync"/>.</remarks>
+    /// <remarks>Large version records omit their upload and parts.</remarks>
     ValueTask<VersionListPage> ListVersionsAsync(
         BucketRecord bucket, VersionListQuery query, CancellationToken token);
 

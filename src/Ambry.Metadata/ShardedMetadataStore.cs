@@ -97,6 +97,11 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         BucketRecord bucket, ObjectKey key, WriteCondition condition, MarkerSeed? marker, CancellationToken token) =>
         _objects.DeleteObjectAsync(bucket, key, condition, marker, token);
 
+    /// <summary>Deletes a version for a lifecycle rule; PreconditionFailed if the expiry no longer applies.</summary>
+    public ValueTask<ObjectResult> ExpireAsync(
+        BucketRecord bucket, ObjectKey key, Expiry expiry, MarkerSeed marker, CancellationToken token) =>
+        _objects.ExpireAsync(bucket, key, expiry, marker, token);
+
     public ValueTask<ObjectResult> ExchangeObjectAsync(
         BucketRecord bucket,
         ObjectKey key,

@@ -77,7 +77,7 @@ internal static class VersionCodec
     /// Trims a stored version to the fields that a listing shows: no parts, upload or tags. A version that does
     /// not decode is returned unchanged, so that its reader reports the damage.
     /// </summary>
-    /// <param name="withVersion">Keeps the flag of the null version, which is stored after the parts.</param>
+    /// <param name="withVersion">Keeps the flag of the null version, and the tags for lifecycle rules.</param>
     public static ReadOnlyMemory<byte> ForListing(ReadOnlyMemory<byte> stored, bool withVersion = false)
     {
         var reader = new RecordReader(stored.Span);
@@ -107,13 +107,15 @@ internal static class VersionCodec
         PackedParts.Skip(ref reader, out _);
         reader.OptionalId();
         bool isNull = reader.Bool() || !withVersion;
+        var tags = reader.Rest;
         FieldCodec.SkipPairs(ref reader);
+        tags = withVersion ? tags[..^reader.Remaining] : "\0"u8;
 
-        // No parts, no upload, the null flag, no tags.
-        ReadOnlySpan<byte> middle = [0, 0, isNull ? (byte)1 : (byte)0, 0];
+        // No parts, no upload, the null flag.
+        ReadOnlySpan<byte> middle = [0, 0, isNull ? (byte)1 : (byte)0];
         var fields = reader.Rest;
         FieldCodec.ReadFields(ref reader);
-        return reader.AtEnd ? (byte[])[.. head, .. middle, .. fields] : stored;
+        return reader.AtEnd ? (byte[])[.. head, .. middle, .. tags, .. fields] : stored;
     }
 
     /// <exception cref="ArgumentException">A field is out of its bounds.</exception>

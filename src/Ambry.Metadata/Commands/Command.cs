@@ -40,6 +40,7 @@ internal enum CommandKind : byte
 
     /// <summary>Like ExchangeVersion, but the new version inherits the old one's tags.</summary>
     ExtendVersion = 71,
+    Expire = 72,
 
     CountUsage = 80,
     AssignOwners = 81,

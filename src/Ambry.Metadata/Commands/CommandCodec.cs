@@ -34,6 +34,9 @@ internal static class CommandCodec
             case SetFieldCommand set:
                 FieldCommandCodec.Write(writer, set);
                 break;
+            case ExpireCommand expire:
+                expire.Write(writer);
+                break;
             case ExchangeCommand exchange:
                 ExchangeCommandCodec.Write(writer, exchange);
                 break;
@@ -61,6 +64,7 @@ internal static class CommandCodec
             >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
             >= CommandKind.CountUsage and <= CommandKind.GrantShare => QuotaCommandCodec.Read(ref reader, kind),
             CommandKind.SetField => FieldCommandCodec.Read(ref reader),
+            CommandKind.Expire => ExpireCommand.Read(ref reader),
             CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>
                 UploadCommandCodec.Read(ref reader, kind),
             CommandKind.ReleaseReference or CommandKind.AddVersionReference or CommandKind.AcknowledgeGarbage =>

@@ -36,6 +36,7 @@ internal static class CommandLevel
         CreateUploadCommand create => Of(create.Upload.Fields),
         ExchangeCommand { Version: { } version } => Of(version.Fields),
         SetFieldCommand => Fields,
+        ExpireCommand => Fields,
         _ => First,
     };
 

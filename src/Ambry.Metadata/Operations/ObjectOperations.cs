@@ -58,6 +58,13 @@ internal sealed class ObjectOperations(ShardSet shards)
         return shards.ChangeObjectAsync(bucket, key, command, token);
     }
 
+    public ValueTask<ObjectResult> ExpireAsync(
+        BucketRecord bucket, ObjectKey key, Expiry expiry, MarkerSeed marker, CancellationToken token)
+    {
+        var command = new ExpireCommand(bucket.Id, key, expiry, shards.ModeOf(bucket), marker);
+        return shards.ChangeObjectAsync(bucket, key, command, token);
+    }
+
     public ValueTask<ObjectResult> ExchangeObjectAsync(
         BucketRecord bucket,
         ObjectKey key,

@@ -166,6 +166,9 @@ public sealed class CommandCodecTests
             new CommitObjectCommand(bucket, key, tagged, whole, VersioningMode.Enabled),
             new DeleteObjectCommand(bucket, key, whole, VersioningMode.Suspended, marker),
             new DeleteVersionCommand(bucket, key, new VersionRef(300), whole),
+            new ExpireCommand(
+                bucket, key, new(
+                    ExpiryKind.Noncurrent, new(3), marker.ReferenceId, tagged.Tags, 9, 2), default, marker),
             new SetTagsCommand(bucket, key, VersionRef.Null, tagged.Tags),
             new SetFieldCommand(bucket, key, VersionRef.Null, samples.Id(), new VersionField(2, new byte[] { 7 })),
             new CountUsageCommand(),
