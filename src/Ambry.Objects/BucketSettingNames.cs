@@ -15,6 +15,9 @@ public static class BucketSettingNames
     /// <summary>The CORS rules, as the XML document that S3 returns.</summary>
     public const string Cors = "cors";
 
+    /// <summary>The lifecycle rules, as S3's XML document with one more element.</summary>
+    public const string Lifecycle = "lifecycle";
+
     /// <summary>The tags of the bucket, as the XML document that S3 returns.</summary>
     public const string Tagging = "tagging";
 

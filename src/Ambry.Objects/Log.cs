@@ -106,4 +106,7 @@ internal static partial class Log
         LogLevel.Debug,
         "The metadata store returned no identity ({Reason}); garbage scans will keep the blobs written now.")]
     public static partial void MetadataUnknown(ILogger logger, string reason);
+
+    [LoggerMessage(6300, LogLevel.Warning, "The lifecycle pass of bucket {BucketId} stopped and will resume. {Reason}")]
+    public static partial void LifecycleInterrupted(ILogger logger, ulong bucketId, string reason);
 }

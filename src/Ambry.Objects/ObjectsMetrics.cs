@@ -18,6 +18,8 @@ public sealed class ObjectsMetrics
     private readonly Counter<long> _orphansDeleted;
     private readonly Counter<long> _orphanBytes;
     private readonly Counter<long> _verified;
+    private readonly Counter<long> _expired;
+    private readonly Counter<long> _lifecycleFailures;
 
     public ObjectsMetrics(IMeterFactory factory)
         : this(factory.Create(MeterName))
@@ -35,12 +37,20 @@ public sealed class ObjectsMetrics
             "ambry.objects.orphan_scan.deleted", "{blob}", "Blobs without a reference that garbage scans deleted");
         _orphanBytes = meter.CreateCounter<long>(
             "ambry.objects.orphan_scan.deleted.bytes", "By", "Content of blobs that garbage scans deleted");
+        _expired = meter.CreateCounter<long>(
+            "ambry.objects.lifecycle.removed", "{item}", "Versions and uploads that lifecycle rules removed, by kind");
+        _lifecycleFailures = meter.CreateCounter<long>(
+            "ambry.objects.lifecycle.failures", "{failure}", "Lifecycle passes that a fault interrupted");
         _verified = meter.CreateCounter<long>(
             "ambry.objects.verify.names", "{name}", "Names that were compared with their blobs, by what was found");
     }
 
     /// <summary>An unobserved instance, for a process without a meter factory.</summary>
     internal static ObjectsMetrics None { get; } = new(new Meter(MeterName + ".None"));
+
+    internal void Expired(string kind) => _expired.Add(1, new KeyValuePair<string, object?>("kind", kind));
+
+    internal void LifecycleFailed() => _lifecycleFailures.Add(1);
 
     /// <summary>Publishes the garbage queue lengths, except on <see cref="None"/>.</summary>
     /// <param name="queueLengths">The lengths by shard number.</param>

@@ -1,0 +1,29 @@
+using Ambry.Metadata;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Objects.Lifecycle;
+
+/// <summary>The dependencies and settings of one process's lifecycle work. Immutable.</summary>
+/// <param name="Parse">Returns the rules of a stored document.</param>
+public sealed record LifecycleServices(
+    ShardedMetadataStore Metadata,
+    Func<ReadOnlyMemory<byte>, IReadOnlyList<LifecycleRule>> Parse,
+    IIdSource Ids,
+    TimeProvider Time,
+    ILogger Logger)
+{
+    /// <summary>Shorter only on test systems.</summary>
+    public TimeSpan Day { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>0 for no limit.</summary>
+    public int RemovalsPerSecond { get; init; }
+
+    public ObjectsMetrics? Metrics { get; init; }
+
+    /// <summary>The bucket's present lifecycle document; empty if it has none or was deleted.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> FindDocumentAsync(BucketRecord bucket, CancellationToken token) =>
+        await Metadata.FindRecordAsync(bucket.Ref, token) is { } present
+            ? await Metadata.FindBucketSettingAsync(present, BucketSettingNames.Lifecycle, token) ?? default
+            : default;
+}

@@ -1,0 +1,173 @@
+using System.Security.Cryptography;
+using Ambry.Metadata;
+
+namespace Ambry.Objects.Lifecycle;
+
+/// <summary>
+/// Applies each bucket's lifecycle rules once a day and after every change of them. Buckets alternate in slices of a
+/// few seconds, and the position is stored after each. A lease keeps the other gateways from repeating the work;
+/// safety does not depend on it, because the shard checks every expiry. One <see cref="RunOnceAsync"/> at a time.
+/// </summary>
+public sealed class LifecycleWorker(LifecycleServices services)
+{
+    private static readonly TimeSpan SliceLength = TimeSpan.FromSeconds(5);
+
+    /// <summary>The pause of a bucket's pass after its gateway stops.</summary>
+    private static readonly TimeSpan LeaseLength = TimeSpan.FromSeconds(30);
+
+    private readonly Guid _id = services.Ids.NextId();
+    private readonly ItemRemover _remover = new(services);
+
+    // The buckets that are finished for today, as they were then. It saves reading their progress.
+    private readonly HashSet<BucketRecord> _finished = [];
+    private long _today;
+
+    private ISystemSettings Settings => services.Metadata.Settings;
+
+    /// <summary>Runs one slice for each bucket with work. Returns the number of slices.</summary>
+    public async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        IReadOnlyList<BucketRecord> buckets;
+        try
+        {
+            await BeginDayAsync(token);
+            buckets = await services.Metadata.ListBucketsAsync(token);
+        }
+        catch (IOException)
+        {
+            // The metadata store logs its own outages.
+            return 0;
+        }
+
+        _finished.IntersectWith(buckets);
+        int slices = 0;
+        foreach (var bucket in buckets.Where(b => b.HasSetting(BucketSettingNames.Lifecycle) && !_finished.Contains(b)))
+        {
+            try
+            {
+                slices += await TryRunSliceAsync(bucket, token) ? 1 : 0;
+            }
+            catch (Exception fault) when (fault is IOException or InvalidDataException)
+            {
+                services.Metrics?.LifecycleFailed();
+                Log.LifecycleInterrupted(services.Logger, bucket.Id.Value, fault.Message);
+            }
+        }
+
+        return slices;
+    }
+
+    private long DayOf(DateTimeOffset time) => time.UtcTicks / services.Day.Ticks;
+
+    /// <summary>Once a day, makes all buckets due and removes the progress of deleted ones.</summary>
+    private async ValueTask BeginDayAsync(CancellationToken token)
+    {
+        long today = DayOf(services.Time.GetUtcNow());
+        if (today == _today)
+        {
+            return;
+        }
+
+        var stored = await Settings.ListAsync(LifecycleProgress.Prefix, token);
+        var buckets = await services.Metadata.ListBucketsAsync(token);
+        foreach (var unused in stored.ExceptBy(buckets.Select(LifecycleProgress.NameOf), setting => setting.Name))
+        {
+            await Settings.DeleteAsync(unused.Name, unused.Version, token);
+        }
+
+        _finished.Clear();
+        _today = today;
+    }
+
+    private async ValueTask<bool> TryRunSliceAsync(BucketRecord bucket, CancellationToken token)
+    {
+        var document = await services.FindDocumentAsync(bucket, token);
+        var stored = await Settings.FindAsync(LifecycleProgress.NameOf(bucket), token);
+        var now = services.Time.GetUtcNow();
+        var progress = ContinueOrStart(LifecycleProgress.Read(stored), document, now);
+        if (document.IsEmpty || progress.FinishedAt is not null)
+        {
+            _finished.Add(bucket);
+            return false;
+        }
+
+        // A lease that ends far in the future comes from a wrong clock.
+        if (progress.Worker != _id && progress.LeaseEnd > now && progress.LeaseEnd < now + (2 * LeaseLength))
+        {
+            return false;
+        }
+
+        var claim = await SaveAsync(bucket, progress, stored?.Version ?? 0, token);
+        if (claim.Error != MetadataError.None)
+        {
+            return claim.Error == MetadataError.PreconditionFailed
+                ? false
+                : throw new IOException($"The position cannot be stored: {claim.Error}.");
+        }
+
+        await RunSliceAsync(bucket, document, progress, claim.Version, token);
+        return true;
+    }
+
+    /// <summary>
+    /// An unfinished pass continues over midnight, so that the last keys of a large bucket are reached.
+    /// </summary>
+    private LifecycleProgress ContinueOrStart(
+        LifecycleProgress? last, ReadOnlyMemory<byte> document, DateTimeOffset now)
+    {
+        string rules = Convert.ToHexStringLower(SHA256.HashData(document.Span));
+
+        // A pass of tomorrow comes from a gateway whose clock passed midnight a moment earlier.
+        return last?.Rules == rules && (last.FinishedAt is null || DayOf(last.StartedAt) - DayOf(now) is 0 or 1)
+            ? last
+            : new LifecycleProgress(rules, now, null, default, Scanned: 0, _id, now, last?.Removed ?? []);
+    }
+
+    private async ValueTask RunSliceAsync(
+        BucketRecord bucket,
+        ReadOnlyMemory<byte> document,
+        LifecycleProgress progress,
+        ulong claim,
+        CancellationToken token)
+    {
+        var schedule = new LifecycleSchedule(services.Parse(document), services.Day);
+        var (from, scanned, began) = (progress.FinishedKey, progress.Scanned, services.Time.GetTimestamp());
+        var scan = new LifecycleScan(services.Metadata, bucket, schedule, services.Time.GetUtcNow(), from);
+        var removed = new List<DueItem>();
+
+        // A slice must finish a key, or the next one would read the same versions again.
+        bool IsOver() =>
+            services.Time.GetElapsedTime(began) >= SliceLength && !scan.FinishedKey.Span.SequenceEqual(from.Span);
+        try
+        {
+            while (!scan.IsFinished && !IsOver())
+            {
+                if (!await _remover.RemovePageAsync(bucket, document, scan, removed, token))
+                {
+                    return;
+                }
+
+                progress = progress.With(removed) with
+                {
+                    FinishedKey = scan.FinishedKey,
+                    Scanned = scanned + scan.ScannedCount,
+                };
+                removed.Clear();
+            }
+
+            progress = progress with { FinishedAt = scan.IsFinished ? services.Time.GetUtcNow() : null };
+        }
+        finally
+        {
+            // If this fails, the slice is scanned again and the report lacks its items.
+            await SaveAsync(bucket, progress.With(removed), claim, token);
+        }
+    }
+
+    private ValueTask<SettingResult> SaveAsync(
+        BucketRecord bucket, LifecycleProgress progress, ulong expectedVersion, CancellationToken token)
+    {
+        var leased = progress with { Worker = _id, LeaseEnd = services.Time.GetUtcNow() + LeaseLength };
+        return Settings.PutAsync(LifecycleProgress.NameOf(bucket), leased.ToBytes(), expectedVersion, token);
+    }
+}
