@@ -42,6 +42,9 @@ public sealed record GatewayOptions
     /// </summary>
     public bool LogsRequests { get; init; }
 
+    /// <summary>The length of a day in lifecycle rules; shorter only on test systems.</summary>
+    public TimeSpan LifecycleDay { get; init; } = TimeSpan.FromDays(1);
+
     /// <summary>Maximum total size of header names and values; twice AWS's 8 KB, for presigning proxies.</summary>
     public int HeaderBytesMax { get; init; } = 16 * 1024;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
@@ -28,6 +29,7 @@ public sealed class S3Gateway : IDisposable
     private readonly Meter _meter = new("Ambry.Gateway");
     private readonly GatewayMetrics _metrics;
     private readonly Cors _cors;
+    private readonly LifecycleSchedules _lifecycle;
     private readonly SignatureVerifier _verifier;
     private readonly RefusedProofs _refusals;
     private readonly Owners _owners;
@@ -52,6 +54,7 @@ public sealed class S3Gateway : IDisposable
         _logger = loggers.CreateLogger<S3Gateway>();
         _metrics = new GatewayMetrics(_meter);
         _cors = new Cors(store, options.Cors);
+        _lifecycle = new LifecycleSchedules(store, options.LifecycleDay);
         _verifier = new SignatureVerifier(credentials, time, options.Region, options.Signatures);
         _refusals = new RefusedProofs(time, _metrics, _logger);
         _forms = new FormAuthentication(_verifier, _refusals, time);
@@ -144,6 +147,7 @@ public sealed class S3Gateway : IDisposable
 
             await _authorizer.CheckAsync(call);
             UnsupportedHeaders.Check(call.Operation, call.Request, call.Target);
+            await _lifecycle.LoadAsync(call);
         }
 
         call.AuthorizedAt = _time.GetTimestamp();

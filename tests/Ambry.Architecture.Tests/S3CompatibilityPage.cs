@@ -36,7 +36,11 @@ internal static class S3CompatibilityPage
     }
 
     private static string Count(S3OperationState state) =>
-        S3OperationTable.All.Count(row => row.State == state).ToString();
+        S3OperationTable.All.Count(row => Serving(row).State == state).ToString();
+
+    /// <summary>A superseded operation is served by its successor, which has the same route.</summary>
+    private static S3Operation Serving(S3Operation row) =>
+        S3OperationTable.All.First(other => Request(other) == Request(row));
 
     private static void Operations(StringBuilder page, S3Level level)
     {
@@ -45,7 +49,7 @@ internal static class S3CompatibilityPage
         var rows = S3OperationTable.All.Where(row => row.Level == level);
         foreach (var row in rows.OrderBy(row => row.Name, StringComparer.Ordinal))
         {
-            Row(page, row.Name, $"`{Request(row)}`", Answer(row), row.ProvenBy ?? "—");
+            Row(page, row.Name, $"`{Request(row)}`", Answer(Serving(row)), Serving(row).ProvenBy ?? "—");
         }
 
         page.Append('\n');

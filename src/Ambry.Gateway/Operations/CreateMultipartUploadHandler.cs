@@ -1,3 +1,4 @@
+using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
@@ -31,6 +32,7 @@ internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOp
             call.Http.Response.Headers[Checksums.TypeHeader] = Checksums.TypeName(isComposite);
         }
 
+        LifecycleHeaders.Apply(call, upload);
         await ResponseDocuments.WriteAsync(
             call,
             StatusCodes.Status200OK,

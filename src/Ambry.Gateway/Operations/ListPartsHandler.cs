@@ -1,3 +1,4 @@
+using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -20,6 +21,7 @@ internal sealed class ListPartsHandler(IObjectStore store) : IOperationHandler
             call.Path, query.UploadId, query.PartNumberMarker, query.MaxParts, call.Aborted);
         var listing = listed.Require(call);
         var upload = listing.Upload!;
+        LifecycleHeaders.Apply(call, upload);
         var isNamed = upload.ChecksumAlgorithm is not null;
         var document = new ListPartsDocument(
             call.BucketName,

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -71,6 +72,7 @@ internal static class ObjectHeaders
         headers.ETag = $"\"{source.Version.ETag}\"";
         headers.LastModified = S3Dates.FormatHttp(source.Version.LastModified);
         VersionHeaders.Apply(call, source);
+        LifecycleHeaders.Apply(call, source);
         if (selection.Status == StatusCodes.Status206PartialContent)
         {
             var last = selection.Offset + selection.Length - 1;

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -20,8 +21,11 @@ internal static class VersionHeaders
     }
 
     /// <summary>For write responses, which omit the null version's id. Only reads report it.</summary>
-    public static void ApplyWritten(S3Call call, StoredObject version) =>
+    public static void ApplyWritten(S3Call call, StoredObject version)
+    {
         Set(call, VersionId, version.VersionId == VersionIds.Null ? null : version.VersionId);
+        LifecycleHeaders.Apply(call, version);
+    }
 
     /// <summary>For a version that was requested by id and no longer exists.</summary>
     public static void Apply(S3Call call, string versionId) => Set(call, VersionId, versionId);

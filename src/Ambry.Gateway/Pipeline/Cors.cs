@@ -20,10 +20,7 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
     /// <summary>A placeholder for bucket rules that the request does not need to read.</summary>
     private static readonly CorsConfiguration Unread = new([]);
 
-    /// <summary>
-    /// Parsed rules by source document, cached as long as the metadata store keeps the document in memory.
-    /// </summary>
-    private readonly ConditionalWeakTable<byte[], CorsConfiguration> _parsed = [];
+    private readonly ParsedDocuments<CorsConfiguration> _parsed = new(CorsConfiguration.Parse);
 
     /// <summary>The rules of the process; null when it has none.</summary>
     public CorsConfiguration? Default { get; } = options.ToRules();
@@ -45,7 +42,7 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
         }
 
         return await store.FindBucketSettingAsync(bucket, BucketSettingNames.Cors, token) is { } document
-            ? Parse(document)
+            ? _parsed.Get(document)
             : Default;
     }
 
@@ -154,9 +151,4 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
         {
             Extras = [new("Method", request.Method), new("ResourceType", isObject ? "OBJECT" : "BUCKET")],
         };
-
-    private CorsConfiguration Parse(ReadOnlyMemory<byte> document) =>
-        MemoryMarshal.TryGetArray(document, out var part) && part.Array is { } array && array.Length == document.Length
-            ? _parsed.GetValue(array, bytes => CorsConfiguration.Parse(bytes))
-            : CorsConfiguration.Parse(document);
 }

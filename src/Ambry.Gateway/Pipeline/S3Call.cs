@@ -3,6 +3,7 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Operations;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Objects.Lifecycle;
 using Ambry.S3.Auth;
 using Ambry.S3.CrossOrigin;
 using Ambry.S3.Errors;
@@ -87,6 +88,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
 
     /// <summary>The result of the CORS rules, once evaluated.</summary>
     public CorsMatch? CorsMatch { get; set; }
+
+    /// <summary>Null unless the request names an object in a bucket with lifecycle rules.</summary>
+    public LifecycleSchedule? Lifecycle { get; set; }
 
     /// <summary>For the log line of a request that may have failed early.</summary>
     public string OperationName => _operation?.Name ?? "-";

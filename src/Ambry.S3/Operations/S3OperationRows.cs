@@ -56,7 +56,11 @@ internal static class S3OperationRows
         {
             Refinements = ["id"],
         },
-        new(S3OperationKind.DeleteBucketLifecycle, "DELETE", S3Level.Bucket, "lifecycle"),
+        new(S3OperationKind.DeleteBucketLifecycle, "DELETE", S3Level.Bucket, "lifecycle")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketLifecycleTests",
+        },
         new(S3OperationKind.DeleteBucketMetadataConfiguration, "DELETE", S3Level.Bucket, "metadataConfiguration"),
         new(S3OperationKind.DeleteBucketMetadataTableConfiguration, "DELETE", S3Level.Bucket, "metadataTable"),
         new(S3OperationKind.DeleteBucketMetricsConfiguration, "DELETE", S3Level.Bucket, "metrics")
@@ -125,8 +129,8 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.GetBucketLifecycleConfiguration, "GET", S3Level.Bucket, "lifecycle")
         {
-            State = S3OperationState.Absent,
-            AbsenceError = S3Errors.NoSuchLifecycleConfiguration,
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketLifecycleTests",
         },
         new(S3OperationKind.GetBucketLocation, "GET", S3Level.Bucket, "location")
         {
@@ -252,7 +256,11 @@ internal static class S3OperationRows
         {
             Refinements = ["id"],
         },
-        new(S3OperationKind.PutBucketLifecycleConfiguration, "PUT", S3Level.Bucket, "lifecycle"),
+        new(S3OperationKind.PutBucketLifecycleConfiguration, "PUT", S3Level.Bucket, "lifecycle")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketLifecycleTests",
+        },
         new(S3OperationKind.PutBucketLogging, "PUT", S3Level.Bucket, "logging"),
         new(S3OperationKind.PutBucketMetricsConfiguration, "PUT", S3Level.Bucket, "metrics") { Refinements = ["id"] },
         new(S3OperationKind.PutBucketNotificationConfiguration, "PUT", S3Level.Bucket, "notification"),

@@ -1,5 +1,6 @@
 using Ambry.Gateway;
 using Ambry.S3.Operations;
+using Ambry.Tests.Objects.Lifecycle;
 
 namespace Ambry.Tests.Gateway;
 
@@ -100,6 +101,7 @@ internal static class ErrorTable
         },
         new(S3OperationKind.DeleteBucket),
         new(S3OperationKind.DeleteBucketCors),
+        new(S3OperationKind.DeleteBucketLifecycle),
         new(S3OperationKind.DeleteBucketOwnershipControls),
         new(S3OperationKind.DeleteBucketTagging),
         new(S3OperationKind.DeleteObjects)
@@ -109,6 +111,7 @@ internal static class ErrorTable
         },
         new(S3OperationKind.GetBucketAcl),
         new(S3OperationKind.GetBucketCors),
+        new(S3OperationKind.GetBucketLifecycleConfiguration),
         new(S3OperationKind.GetBucketLocation),
         new(S3OperationKind.GetBucketVersioning),
         new(S3OperationKind.GetBucketOwnershipControls),
@@ -128,6 +131,11 @@ internal static class ErrorTable
         {
             Body = "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod>"
                 + "</CORSRule></CORSConfiguration>",
+            Malformed = BadXml,
+        },
+        new(S3OperationKind.PutBucketLifecycleConfiguration)
+        {
+            Body = RuleXml.Document(RuleXml.Rule(RuleXml.Days(1))),
             Malformed = BadXml,
         },
         new(S3OperationKind.PutBucketOwnershipControls)

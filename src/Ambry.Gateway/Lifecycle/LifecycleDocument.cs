@@ -1,0 +1,73 @@
+using Ambry.Gateway.Operations;
+using Ambry.Objects.Lifecycle;
+using Ambry.S3.Errors;
+using Ambry.S3.Xml;
+
+namespace Ambry.Gateway.Lifecycle;
+
+/// <summary>
+/// A bucket's lifecycle configuration. It is stored and returned element by element as it was sent, because Terraform
+/// reads it back until both are equal. Immutable.
+/// </summary>
+/// <param name="MinimumSize">The value of <see cref="MinimumSizeHeader"/>, which concerns only transitions.</param>
+public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
+{
+    internal const string MinimumSizeHeader = "x-amz-transition-default-minimum-object-size";
+
+    private const string Root = "LifecycleConfiguration";
+    private const string MinimumSizeElement = "TransitionDefaultMinimumObjectSize";
+    private const string MinimumSizeDefault = "all_storage_classes_128K";
+    private const int RulesMax = 1000;
+
+    /// <exception cref="InvalidDataException">This release cannot apply the stored document.</exception>
+    public static IReadOnlyList<LifecycleRule> RulesOf(ReadOnlyMemory<byte> stored)
+    {
+        try
+        {
+            return [.. FromStored(stored).Xml.Children.Select(LifecycleRuleReader.Read)];
+        }
+        catch (S3Exception fault)
+        {
+            throw new InvalidDataException($"The lifecycle rules cannot be read: {fault.Message}", fault);
+        }
+    }
+
+    /// <summary>Checks a request's document as AWS does, and gives an id to each rule that lacks one.</summary>
+    /// <param name="uniqueText">The stem of generated ids.</param>
+    internal static LifecycleDocument Parse(ReadOnlyMemory<byte> body, string? minimumSize, string uniqueText)
+    {
+        if (minimumSize is not (null or MinimumSizeDefault or "varies_by_storage_class"))
+        {
+            throw new S3Exception(S3Errors.InvalidRequest, $"Invalid {MinimumSizeElement} found: {minimumSize}");
+        }
+
+        var xml = XmlTree.Parse(body, Root).WithOnly("Rule");
+        if (xml.Children.Count is 0 or > RulesMax)
+        {
+            throw new S3Exception(S3Errors.MalformedXML, $"A lifecycle configuration has 1 to {RulesMax} rules.");
+        }
+
+        XmlTree[] rules = [.. xml.Children.Select((rule, index) => WithId(rule, $"{uniqueText}-{index + 1}"))];
+        if (rules.Select(LifecycleRuleReader.Read).DistinctBy(rule => rule.Id).Count() < rules.Length)
+        {
+            throw new S3Exception(S3Errors.InvalidRequest, "Each rule needs an ID of its own.");
+        }
+
+        return rules.DistinctBy(rule => rule["Filter"] is null).Count() == 1
+            ? new LifecycleDocument(xml with { Children = rules }, minimumSize ?? MinimumSizeDefault)
+            : throw new S3Exception(S3Errors.InvalidRequest, "Either all rules have a Filter, or all have a Prefix.");
+    }
+
+    internal static LifecycleDocument FromStored(ReadOnlyMemory<byte> stored)
+    {
+        var xml = XmlTree.Parse(stored, Root);
+        return new(xml with { Children = [.. xml.All("Rule")] }, xml.Require(MinimumSizeElement).Text);
+    }
+
+    internal ReadOnlyMemory<byte> ToStored() => BucketDocuments.ToBytes(
+        Xml with { Children = [.. Xml.Children, new XmlTree(MinimumSizeElement, MinimumSize, [])] });
+
+    private static XmlTree WithId(XmlTree rule, string id) => rule["ID"] is { Text.Length: > 0 }
+        ? rule
+        : rule with { Children = [new XmlTree("ID", id, []), .. rule.Children.Where(child => child.Name != "ID")] };
+}

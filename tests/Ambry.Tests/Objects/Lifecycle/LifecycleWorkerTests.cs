@@ -1,0 +1,125 @@
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Tests.Metadata;
+using Shouldly;
+using Xunit;
+using static Ambry.Tests.Objects.Lifecycle.RuleXml;
+
+namespace Ambry.Tests.Objects.Lifecycle;
+
+public sealed class LifecycleWorkerTests
+{
+    [Fact]
+    public async Task An_object_expires_at_the_midnight_after_its_days_and_is_reported()
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Days(2), Prefix("b"), "r"));
+        await Task.WhenAll(world.PutAsync("a"), world.PutAsync("b"), world.PutAsync("c"));
+
+        world.Time.SetUtcNow(new DateTimeOffset(2027, 3, 5, 23, 59, 59, TimeSpan.Zero));
+        await world.PassAsync(0);
+        (await world.ListAsync()).Count.ShouldBe(3);
+        world.Time.Advance(TimeSpan.FromSeconds(1));
+        await world.PassAsync(0);
+
+        (await world.ListAsync()).ShouldBe(["a:e", "c:e"]);
+        var progress = (await world.FindProgressAsync())!;
+        progress.Scanned.ShouldBe(1);
+        progress.Removed.ShouldBe([new(world.Time.GetUtcNow(), "r", "objects", 1, 5)]);
+    }
+
+    [Fact]
+    public async Task Tags_of_a_version_with_many_parts_are_seen()
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Days(1), TempTag));
+        PartSummary[] parts = [.. Enumerable.Range(1, 900).Select(number => new PartSummary(number, number, null))];
+        await world.PutAsync("kept", world.Samples.Version() with { Parts = parts });
+        await world.PutAsync("tagged", world.Samples.Version() with { Parts = parts, Tags = TempTags });
+
+        await world.PassAsync(2);
+
+        (await world.ListAsync()).ShouldBe(["kept:e"]);
+    }
+
+    [Fact]
+    public async Task Only_old_uploads_under_the_prefix_are_aborted()
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Uploads(3), Prefix("in/")));
+        foreach (var (key, age) in new[] { ("in/old", 4), ("in/young", 3), ("other", 9) })
+        {
+            var upload = world.Samples.Upload(key) with { InitiatedAt = world.Time.GetUtcNow().AddDays(-age) };
+            await world.Store.CreateUploadAsync(world.Bucket, upload, default);
+        }
+
+        await world.PassAsync(0);
+
+        var left = await world.Store.ListUploadsAsync(world.Bucket, new(default, default, default, null, 9), default);
+        left.Items.Select(item => item.Upload!.Key.ToString()).ShouldBe(["in/young", "other"]);
+    }
+
+    [Fact]
+    public async Task Another_gateway_resumes_a_pass_after_the_lease()
+    {
+        await using var world = await CreateWithDueObjectsAsync(600);
+        world.Time.AutoAdvanceAmount = TimeSpan.FromMilliseconds(30);
+        await world.CreateWorker().RunOnceAsync(default);
+        world.Time.AutoAdvanceAmount = TimeSpan.Zero;
+        (await world.ListAsync()).Count.ShouldBeInRange(1, 599);
+
+        (await world.Worker.RunOnceAsync(default)).ShouldBe(0);
+        await world.PassAsync(0.001);
+
+        (await world.ListAsync()).ShouldBeEmpty();
+        (await world.FindProgressAsync())!.Removed.ShouldHaveSingleItem().Count.ShouldBe(600);
+    }
+
+    [Fact]
+    public async Task Removing_the_rules_stops_a_running_pass()
+    {
+        await using var world = await CreateWithDueObjectsAsync(100);
+        var running = world.CreateWorker(removalsPerSecond: 200).RunOnceAsync(default).AsTask();
+        while (!running.IsCompleted && (await world.ListAsync()).Count == 100)
+        {
+            await Task.Yield();
+        }
+
+        await world.SetAsync(BucketSettingNames.Lifecycle, null);
+        while (!running.IsCompleted)
+        {
+            world.Time.Advance(TimeSpan.FromMilliseconds(10));
+            await Task.Yield();
+        }
+
+        (await world.ListAsync()).Count.ShouldBe(93, "one batch of seven");
+    }
+
+    [Fact]
+    public async Task Unreadable_rules_remove_nothing_and_are_logged()
+    {
+        await using var world = await CreateWithDueObjectsAsync(1);
+        await world.SetAsync(BucketSettingNames.Lifecycle, "<Other/>"u8.ToArray());
+
+        await world.PassAsync(0);
+
+        (await world.ListAsync()).Count.ShouldBe(1);
+        world.Log.Warnings.ShouldHaveSingleItem().ShouldContain("cannot be read");
+    }
+
+    [Fact]
+    public async Task The_progress_of_a_deleted_bucket_is_removed()
+    {
+        await using var world = await CreateWithDueObjectsAsync(1);
+        await world.PassAsync(0);
+        (await world.Store.DeleteBucketAsync(world.Bucket, default)).ShouldBe(MetadataError.None);
+
+        await world.PassAsync(1);
+
+        (await world.FindProgressAsync()).ShouldBeNull();
+    }
+
+    private static async Task<LifecycleWorld> CreateWithDueObjectsAsync(int count)
+    {
+        var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Date("2020-01-01")));
+        await Task.WhenAll(Enumerable.Range(0, count).Select(number => world.PutAsync($"key-{number}")));
+        return world;
+    }
+}
