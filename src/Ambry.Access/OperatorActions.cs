@@ -19,6 +19,7 @@ public static class OperatorActions
         ["ambry:ExplainAccess"] = OperatorRight.Read,
         ["ambry:GetClusterMap"] = OperatorRight.Read,
         ["ambry:GetClusterStatus"] = OperatorRight.Read,
+        ["ambry:GetLifecycleReport"] = OperatorRight.Read,
         ["ambry:GetMappingStatus"] = OperatorRight.Read,
         ["ambry:GetUsage"] = OperatorRight.Read,
         ["ambry:ListAccessKeys"] = OperatorRight.Read,
@@ -52,6 +53,7 @@ public static class OperatorActions
         ["ambry:SwitchReplica"] = OperatorRight.Operate,
         ["ambry:SwitchReplication"] = OperatorRight.Operate,
         ["ambry:SwitchRequests"] = OperatorRight.Operate,
+        ["ambry:TryLifecycle"] = OperatorRight.Operate,
         ["ambry:UpdateAccessKey"] = OperatorRight.Operate,
         ["ambry:VerifyMapping"] = OperatorRight.Operate,
     }.ToFrozenDictionary(StringComparer.Ordinal);

@@ -105,4 +105,8 @@ internal static partial class Log
     [LoggerMessage(
         8046, LogLevel.Information, "{Count} secrets of access keys are sealed with key {KeyId}, and gone elsewhere.")]
     public static partial void SecretsSealed(ILogger logger, int count, string keyId);
+
+    [LoggerMessage(
+        8300, LogLevel.Warning, "A lifecycle day lasts {Day}: objects expire early. Use this only in tests.")]
+    public static partial void LifecycleDayIsShort(ILogger logger, TimeSpan day);
 }

@@ -37,6 +37,7 @@ internal static class ControlLine
             UsageCommand.Create(io, "usage"),
             CredentialCommand.Create(io, "credential"),
             AccessCommand.Create(io),
+            LifecycleCommand.Create(io),
             CorsCommand.Create(io),
             CertificateCommand.Create(io),
             AdminLink.Ca,

@@ -26,6 +26,8 @@ internal static class AdminActions
         ["POST /mapping/verify"] = "ambry:VerifyMapping",
         ["POST /mapping/orphans"] = "ambry:FindOrphans",
         ["POST /mapping/rebuild"] = "ambry:RebuildMapping",
+        ["GET /buckets/{}/lifecycle"] = "ambry:GetLifecycleReport",
+        ["POST /buckets/{}/lifecycle/dry-run"] = "ambry:TryLifecycle",
         ["GET /jobs"] = "ambry:ListJobs",
         ["DELETE /jobs/{}"] = "ambry:CancelJob",
         ["GET /credentials"] = "ambry:ListAccessKeys",

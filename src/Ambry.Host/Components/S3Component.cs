@@ -7,6 +7,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
+using Ambry.Objects.Lifecycle;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.S3.Auth;
@@ -65,8 +66,9 @@ internal static class S3Component
 
         var usage = new UsageWorker(metadataStore.Quotas, setup.Meters);
         parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
+        var lifecycle = LifecycleComponent.Open(parts, setup, metadataStore, metrics);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
-        return new OpenS3(gateway, consistency);
+        return new OpenS3(gateway, consistency, lifecycle);
     }
 
     /// <summary>Runs the worker that deletes the blobs of deleted objects.</summary>
@@ -102,7 +104,10 @@ internal sealed record S3ComponentSetup(
 
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
+
+    /// <summary>Removals per second; 0 for no limit.</summary>
+    public int LifecycleRate { get; init; }
 }
 
 /// <param name="Consistency">Compares keys with blobs.</param>
-internal sealed record OpenS3(S3Gateway Gateway, ConsistencyJobs Consistency);
+internal sealed record OpenS3(S3Gateway Gateway, ConsistencyJobs Consistency, LifecycleServices Lifecycle);

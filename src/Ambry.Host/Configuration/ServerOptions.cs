@@ -102,6 +102,11 @@ internal sealed record S3Options(
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
 
+    /// <summary>Removals per second; 0 for no limit.</summary>
+    public int LifecycleRate { get; init; } = ServerSettings.S3LifecycleRate.Absent;
+
+    public TimeSpan LifecycleDay { get; init; } = ServerSettings.S3LifecycleDay.Absent;
+
     public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
     /// <summary>The maximum lifetime of version 2 URLs; zero rejects them all.</summary>

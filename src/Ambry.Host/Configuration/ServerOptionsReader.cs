@@ -163,6 +163,8 @@ internal sealed class ServerOptionsReader
             _file.Get(ServerSettings.S3RequestLog))
         {
             AbandonedUploadsAfter = _file.Get(ServerSettings.S3AbandonedUploadsAfter),
+            LifecycleRate = _file.Get(ServerSettings.S3LifecycleRate),
+            LifecycleDay = _file.Get(ServerSettings.S3LifecycleDay),
             TrustedProxies = _file.Get(ServerSettings.S3TrustedProxies)!,
             OldUrlLifeMax = _file.Get(ServerSettings.S3OldUrlLifeMax),
         };

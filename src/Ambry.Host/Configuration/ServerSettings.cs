@@ -132,6 +132,13 @@ internal static class ServerSettings
     public static readonly SettingsKey<string> S3Key = SettingsKeys.Text(
         "s3Tls.key", null, "a PEM file", "Private key of that certificate.");
 
+    public static readonly SettingsKey<int> S3LifecycleRate = SettingsKeys.Number(
+        "s3.lifecycleRate",
+            400, 0, 1_000_000, "The most items that lifecycle rules remove per second; 0 for no limit.");
+
+    public static readonly SettingsKey<TimeSpan> S3LifecycleDay = SettingsKeys.Duration(
+        "s3.lifecycleDay", "1d", "1s", "1d", "For test systems only: the length of a day in lifecycle rules.");
+
     public static readonly SettingsKey<TimeSpan> S3AbandonedUploadsAfter = SettingsKeys.Duration(
         "s3.abandonedUploadsAfter",
         "0s",
@@ -380,7 +387,7 @@ internal static class ServerSettings
         AdminCertificate, AdminKey, KeyRing,
         S3Listen, S3Region, S3Domains, S3TrustedProxies,
         S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog,
-        S3Certificate, S3Key,
+        S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key,
         HandleListen, HandleKey, HandleKeys, HandleKeyFile, HandleCertificate, HandleCertificateKey, HandleAccounts,
         HandlePublicUrl, HandleCorsOrigins, HandleCacheTtl, HandleSignedUrlTtl, HandleChunkTtl,
         ClusterSecretFile, ClusterSecretRequired, PeerCertificate, PeerKey, PeerAuthority, PeerRefused, Routes,

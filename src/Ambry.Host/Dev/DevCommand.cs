@@ -147,7 +147,7 @@ internal static class DevCommand
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
             TrustedProxy,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
-            AbandonedUploadsAfter, HardDelete, Verbose,
+            AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, Verbose,
         };
         AddPairCheck(command, TlsCertificate, TlsKey);
         AddPairCheck(command, AdminTlsCertificate, AdminTlsKey);
@@ -291,6 +291,8 @@ internal static class DevCommand
             TrustedProxies = parsed.GetValue(TrustedProxy) ?? [],
             CorsOrigins = parsed.GetValue(CorsOrigin) ?? [],
             AbandonedUploadsAfter = abandoned,
+            LifecycleRate = parsed.GetValue(LifecycleFlags.Rate),
+            LifecycleDay = parsed.GetValue(LifecycleFlags.Day) ?? defaults.LifecycleDay,
         };
     }
 }

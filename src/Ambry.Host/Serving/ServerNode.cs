@@ -212,6 +212,7 @@ internal sealed class ServerNode : IAsyncDisposable
             TrustedProxies = s3.TrustedProxies,
             Cors = new CorsOptions { AllowedOrigins = s3.CorsOrigins },
             LogsRequests = s3.LogsRequests,
+            LifecycleDay = s3.LifecycleDay,
             Signatures = new SignatureOptions { OldUrlLifeMax = s3.OldUrlLifeMax },
         };
         var setup = new S3ComponentSetup(
@@ -225,6 +226,7 @@ internal sealed class ServerNode : IAsyncDisposable
             _node.Meters)
         {
             AbandonedUploadsAfter = s3.AbandonedUploadsAfter,
+            LifecycleRate = s3.LifecycleRate,
             Leads = MetadataStore.Leads,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(

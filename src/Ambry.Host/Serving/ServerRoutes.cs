@@ -15,6 +15,7 @@ internal static class ServerRoutes
             BackupRoute.Create(() => node()?.MetadataStore.Store),
             .. MetadataRoutes.Create(() => node()?.MetadataStore.Store, () => node()?.Jobs),
             .. ConsistencyRoutes.Create(() => node()?.Gateway?.S3?.Consistency, () => node()?.Jobs),
+            .. LifecycleRoutes.Create(() => node()?.Gateway?.S3?.Lifecycle, () => node()?.Jobs),
             .. JobRoutes.Create(() => node()?.Jobs, TimeProvider.System),
             .. CredentialRoutes.Create(() => node()?.MetadataStore.Settings, () => node()!.Seal, TimeProvider.System),
             BucketRoutes.Create(() => node()?.MetadataStore.Store),

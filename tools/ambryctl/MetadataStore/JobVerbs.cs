@@ -113,7 +113,8 @@ internal static class JobVerbs
             ? $"&giveUp={Uri.EscapeDataString(string.Join(',', generations))}"
             : "";
 
-    private static Command Verb(
+    /// <summary>Creates a verb that starts the job at a route and waits for its end.</summary>
+    public static Command Verb(
         ControlStreams io,
         string name,
         string description,

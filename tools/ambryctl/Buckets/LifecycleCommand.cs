@@ -1,0 +1,81 @@
+using System.CommandLine;
+using System.Text.Json;
+using Ambry.Control.Cluster;
+using Ambry.Control.MetadataStore;
+using Ambry.Protocol;
+
+namespace Ambry.Control.Buckets;
+
+/// <summary>`ambryctl lifecycle`: shows the effect of a bucket's rules. The rules are set through S3.</summary>
+internal static class LifecycleCommand
+{
+    private static readonly Option<string> Bucket = new("--bucket")
+    {
+        Description = "The bucket.",
+        HelpName = "NAME",
+        Required = true,
+    };
+
+    private static readonly Option<uint> Days = new("--days")
+    {
+        Description = "Look this many days ahead.",
+        HelpName = "N",
+    };
+
+    private static readonly Option<bool> Disabled = new("--disabled")
+    {
+        Description = "Treat disabled rules as enabled, to try them before they delete.",
+    };
+
+    public static Command Create(ControlStreams io) => new("lifecycle", "The effect of a bucket's lifecycle rules.")
+    {
+        JobVerbs.Verb(
+            io,
+            "dry-run",
+            "Count, rule by rule, the items that are due. Removes nothing.",
+            (parsed, _) => $"{PathOf(parsed)}/dry-run?days={parsed.GetValue(Days)}"
+                + (parsed.GetValue(Disabled) ? "&disabled=true" : ""),
+            Bucket,
+            Days,
+            Disabled),
+        CreateReport(io),
+    };
+
+    private static string PathOf(ParseResult parsed) =>
+        $"/buckets/{Uri.EscapeDataString(parsed.GetValue(Bucket)!)}/lifecycle";
+
+    private static Command CreateReport(ControlStreams io)
+    {
+        var command = new Command("report", "Show the latest pass, and the items that each rule has removed.")
+        {
+            Bucket, AdminTarget.Admin, ClusterOptions.Token,
+        };
+        command.SetAction(async (parsed, token) =>
+        {
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            if (await target.TrySendAsync(HttpMethod.Get, PathOf(parsed), token) is not { } reply)
+            {
+                return ControlLine.Failed;
+            }
+
+            var report = JsonSerializer.Deserialize<Report>(reply, JsonSerializerOptions.Web)!;
+            io.Result.Set("report", report);
+            await io.Output.WriteLineAsync(report.StartedAt is null
+                ? "no pass has run"
+                : $"the latest pass started at {Formats.Time(report.StartedAt)}, has read {report.Scanned} items and "
+                    + (report.FinishedAt is null ? "is unfinished" : $"finished at {Formats.Time(report.FinishedAt)}"));
+            foreach (var row in report.Removed)
+            {
+                await io.Output.WriteLineAsync($"{Formats.Time(row.Pass)}  rule '{(PlainText)row.Rule}'  "
+                    + $"{row.Kind}: {row.Count}, {Formats.Bytes(row.Bytes)}");
+            }
+
+            return 0;
+        });
+        return command;
+    }
+
+    private sealed record Report(DateTimeOffset? StartedAt, DateTimeOffset? FinishedAt, long Scanned, Row[] Removed);
+
+    private sealed record Row(DateTimeOffset Pass, string Rule, string Kind, long Count, long Bytes);
+}
