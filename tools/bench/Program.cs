@@ -3,6 +3,7 @@ using Ambry.Bench;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Crowd;
 using Ambry.Bench.Engine;
+using Ambry.Bench.Lifecycle;
 using Ambry.Bench.Listings;
 using Ambry.Bench.MetadataStore;
 using Ambry.Bench.S3;
@@ -11,7 +12,7 @@ var root = new RootCommand(
     "Loads an S3 endpoint, a cluster, or the storage engine or the metadata store alone, and prints the figures.")
 {
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
-    CrowdCommand.Create(), ListingsCommand.Create(),
+    CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(),
     ChildCommand.Create(), MetadataChildCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();
