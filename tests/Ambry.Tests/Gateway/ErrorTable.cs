@@ -69,6 +69,10 @@ internal static class ErrorTable
     private static readonly Malformation BadDigest =
         new("400 InvalidDigest") { Headers = [("Content-MD5", "none")], Body = "content" };
 
+    /// <summary>All operations but the superseded ones, whose requests reach their successors.</summary>
+    public static IEnumerable<S3Operation> Routed => S3OperationTable.All.Where(row => row.Kind
+        is not (S3OperationKind.GetBucketLifecycle or S3OperationKind.PutBucketLifecycle));
+
     public static readonly ErrorRow[] Rows =
     [
         new(S3OperationKind.ListBuckets) { Malformed = BadQuery("max-buckets") },

@@ -37,7 +37,7 @@ public sealed class ErrorTableTests : GatewayTest
     {
         var fault = Enum.Parse<RequestFault>(name);
         var wrong = new List<string>();
-        foreach (var operation in S3OperationTable.All)
+        foreach (var operation in ErrorTable.Routed)
         {
             var row = ErrorTable.Rows.SingleOrDefault(row => row.Kind == operation.Kind) ?? new(operation.Kind);
             if (Expect(operation, row, fault) is { } expected)
