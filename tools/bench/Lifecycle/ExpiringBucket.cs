@@ -12,18 +12,12 @@ internal sealed class ExpiringBucket(SingleNode node, CancellationToken token) :
     private const string Route = $"/buckets/{BucketClient.Name}/lifecycle";
     private const int PollsMax = 1200;
 
-    private static readonly string AdminToken = Guid.NewGuid().ToString("N");
-
     private readonly BucketClient _s3 = new(node.Target);
 
     private readonly HttpClient _admin = new(new SocketsHttpHandler { UseProxy = false })
     {
         BaseAddress = node.Admin,
-        DefaultRequestHeaders = { Authorization = new("Bearer", AdminToken) },
     };
-
-    /// <summary>The arguments that the node needs.</summary>
-    public static string[] Options => ["--admin-token", AdminToken];
 
     /// <summary>Does nothing if the last key exists.</summary>
     public async Task FillAsync(int objects)

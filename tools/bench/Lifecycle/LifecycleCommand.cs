@@ -43,7 +43,7 @@ internal static class LifecycleCommand
         string folder = Directory.CreateDirectory($"{parsed.GetValue(Dir)}/bench-lifecycle-{objects}").FullName;
         var report = new Report();
         report.Note(Machine.Describe(folder));
-        await using var node = await SingleNode.StartAsync(binary, folder, token, ExpiringBucket.Options);
+        await using var node = await SingleNode.StartAsync(binary, folder, token);
         using var bucket = new ExpiringBucket(node, token);
         await bucket.FillAsync(objects);
         if (parsed.GetValue(FillOnly))
@@ -58,8 +58,7 @@ internal static class LifecycleCommand
         await CompareAsync(node, bucket, report, parsed.GetValue(Quick), token);
         await node.StopAsync("KILL");
 
-        await using var unlimited = await SingleNode.StartAsync(
-            binary, folder, token, [.. ExpiringBucket.Options, "--lifecycle-rate", "0"]);
+        await using var unlimited = await SingleNode.StartAsync(binary, folder, token, "--lifecycle-rate", "0");
         using var rest = new ExpiringBucket(unlimited, token);
         long left = (objects / 2) - await rest.CountRemovedAsync();
         await rest.SetRuleAsync(isEnabled: true);
