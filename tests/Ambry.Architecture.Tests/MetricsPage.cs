@@ -117,6 +117,8 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
     {
         metrics.Watch(() => [1]);
         metrics.Collected(isDone: true);
+        metrics.Expired("objects");
+        metrics.LifecycleFailed();
         metrics.Scanned(GarbageScanResult.Held);
         metrics.GarbageDeleted(BlobKind.Simple, 1);
         metrics.Verified("sound");

@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Ambry.Gateway.Operations;
 using Ambry.Objects;
 using Ambry.S3.CrossOrigin;

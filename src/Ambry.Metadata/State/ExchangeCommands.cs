@@ -1,4 +1,3 @@
-using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;

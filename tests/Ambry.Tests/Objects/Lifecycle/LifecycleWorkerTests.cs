@@ -1,6 +1,5 @@
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Tests.Metadata;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.Objects.Lifecycle.RuleXml;
