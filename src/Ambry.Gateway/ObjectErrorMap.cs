@@ -29,6 +29,8 @@ internal static class ObjectErrorMap
         ObjectError.ParametersDiffer => S3Errors.IdempotencyParameterMismatch,
         ObjectError.Conflict => S3Errors.ConditionalRequestConflict,
         ObjectError.BucketQuotaExceeded or ObjectError.OwnerQuotaExceeded => S3Errors.QuotaExceeded,
+        ObjectError.Locked => S3Errors.AccessDenied,
+        ObjectError.InvalidBucketState => S3Errors.InvalidBucketState,
         ObjectError.Busy => S3Errors.SlowDown,
         ObjectError.Unavailable or ObjectError.NotUpgraded => S3Errors.ServiceUnavailable,
         ObjectError.InsufficientCapacity => S3Errors.ServiceUnavailable,
@@ -42,6 +44,8 @@ internal static class ObjectErrorMap
             "The first use of this feature needs every metadata replica to be up and to run a release that has it.",
         ObjectError.OwnerQuotaExceeded =>
             "The write would exceed the quota of the bucket's owner. Delete objects, versions or unfinished uploads.",
+        ObjectError.Locked => "Access Denied because object protected by object lock.",
+        ObjectError.InvalidBucketState => "Object Lock needs versioning to be enabled on the bucket, and to stay so.",
         _ => ToS3Error(error).Message,
     };
 

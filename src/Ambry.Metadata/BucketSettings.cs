@@ -12,6 +12,9 @@ public static class BucketSettings
     /// <summary>The bucket's owner in UTF-8; absent while the creator owns it.</summary>
     public const string Owner = "owner";
 
+    /// <summary>A <see cref="BucketLock"/>; absent for a bucket without object lock.</summary>
+    public const string ObjectLock = "object-lock";
+
     public const int MaxCount = 64;
 
     public const int MaxNameBytes = 64;
@@ -21,7 +24,7 @@ public static class BucketSettings
     /// <summary>Bounds all settings of a bucket, because its record is stored and sent as one value.</summary>
     public const int MaxTotalBytes = 2 * 1024 * 1024;
 
-    /// <summary>Settings up to this length are kept in memory with their bucket, as are the two above.</summary>
+    /// <summary>Settings up to this length are kept in memory with their bucket, as are those above.</summary>
     internal const int ShortBytesMax = 64;
 
     private static readonly byte[] Enabled = "Enabled"u8.ToArray();

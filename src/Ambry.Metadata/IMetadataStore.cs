@@ -84,8 +84,26 @@ public interface IMetadataStore
     /// version gives None without a version, or NoSuchVersion if the condition requires one.
     /// </summary>
     /// <param name="condition">Applies to the specified version.</param>
+    /// <param name="check">The result is Locked if the lock protects the version. Null for a bucket without object
+    /// lock.</param>
     ValueTask<ObjectResult> DeleteVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token);
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef version,
+        WriteCondition condition,
+        LockCheck? check,
+        CancellationToken token);
+
+    /// <summary>
+    /// Applies <see cref="ObjectLock.Change"/> to exactly this version; else Locked or NoSuchVersion.
+    /// </summary>
+    ValueTask<ObjectResult> SetLockAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        ObjectLock change,
+        LockCheck check,
+        CancellationToken token);
 
     /// <summary>
     /// Replaces or removes a specific version in an unversioned bucket. Idempotent. Returns the installed or removed

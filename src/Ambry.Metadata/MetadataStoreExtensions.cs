@@ -23,4 +23,14 @@ public static class MetadataStoreExtensions
         WriteCondition condition,
         CancellationToken token) =>
         store.DeleteObjectAsync(bucket, key, condition, marker: null, token);
+
+    /// <summary>Deletes a version that has neither a retention nor a legal hold.</summary>
+    public static ValueTask<ObjectResult> DeleteVersionAsync(
+        this IMetadataStore store,
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef version,
+        WriteCondition condition,
+        CancellationToken token) =>
+        store.DeleteVersionAsync(bucket, key, version, condition, check: null, token);
 }

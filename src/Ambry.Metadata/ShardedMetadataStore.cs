@@ -102,6 +102,15 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         BucketRecord bucket, ObjectKey key, Expiry expiry, MarkerSeed marker, CancellationToken token) =>
         _objects.ExpireAsync(bucket, key, expiry, marker, token);
 
+    public ValueTask<ObjectResult> SetLockAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        ObjectLock change,
+        LockCheck check,
+        CancellationToken token) =>
+        _objects.SetLockAsync(bucket, key, version, change, check, token);
+
     public ValueTask<ObjectResult> ExchangeObjectAsync(
         BucketRecord bucket,
         ObjectKey key,
@@ -120,8 +129,13 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _objects.FindVersionAsync(bucket, key, version, token);
 
     public ValueTask<ObjectResult> DeleteVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token) =>
-        _objects.DeleteVersionAsync(bucket, key, version, condition, token);
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef version,
+        WriteCondition condition,
+        LockCheck? check,
+        CancellationToken token) =>
+        _objects.DeleteVersionAsync(bucket, key, version, condition, check, token);
 
     public ValueTask<ObjectResult> SetTagsAsync(
         BucketRecord bucket,

@@ -71,6 +71,12 @@ public interface IObjectStore
         StoredObject found, int number, ReadOnlyMemory<byte>? value, CancellationToken token);
 
     /// <summary>
+    /// Applies <see cref="ObjectLock.Change"/> to exactly this version; else Locked or NoSuchVersion.
+    /// </summary>
+    ValueTask<Outcome<StoredObject>> SetLockAsync(
+        StoredObject found, ObjectLock change, bool bypassesGovernance, CancellationToken token);
+
+    /// <summary>
     /// Permanently bars metadata replicas of releases without version fields, or returns NotUpgraded. Writes with such
     /// fields call it themselves. Free after the first success.
     /// </summary>

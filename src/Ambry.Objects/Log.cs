@@ -109,4 +109,10 @@ internal static partial class Log
 
     [LoggerMessage(6300, LogLevel.Warning, "The lifecycle pass of bucket {BucketId} stopped and will resume. {Reason}")]
     public static partial void LifecycleInterrupted(ILogger logger, ulong bucketId, string reason);
+
+    [LoggerMessage(
+        6800,
+        LogLevel.Warning,
+        "The system clock has jumped by {Jump}. Object locks accept the new time in a day, or after a restart.")]
+    public static partial void ClockJumped(ILogger logger, TimeSpan jump);
 }

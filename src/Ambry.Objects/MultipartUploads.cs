@@ -10,6 +10,7 @@ internal sealed class MultipartUploads(
     IBlobRouter router,
     IIdSource ids,
     ObjectClock clock,
+    LockClock locks,
     ObjectReads reads,
     PendingBlobs pending,
     BlobSharedParts sharedParts)
@@ -191,6 +192,7 @@ internal sealed class MultipartUploads(
         }
 
         var version = DescribeCompleted(located.Upload, request);
+        version = version with { Fields = locks.ApplyDefault(located.Bucket, version.Fields) };
         var begun = await pending.BeginAsync(
             located.Bucket, located.Upload.Key, version.Owner, version.ReferenceId, token);
         var blobMetadata = Complete(begun, located.Upload, version);

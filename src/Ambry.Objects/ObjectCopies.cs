@@ -5,7 +5,7 @@ namespace Ambry.Objects;
 
 /// <summary>Copies an object by giving its blob another key; no bytes move. Thread safe.</summary>
 internal sealed class ObjectCopies(
-    IMetadataStore metadata, IIdSource ids, ObjectClock clock, ObjectReads reads, SharedBlobs shared)
+    IMetadataStore metadata, IIdSource ids, ObjectClock clock, LockClock locks, ObjectReads reads, SharedBlobs shared)
 {
     public async ValueTask<Outcome<StoredObject>> CopyObjectAsync(
         ObjectPath source,
@@ -69,7 +69,7 @@ internal sealed class ObjectCopies(
             Headers = request.Headers,
             UserMetadata = request.UserMetadata,
             Tags = request.Tags,
-            Fields = request.Fields,
+            Fields = locks.ApplyDefault(targetBucket, request.Fields),
             Checksum = request.Checksum,
             Parts = source.Parts,
         };

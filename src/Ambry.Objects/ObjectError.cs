@@ -61,6 +61,12 @@ public enum ObjectError
 
     /// <summary>The write does not fit the quota of the bucket's owner.</summary>
     OwnerQuotaExceeded,
+
+    /// <summary>A retention or a legal hold protects the version.</summary>
+    Locked,
+
+    /// <summary>The change would leave object lock without versioning, or turn it off.</summary>
+    InvalidBucketState,
 }
 
 /// <summary>A value, or the reason why there is none.</summary>

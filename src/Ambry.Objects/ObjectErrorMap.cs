@@ -26,6 +26,8 @@ internal static class ObjectErrorMap
         MetadataError.TooLarge => ObjectError.TooLarge,
         MetadataError.TooManyBuckets => ObjectError.TooManyBuckets,
         MetadataError.NotUpgraded => ObjectError.NotUpgraded,
+        MetadataError.Locked => ObjectError.Locked,
+        MetadataError.InvalidBucketState => ObjectError.InvalidBucketState,
         MetadataError.Shared => ObjectError.Conflict,
         MetadataError.Full => ObjectError.InsufficientCapacity,
         MetadataError.Unavailable or MetadataError.NoLeader => ObjectError.Unavailable,

@@ -35,16 +35,17 @@ public sealed class ObjectStore : IObjectStore
         ObjectStoreOptions? options = null)
     {
         var clock = new ObjectClock(time);
+        var locks = new LockClock(time, logger);
         _buckets = new BucketOperations(metadata, clock);
         _reads = new ObjectReads(metadata, router, logger);
         var pending = new PendingBlobs(metadata, router, clock, logger, options ?? new ObjectStoreOptions());
         var shared = new SharedBlobs(metadata, clock, logger);
         var sharedParts = new BlobSharedParts(metadata, router, ids, pending, shared);
-        _writes = new ObjectWrites(metadata, router, ids, clock, _reads, pending);
-        _copies = new ObjectCopies(metadata, ids, clock, _reads, shared);
+        _writes = new ObjectWrites(metadata, router, ids, clock, locks, _reads, pending);
+        _copies = new ObjectCopies(metadata, ids, clock, locks, _reads, shared);
         _renames = new ObjectRenames(metadata, ids, clock, shared);
         _appends = new ObjectAppends(metadata, router, ids, clock, pending, sharedParts);
-        _uploads = new MultipartUploads(metadata, router, ids, clock, _reads, pending, sharedParts);
+        _uploads = new MultipartUploads(metadata, router, ids, clock, locks, _reads, pending, sharedParts);
     }
 
     public ValueTask<Outcome<BucketRecord>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token) =>
@@ -157,6 +158,10 @@ public sealed class ObjectStore : IObjectStore
     public ValueTask<Outcome<StoredObject>> SetFieldAsync(
         StoredObject found, int number, ReadOnlyMemory<byte>? value, CancellationToken token) =>
         _writes.SetFieldAsync(found, number, value, token);
+
+    public ValueTask<Outcome<StoredObject>> SetLockAsync(
+        StoredObject found, ObjectLock change, bool bypassesGovernance, CancellationToken token) =>
+        _writes.SetLockAsync(found, change, bypassesGovernance, token);
 
     public ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) => _writes.RequireUpgradeAsync(token);
 }

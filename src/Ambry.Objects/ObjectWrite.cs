@@ -7,7 +7,8 @@ namespace Ambry.Objects;
 /// An object being written. Its blob metadata and its version agree, because both derive from one description. Used by
 /// one put.
 /// </summary>
-internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest request, Func<DateTimeOffset> now)
+internal sealed class ObjectWrite(
+    ObjectBlobMetadata begun, PutObjectRequest request, BucketRecord bucket, ObjectClock clock, LockClock locks)
 {
     /// <summary>Complete once <see cref="Describe"/> was called.</summary>
     public ObjectBlobMetadata BlobMetadata { get; private set; } = begun with
@@ -25,7 +26,8 @@ internal sealed class ObjectWrite(ObjectBlobMetadata begun, PutObjectRequest req
         BlobMetadata = BlobMetadata with
         {
             ETag = digest.ETag,
-            LastModified = now(),
+            LastModified = clock.Now(),
+            Fields = locks.ApplyDefault(bucket, BlobMetadata.Fields),
             Checksums = checksum is null ? [] : [checksum],
         };
         return BlobMetadata;

@@ -10,6 +10,7 @@ internal sealed class ObjectWrites(
     IBlobRouter router,
     IIdSource ids,
     ObjectClock clock,
+    LockClock locks,
     ObjectReads reads,
     PendingBlobs pending)
 {
@@ -38,7 +39,7 @@ internal sealed class ObjectWrites(
         }
 
         var begun = await pending.BeginAsync(bucket, key, request.Owner, ids.NextId(), token);
-        var write = new ObjectWrite(begun, request, clock.Now);
+        var write = new ObjectWrite(begun, request, bucket, clock, locks);
         var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
         var put = await router.PutAsync(options, request.Content.Stream, token);
         if (put.Error != RouterError.None)
@@ -104,6 +105,20 @@ internal sealed class ObjectWrites(
             : StoredObject.OutcomeOf(found.Path, bucket, result);
     }
 
+    public async ValueTask<Outcome<StoredObject>> SetLockAsync(
+        StoredObject found, ObjectLock change, bool bypassesGovernance, CancellationToken token)
+    {
+        var bucket = await metadata.FindRecordAsync(found.Path.Bucket, token);
+        if (bucket is null || BucketLock.Of(bucket) is null)
+        {
+            return bucket is null ? ObjectError.NoSuchBucket : ObjectError.InvalidBucketState;
+        }
+
+        var result = await metadata.SetLockAsync(
+            bucket, new ObjectKey(found.Path.Key), found.Version, change, locks.Check(bypassesGovernance), token);
+        return StoredObject.OutcomeOf(found.Path, bucket, result);
+    }
+
     public async ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) =>
         ObjectErrorMap.From(await metadata.RequireUpgradeAsync(token));
 
@@ -139,8 +154,9 @@ internal sealed class ObjectWrites(
             }
         }
 
+        LockCheck? check = BucketLock.Of(bucket) is null ? null : locks.Check(request.BypassesGovernance);
         return ToDeleted(
-            path, bucket, await metadata.DeleteVersionAsync(bucket, key, name.Version, condition, token));
+            path, bucket, await metadata.DeleteVersionAsync(bucket, key, name.Version, condition, check, token));
     }
 
     /// <summary>A delete marker in the result, whether removed or created, is not an error.</summary>

@@ -36,7 +36,11 @@ public sealed record PutObjectRequest(
 /// <param name="Owner">The owner of the delete marker, if one is created.</param>
 /// <param name="VersionId">Null to delete the key instead of a specific version.</param>
 /// <param name="Condition">Applies to the current or the specified version.</param>
-public sealed record DeleteObjectRequest(string Owner, string? VersionId, WriteCondition Condition);
+public sealed record DeleteObjectRequest(string Owner, string? VersionId, WriteCondition Condition)
+{
+    /// <summary>The caller asks, and is permitted, to ignore a governance retention.</summary>
+    public bool BypassesGovernance { get; init; }
+}
 
 /// <summary>The attributes of a copy.</summary>
 /// <param name="Checksum">The source's own, or another over the same bytes.</param>

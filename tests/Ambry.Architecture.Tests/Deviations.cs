@@ -84,6 +84,8 @@ internal static class Deviations
             + "object has the new key.",
         "Appending with `x-amz-write-offset-bytes` works in the same buckets. The object keeps the metadata "
             + "of its first write, and its checksum only if that is a CRC.",
+        "An upload with an object lock needs no Content-MD5 or checksum header (AWS: 400), because several backup "
+            + "programs send neither.",
         "DeleteObject and DeleteObjects apply conditions on size and time in every bucket (AWS: directory "
             + "buckets).",
         "The loser of a race between conditional writes gets 412 or 404 and need not retry. Only a copy whose "

@@ -32,7 +32,7 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
         var named = call.Source;
         var replacement = IsReplacing(call) ? ObjectMetadata.Read(call, options.UserMetadataBytesMax) : null;
         var tags = ObjectTags.ReadReplacement(call);
-        var fields = ObjectAcls.FieldsOf(call);
+        var fields = ObjectAcls.FieldsOf(call).WithLock(call, time);
         ChecksumAlgorithm? algorithm =
             call.Header(Checksums.AlgorithmHeader) is { } name ? Checksums.Parse(name.Trim()) : null;
         await LookAhead.CheckAsync(store, call, conditions);

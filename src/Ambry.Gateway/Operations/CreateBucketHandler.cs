@@ -1,8 +1,10 @@
 using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
+using Ambry.S3.Locks;
 using Ambry.S3.Names;
 using Ambry.S3.Operations;
 using Ambry.S3.Payload;
@@ -32,6 +34,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
         BucketName.Validate(call.BucketName);
         var target = AccessTarget.Unowned(new Resource(call.BucketName, Key: default));
         var settings = await ReadAccessAsync(call, target);
+        settings.AddRange(LockValues.WantsBucketLock(call.Request.Headers) ? BucketLock.InitialSettings() : []);
         var body = await RequestBody.ReadDocumentAsync(call, BodyRules.Document, options.SmallDocumentBytesMax);
         if (!body.IsEmpty)
         {

@@ -10,7 +10,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>POST ?uploads: starts an upload and sets the future object's metadata and checksum kind.</summary>
-internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
+internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
+    : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.CreateMultipartUpload;
 
@@ -23,7 +24,7 @@ internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOp
         var request = new CreateUploadRequest(call.Owner, metadata.Headers, metadata.UserMetadata, name, isComposite)
         {
             Tags = tags,
-            Fields = ObjectAcls.FieldsOf(call),
+            Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
         var upload = (await store.CreateUploadAsync(call.Path, request, call.Aborted)).Require(call);
         if (name is not null)

@@ -22,7 +22,7 @@ internal sealed class DeleteObjectHandler(IObjectStore store) : IOperationHandle
         var condition = new WriteCondition(
             conditions.IfMatch, IfNoneMatch: null, conditions.IfLastModified, conditions.IfSizeBytes);
         var deleted = await store.DeleteObjectAsync(
-            call.Path, new DeleteObjectRequest(call.BucketOwner, call.VersionId, condition), call.Aborted);
+            call.Path, Deletions.RequestOf(call, call.VersionId, condition), call.Aborted);
         if (deleted.WasAbsent(condition))
         {
             if (call.VersionId is { } versionId)

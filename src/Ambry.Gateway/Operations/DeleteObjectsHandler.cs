@@ -68,7 +68,7 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
 
         var deleted = await store.DeleteObjectAsync(
             ObjectPath.Of(decision.Grant, call.Approved),
-            new DeleteObjectRequest(call.BucketOwner, item.VersionId, condition),
+            Deletions.RequestOf(call, item.VersionId, condition),
             token);
         if (deleted.Error == ObjectError.NoSuchBucket)
         {
@@ -79,12 +79,13 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         var marker = deleted.Value is { Version.IsDeleteMarker: true } made ? made.VersionId : null;
         return deleted.Error == ObjectError.None || deleted.WasAbsent(condition)
             ? new XmlDeleted(item.Key, item.VersionId, marker, Code: null, Message: null)
-            : Failed(item, ToError(deleted.Error));
+            : Failed(item, deleted.Error);
     }
 
     // A malformed version id is an invalid argument in a single delete, but a missing version in a bulk delete.
-    private static S3Error ToError(ObjectError error) =>
-        error == ObjectError.InvalidVersionId ? S3Errors.NoSuchVersion : ObjectErrorMap.ToS3Error(error);
+    private static XmlDeleted Failed(DeleteObjectsItem item, ObjectError error) => error == ObjectError.InvalidVersionId
+        ? Failed(item, S3Errors.NoSuchVersion)
+        : Failed(item, ObjectErrorMap.ToS3Error(error)) with { Message = ObjectErrorMap.MessageOf(error) };
 
     private static XmlDeleted Failed(DeleteObjectsItem item, S3Error error) =>
         new(item.Key, item.VersionId, MarkerVersionId: null, error.Code, error.Message);

@@ -1,5 +1,7 @@
+using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.S3.Locks;
 
 namespace Ambry.Gateway.Operations;
 
@@ -9,4 +11,11 @@ internal static class Deletions
     /// <summary>Whether the object was absent and no condition required it to exist.</summary>
     public static bool WasAbsent(this Outcome<StoredObject> deleted, WriteCondition condition) =>
         deleted.Error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion && !condition.RequiresOne;
+
+    /// <summary>The caller must be authorized for all permissions of the operation, which include the bypass.</summary>
+    public static DeleteObjectRequest RequestOf(S3Call call, string? versionId, WriteCondition condition) =>
+        new(call.BucketOwner, versionId, condition)
+        {
+            BypassesGovernance = LockValues.WantsBypass(call.Request.Headers),
+        };
 }

@@ -73,6 +73,7 @@ internal static class ObjectHeaders
         headers.LastModified = S3Dates.FormatHttp(source.Version.LastModified);
         VersionHeaders.Apply(call, source);
         LifecycleHeaders.Apply(call, source);
+        ObjectLocks.Answer(call, source.Version);
         if (selection.Status == StatusCodes.Status206PartialContent)
         {
             var last = selection.Offset + selection.Length - 1;

@@ -14,7 +14,8 @@ namespace Ambry.Gateway.Operations;
 /// POST on a bucket: a browser form upload. The file streams into the store like a PUT body and is aborted at the first
 /// byte over the policy's limit.
 /// </summary>
-internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
+internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
+    : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PostObject;
 
@@ -45,7 +46,7 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
             conditions.ToCondition())
         {
             Tags = tags,
-            Fields = ObjectAcls.FieldsOf(call),
+            Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
         var stored = (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
         await AnswerAsync(call, upload.Form, stored);

@@ -8,7 +8,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>PUT on an object: succeeds only after the bytes and the key are durable.</summary>
-internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
+internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
+    : IOperationHandler
 {
     private readonly ObjectAppender _appender = new(store);
 
@@ -50,7 +51,7 @@ internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions option
             conditions.ToCondition())
         {
             Tags = tags,
-            Fields = ObjectAcls.FieldsOf(call),
+            Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
         return (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
     }

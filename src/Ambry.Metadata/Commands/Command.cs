@@ -17,6 +17,8 @@ internal enum CommandKind : byte
     DeleteVersion = 14,
     SetTags = 15,
     SetField = 16,
+    SetLock = 17,
+    DeleteCheckedVersion = 18,
     PutPart = 21,
     AbortUpload = 22,
     BeginUpload = 24,
@@ -104,9 +106,15 @@ internal sealed record DeleteObjectCommand(
     VersioningMode Mode = VersioningMode.Off,
     MarkerSeed? Marker = null) : Command(CommandKind.DeleteCurrent);
 
+/// <param name="Check">Without it, the version stays if it has any retention, even an expired one.</param>
 internal sealed record DeleteVersionCommand(
-    BucketId Bucket, ObjectKey Key, VersionRef Version, WriteCondition Condition)
-    : Command(CommandKind.DeleteVersion);
+    BucketId Bucket, ObjectKey Key, VersionRef Version, WriteCondition Condition, LockCheck? Check = null)
+    : Command(Check is null ? CommandKind.DeleteVersion : CommandKind.DeleteCheckedVersion);
+
+/// <summary>Applies <see cref="ObjectLock.Change"/> to the version with this reference id.</summary>
+internal sealed record SetLockCommand(
+    BucketId Bucket, ObjectKey Key, VersionRef Version, Guid Present, ObjectLock Change, LockCheck Check)
+    : Command(CommandKind.SetLock);
 
 /// <param name="Version">Null for the current one.</param>
 internal sealed record SetTagsCommand(

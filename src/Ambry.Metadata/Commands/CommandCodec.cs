@@ -22,6 +22,9 @@ internal static class CommandCodec
             case BeginDeletionCommand or EndDeletionCommand or CloseForDeletionCommand:
                 DeletionCommandCodec.Write(writer, command);
                 break;
+            case SetLockCommand or DeleteVersionCommand { Check: not null }:
+                LockCommandCodec.Write(writer, command);
+                break;
             case CommitObjectCommand or DeleteObjectCommand or DeleteVersionCommand or SetTagsCommand:
                 ObjectCommandCodec.Write(writer, command);
                 break;
@@ -63,6 +66,7 @@ internal static class CommandCodec
                 BucketCommandCodec.Read(ref reader, kind),
             >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
             >= CommandKind.CountUsage and <= CommandKind.GrantShare => QuotaCommandCodec.Read(ref reader, kind),
+            CommandKind.SetLock or CommandKind.DeleteCheckedVersion => LockCommandCodec.Read(ref reader, kind),
             CommandKind.SetField => FieldCommandCodec.Read(ref reader),
             CommandKind.Expire => ExpireCommand.Read(ref reader),
             CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>

@@ -37,6 +37,9 @@ internal static class CommandLevel
         ExchangeCommand { Version: { } version } => Of(version.Fields),
         SetFieldCommand => Fields,
         ExpireCommand => Fields,
+        SetLockCommand or DeleteVersionCommand { Check: not null } => Fields,
+        SetBucketSettingCommand { Setting: BucketSettings.ObjectLock } => Fields,
+        CreateBucketCommand { Settings: { } settings } when settings.ContainsKey(BucketSettings.ObjectLock) => Fields,
         _ => First,
     };
 

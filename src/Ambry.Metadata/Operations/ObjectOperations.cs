@@ -65,6 +65,19 @@ internal sealed class ObjectOperations(ShardSet shards)
         return shards.ChangeObjectAsync(bucket, key, command, token);
     }
 
+    public ValueTask<ObjectResult> SetLockAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        ObjectLock change,
+        LockCheck check,
+        CancellationToken token) =>
+        shards.ChangeObjectAsync(
+            bucket,
+            key,
+            new SetLockCommand(bucket.Id, key, VersionRef.Of(version), version.ReferenceId, change, check),
+            token);
+
     public ValueTask<ObjectResult> ExchangeObjectAsync(
         BucketRecord bucket,
         ObjectKey key,
@@ -118,8 +131,14 @@ internal sealed class ObjectOperations(ShardSet shards)
     }
 
     public ValueTask<ObjectResult> DeleteVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token) =>
-        shards.ChangeObjectAsync(bucket, key, new DeleteVersionCommand(bucket.Id, key, version, condition), token);
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef version,
+        WriteCondition condition,
+        LockCheck? check,
+        CancellationToken token) =>
+        shards.ChangeObjectAsync(
+            bucket, key, new DeleteVersionCommand(bucket.Id, key, version, condition, check), token);
 
     public async ValueTask<ObjectResult> SetTagsAsync(
         BucketRecord bucket,

@@ -62,6 +62,11 @@ internal static class BucketCommands
         }
 
         var record = stored.Record with { Settings = settings };
+        if (!BucketLock.AllowsChange(stored.Record, record))
+        {
+            return new CommandOutcome(MetadataError.InvalidBucketState);
+        }
+
         context.SetBucket(stored with { Record = record });
         return new CommandOutcome(MetadataError.None, Bucket: record);
     }

@@ -66,6 +66,7 @@ internal static class ExchangeCommands
 
         // The bucket now has versions, which an exchange must neither remove nor expose.
         if (!current.IsNull
+            || ObjectLock.IsOn(current)
             || await VersionChain.FindNewestOlderAsync(
                 context, command.Bucket, command.Key, current.Number, token) is not null)
         {

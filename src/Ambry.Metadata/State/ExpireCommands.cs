@@ -17,7 +17,8 @@ internal static class ExpireCommands
 
         Command deletion = command.Expiry.Kind == ExpiryKind.Current
             ? new DeleteObjectCommand(command.Bucket, command.Key, default, command.Mode, command.Marker)
-            : new DeleteVersionCommand(command.Bucket, command.Key, command.Expiry.Version, default);
+            : new DeleteVersionCommand(
+                command.Bucket, command.Key, command.Expiry.Version, default, new LockCheck(command.Marker.Now));
         return await ObjectCommands.ApplyAsync(context, deletion, token);
     }
 

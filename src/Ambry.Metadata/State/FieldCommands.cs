@@ -3,7 +3,7 @@ using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
 
-/// <summary>Changes an opaque field of a version in place. Stateless.</summary>
+/// <summary>Changes a field of a version in place. Stateless.</summary>
 internal static class FieldCommands
 {
     public static async ValueTask<CommandOutcome> ApplyAsync(
@@ -15,9 +15,39 @@ internal static class FieldCommands
             return new CommandOutcome(MetadataError.NoSuchVersion);
         }
 
+        // Another encryption key could make a locked version unreadable.
+        if (command.Field.Number == VersionFields.Encryption && ObjectLock.Of(version).Protects(default))
+        {
+            return new CommandOutcome(MetadataError.Locked);
+        }
+
         // The lock is not opaque: it changes only by its own rules.
         var changed = version with { Fields = version.Fields.With(command.Field.Number, command.Field.Value) };
         if (command.Field.Number <= VersionFields.Lock || changed.Fields.Count > RecordLimits.Fields)
+        {
+            return new CommandOutcome(MetadataError.TooLarge);
+        }
+
+        VersionChain.Update(context, command.Bucket, command.Key, changed, isCurrent);
+        return new CommandOutcome(MetadataError.None, changed);
+    }
+
+    public static async ValueTask<CommandOutcome> ApplyAsync(
+        ApplyContext context, SetLockCommand command, CancellationToken token)
+    {
+        var found = await VersionChain.FindAsync(context, command.Bucket, command.Key, command.Version, token);
+        if (found is not var (version, isCurrent) || version.ReferenceId != command.Present || version.IsDeleteMarker)
+        {
+            return new CommandOutcome(MetadataError.NoSuchVersion);
+        }
+
+        if (ObjectLock.Of(version).Change(command.Change, command.Check) is not { } next)
+        {
+            return new CommandOutcome(MetadataError.Locked);
+        }
+
+        var changed = version with { Fields = next.AddTo(version.Fields) };
+        if (changed.Fields.Count > RecordLimits.Fields)
         {
             return new CommandOutcome(MetadataError.TooLarge);
         }

@@ -94,6 +94,7 @@ internal static class ObjectCommands
         ApplyContext context, DeleteObjectCommand command, ObjectVersion? current, CancellationToken token) =>
         current is not null
         && (!current.IsNull
+            || ObjectLock.IsOn(current)
             || current.Kind == VersionKind.DeleteMarker
             || await VersionChain.FindNewestOlderAsync(
                 context, command.Bucket, command.Key, current.Number, token) is not null);
@@ -122,8 +123,9 @@ internal static class ObjectCommands
             return new CommandOutcome(error);
         }
 
-        await VersionChain.RemoveAsync(context, command.Bucket, command.Key, version, isCurrent, token);
-        return new CommandOutcome(MetadataError.None, version);
+        bool isRemoved = await VersionChain.TryRemoveAsync(
+            context, command.Bucket, command.Key, version, isCurrent, command.Check ?? default, token);
+        return isRemoved ? new CommandOutcome(MetadataError.None, version) : new CommandOutcome(MetadataError.Locked);
     }
 
     private static async ValueTask<CommandOutcome> SetTagsAsync(

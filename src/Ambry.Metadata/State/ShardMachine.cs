@@ -64,6 +64,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
             CommitObjectCommand or DeleteObjectCommand or DeleteVersionCommand or SetTagsCommand =>
                 ObjectCommands.ApplyAsync(context, command, token),
             SetFieldCommand set => FieldCommands.ApplyAsync(context, set, token),
+            SetLockCommand set => FieldCommands.ApplyAsync(context, set, token),
             QuotaCommand quota => QuotaCommands.ApplyAsync(context, quota, token),
             ExchangeCommand exchange => ExchangeCommands.ApplyAsync(context, exchange, token),
             ExpireCommand expire => ExpireCommands.ApplyAsync(context, expire, token),

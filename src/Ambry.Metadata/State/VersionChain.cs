@@ -45,7 +45,14 @@ internal static class VersionChain
         VersioningMode mode,
         CancellationToken token)
     {
-        var installed = version with { Number = context.Number, IsNull = mode != VersioningMode.Enabled };
+        // A lock proves that versioning is enabled, although a caller with a stale bucket record may not know it.
+        bool isNull = mode != VersioningMode.Enabled && !ObjectLock.IsOn(version) && !ObjectLock.IsOn(current);
+        if (isNull && current is { IsNull: false })
+        {
+            isNull = !ObjectLock.IsOn((await FindAsync(context, bucket, key, VersionRef.Null, token))?.Version);
+        }
+
+        var installed = version with { Number = context.Number, IsNull = isNull };
         var displaced = current;
         if (current is not null && !(installed.IsNull && current.IsNull))
         {
@@ -62,15 +69,21 @@ internal static class VersionChain
         return installed;
     }
 
-    /// <summary>Removes a version. If it was current, the next newest becomes current.</summary>
-    public static async ValueTask RemoveAsync(
+    /// <summary>Removes a version unless it is locked. If it was current, the next newest becomes current.</summary>
+    public static async ValueTask<bool> TryRemoveAsync(
         ApplyContext context,
         BucketId bucket,
         ObjectKey key,
         ObjectVersion version,
         bool isCurrent,
+        LockCheck check,
         CancellationToken token)
     {
+        if (ObjectLock.Of(version).Protects(check))
+        {
+            return false;
+        }
+
         if (isCurrent)
         {
             context.Remove(StateKeys.Object(bucket, key), Usage.Of(version));
@@ -86,6 +99,7 @@ internal static class VersionChain
         }
 
         await context.ReleaseAsync(version, token);
+        return true;
     }
 
     /// <summary>Rewrites a version in place.</summary>

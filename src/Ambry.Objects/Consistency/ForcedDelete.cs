@@ -65,6 +65,11 @@ internal sealed class ForcedDelete(GarbageScanOptions options, MetadataIdentity 
                 throw new IOException($"no old blob is of a former generation {id}");
             }
 
+            if (generation.HasLockedBlobs)
+            {
+                throw new IOException($"generation {id} has blobs that an object lock protects; nothing is given up");
+            }
+
             if (generation.LastAt - options.ClockSkewMax >= identity.BornAt)
             {
                 throw new IOException(FormattableString.Invariant(

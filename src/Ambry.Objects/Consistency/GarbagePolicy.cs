@@ -54,7 +54,13 @@ internal sealed class GarbagePolicy(
             result = await ConfirmAsync(blobMetadata.StoreId, token);
         }
 
-        return Result(blob, result, blobMetadata.BucketName) with { Generation = blobMetadata.StoreId };
+        return Result(blob, result, blobMetadata.BucketName) with
+        {
+            Generation = blobMetadata.StoreId,
+            IsLocked = result == GarbageScanResult.OtherMapping
+                && ObjectLock.Of(blobMetadata.Fields).Protects(new LockCheck(time.GetUtcNow()))
+                && await AskAsync(blob.Id, blobMetadata, isFinal, token) != GarbageScanResult.Held,
+        };
     }
 
     private static ScannedBlob Result(in BlobListItem blob, GarbageScanResult result, string bucket = "") =>

@@ -121,6 +121,7 @@ public sealed class GarbageScanProgress
         _former[blob.Generation] = known with
         {
             Written = known.Written.Add(blob.SizeBytes),
+            HasLockedBlobs = known.HasLockedBlobs || blob.IsLocked,
             FirstAt = blob.CreatedAt < known.FirstAt ? blob.CreatedAt : known.FirstAt,
             LastAt = blob.CreatedAt > known.LastAt ? blob.CreatedAt : known.LastAt,
         };

@@ -51,7 +51,11 @@ public enum GarbageScanResult
 /// <param name="SizeBytes">The size of the blob's own content.</param>
 /// <param name="Generation">The metadata store id that the blob was written with; empty if it was not read.</param>
 public readonly record struct ScannedBlob(
-    BlobId Id, DateTimeOffset CreatedAt, long SizeBytes, GarbageScanResult Result, string Bucket, Guid Generation);
+    BlobId Id, DateTimeOffset CreatedAt, long SizeBytes, GarbageScanResult Result, string Bucket, Guid Generation)
+{
+    /// <summary>A version that a restore lost, and that its lock as first written still protects.</summary>
+    internal bool IsLocked { get; init; }
+}
 
 /// <summary>Blobs and their bytes.</summary>
 public readonly record struct BlobTally(long Blobs, long Bytes)
@@ -61,7 +65,11 @@ public readonly record struct BlobTally(long Blobs, long Bytes)
 
 /// <summary>The blobs, referenced or not, written with one id that this metadata store does not know.</summary>
 public readonly record struct FormerGeneration(
-    Guid Id, BlobTally Written, DateTimeOffset FirstAt, DateTimeOffset LastAt);
+    Guid Id, BlobTally Written, DateTimeOffset FirstAt, DateTimeOffset LastAt)
+{
+    /// <summary>See <see cref="ScannedBlob.IsLocked"/>.</summary>
+    internal bool HasLockedBlobs { get; init; }
+}
 
 /// <summary>A snapshot of a garbage scan. Immutable.</summary>
 /// <param name="Results">The examined blobs by result.</param>

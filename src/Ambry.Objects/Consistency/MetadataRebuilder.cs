@@ -75,7 +75,8 @@ public sealed class MetadataRebuilder
     private static void Compete(
         RebuildRun run, RebuildWinners winners, ObjectBlobMetadata root, BlobListItem blob)
     {
-        if (run.Statistics.IsCurrent(root) && winners.Add(root, blob.CreatedAt, blob.Id) is { } lost)
+        if (run.Statistics.IsCurrent(root)
+            && winners.Add(root, blob.CreatedAt, blob.Id, run.Statistics.HasObjectLock(root.BucketName)) is { } lost)
         {
             run.CountUnused(
                 blob.Id, lost == VersionMode.On ? UnusedBlob.OlderVersion : UnusedBlob.Older, root.BucketName);
@@ -113,10 +114,9 @@ public sealed class MetadataRebuilder
                 continue;
             }
 
-            var source = await _metadata.FindObjectAsync(bucket, sharedPart.OwningKey.Key, token);
-            var error = source.Version?.Blob.Id == sharedPart.Blob
+            var error = run.SharedSources[sharedPart.Blob] is { } source
                 ? await _metadata.AddReferenceAsync(
-                    bucket, sharedPart.OwningKey.Key, source.Version, sharedPart.ReferenceId, token)
+                    bucket, sharedPart.OwningKey.Key, source, sharedPart.ReferenceId, token)
                 : MetadataError.None;
             if (error != MetadataError.None)
             {
@@ -215,8 +215,9 @@ public sealed class MetadataRebuilder
                 continue;
             }
 
-            var created = await _metadata.CreateBucketAsync(
-                facts.Name, facts.Owner, facts.Region, shardCount: 0, facts.CreatedAt, token);
+            var seed = new BucketSeed(facts.Name, facts.Owner, facts.Region, ShardCount: 0, facts.CreatedAt);
+            var settings = seed.Settings.AddRange(facts.HasObjectLock ? BucketLock.InitialSettings() : []);
+            var created = await _metadata.CreateBucketAsync(seed with { Settings = settings }, token);
             if (created.Error != MetadataError.None || created.Bucket is null)
             {
                 return RebuildError.MappingUnavailable;
@@ -272,7 +273,7 @@ public sealed class MetadataRebuilder
         run.CountObject(blobMetadata.BucketName, made.Version, made.ETag);
     }
 
-    /// <summary>Commits only if the key is absent, because an overwrite would delete the other blob.</summary>
+    /// <summary>Commits without replacing any version, because that would delete its blob.</summary>
     private async ValueTask<MetadataError> CommitAsync(
         RebuildRun run, ObjectBlobMetadata blobMetadata, ObjectVersion version)
     {
@@ -281,12 +282,25 @@ public sealed class MetadataRebuilder
             return MetadataError.None;
         }
 
+        bool isLocked = run.Statistics.HasObjectLock(blobMetadata.BucketName);
+        if (isLocked)
+        {
+            // The blob has the lock as first written. A hold stands in for any that was extended or added since.
+            var held = ObjectLock.Of(version) with { LegalHold = true };
+            version = version with { Fields = held.AddTo(version.Fields) };
+        }
+
         var result = await _metadata.CommitObjectAsync(
             run.Records[blobMetadata.BucketName],
             new ObjectKey(blobMetadata.Key),
             version,
-            new WriteCondition(IfNoneMatch: "*"),
+            isLocked ? default : new WriteCondition(IfNoneMatch: "*"),
             CancellationToken.None);
+        if (run.SharedSources.ContainsKey(version.Blob.Id))
+        {
+            run.SharedSources[version.Blob.Id] = result.Version;
+        }
+
         return result.Error;
     }
 }

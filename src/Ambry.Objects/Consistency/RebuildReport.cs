@@ -112,6 +112,7 @@ public sealed record RebuildReport(
         "Puts that were refused or never answered: one may be back as an object.",
         "Tags, settings of buckets, owners of buckets: the owner of the oldest object was taken for the latter.",
         "ACLs: every object is private. Encryption is as it was when the object was first written.",
+        "Later changes of object locks: in buckets with object lock, all versions are back, under a legal hold.",
         "Empty buckets.",
         "Uploads in progress: their parts are blobs without an object.",
         "Objects written by a version that stored nothing with its blobs.",

@@ -39,7 +39,10 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
     public bool IsOfSharedParts { get; private set; }
 
     /// <summary>Whether any shared part was found.</summary>
-    public bool HasSharedParts { get; private set; }
+    public bool HasSharedParts => SharedSources.Count > 0;
+
+    /// <summary>The blobs that shared parts reference, with their versions once those are rebuilt.</summary>
+    public Dictionary<BlobId, ObjectVersion?> SharedSources { get; } = [];
 
     /// <summary>The shared parts of the current partition in the last pass.</summary>
     public List<ReferenceRelease> SharedParts { get; } = [];
@@ -52,7 +55,7 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
 
     public void AddSharedPart(ReferenceRelease sharedPart)
     {
-        HasSharedParts = true;
+        SharedSources.TryAdd(sharedPart.Blob, null);
         if (IsOfSharedParts)
         {
             SharedParts.Add(sharedPart);

@@ -1,3 +1,5 @@
+using Ambry.Metadata;
+
 namespace Ambry.Objects.Consistency;
 
 /// <summary>
@@ -29,6 +31,8 @@ internal sealed class RebuildStatistics
     public bool IsCurrent(ObjectBlobMetadata root) =>
         _buckets.TryGetValue(root.BucketName, out var facts) && facts.IsCurrent(root);
 
+    public bool HasObjectLock(string bucket) => _buckets[bucket].HasObjectLock;
+
     /// <summary>The findings for one bucket name.</summary>
     internal sealed class BucketFacts(string name)
     {
@@ -43,6 +47,8 @@ internal sealed class RebuildStatistics
 
         public string Region { get; private set; } = "";
 
+        public bool HasObjectLock { get; private set; }
+
         /// <summary>As stored, or that of its oldest object.</summary>
         public DateTimeOffset CreatedAt => _newest == default ? _oldestObject : _newest;
 
@@ -54,6 +60,7 @@ internal sealed class RebuildStatistics
                 _newest = root.BucketCreatedAt;
                 _highest = root.BucketId;
                 _currentNumbers.Clear();
+                HasObjectLock = false;
                 _oldestObject = DateTimeOffset.MaxValue;
             }
 
@@ -62,6 +69,7 @@ internal sealed class RebuildStatistics
                 _currentNumbers.Add(root.BucketId);
             }
 
+            HasObjectLock |= IsCurrent(root) && root.Fields.Find(VersionFields.Lock) is not null;
             if (IsCurrent(root) && createdAt < _oldestObject)
             {
                 _oldestObject = createdAt;

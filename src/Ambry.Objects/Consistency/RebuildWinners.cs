@@ -10,18 +10,24 @@ namespace Ambry.Objects.Consistency;
 /// </summary>
 internal sealed class RebuildWinners(int pass, int passes)
 {
-    private readonly Dictionary<UInt128, Candidate> _newest = [];
+    private readonly Dictionary<(UInt128 Key, Guid Version), Candidate> _newest = [];
 
-    public IEnumerable<BlobId> Blobs => _newest.Values.Select(candidate => candidate.Blob);
+    /// <summary>Oldest first, which is the order of a key's versions.</summary>
+    public IEnumerable<BlobId> Blobs => _newest.Values
+        .OrderBy(candidate => (candidate.ShownAt, candidate.CreatedAt))
+        .Select(candidate => candidate.Blob);
 
     /// <summary>
     /// Keeps the newest blob by the object's modification time, then creation time, then id, regardless of scan order.
     /// </summary>
+    /// <param name="keepsVersions">Every version written with versioning enabled wins by itself.</param>
     /// <returns>The versioning mode under which the losing blob was written; null if there was no loser.</returns>
-    public VersionMode? Add(ObjectBlobMetadata root, DateTimeOffset createdAt, BlobId blob)
+    public VersionMode? Add(ObjectBlobMetadata root, DateTimeOffset createdAt, BlobId blob, bool keepsVersions)
     {
-        var name = HashOf(root);
-        if ((int)(uint)(name % (uint)passes) != pass)
+        // Two lists of one upload have the same parts, so deleting one of them would destroy the other.
+        var version = root.UploadId == Guid.Empty ? root.ReferenceId : root.UploadId;
+        var name = (Key: HashOf(root), keepsVersions && root.Mode == VersionMode.On ? version : Guid.Empty);
+        if ((int)(uint)(name.Key % (uint)passes) != pass)
         {
             return null;
         }

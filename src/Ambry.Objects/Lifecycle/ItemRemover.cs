@@ -11,6 +11,7 @@ internal sealed class ItemRemover(LifecycleServices services)
 
     private readonly RateLimit _rate = new(services.Time, services.RemovalsPerSecond);
     private readonly ObjectClock _clock = new(services.Time);
+    private readonly LockClock _locks = new(services.Time, services.Logger);
 
     /// <summary>
     /// Concurrent removals share a sync. About thirty small batches a second keep clients' waits short.
@@ -63,7 +64,9 @@ internal sealed class ItemRemover(LifecycleServices services)
 
     private async Task<MetadataError> RemoveAsync(BucketRecord bucket, DueItem item, CancellationToken token)
     {
-        var marker = new MarkerSeed(services.Ids.NextId(), _clock.Now(), bucket.Owner);
+        // Removing a noncurrent version writes no marker. Its time only decides whether a retention has ended.
+        var now = item.Expiry?.Kind == ExpiryKind.Noncurrent ? _locks.Check(false).Now : _clock.Now();
+        var marker = new MarkerSeed(services.Ids.NextId(), now, bucket.Owner);
         var error = item.Expiry is { } expiry
             ? (await services.Metadata.ExpireAsync(bucket, item.Key, expiry, marker, token)).Error
             : await services.Metadata.AbortUploadAsync(bucket, item.Key, item.UploadId!.Value, token);

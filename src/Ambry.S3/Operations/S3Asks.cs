@@ -1,4 +1,5 @@
 using Ambry.S3.Acls;
+using Ambry.S3.Locks;
 using Ambry.S3.Requests;
 
 namespace Ambry.S3.Operations;
@@ -26,7 +27,7 @@ internal static class S3Asks
 
     private static readonly S3Ask Bypass = new("s3:BypassGovernanceRetention")
     {
-        When = headers => headers["x-amz-bypass-governance-retention"] is not null,
+        When = LockValues.WantsBypass,
     };
 
     private static readonly S3Ask[] Deletion =
@@ -37,8 +38,8 @@ internal static class S3Asks
         new("s3:CreateBucket"),
         new("s3:PutBucketAcl") { When = AclHeaders.Shares },
         new("s3:PutBucketOwnershipControls") { When = headers => headers["x-amz-object-ownership"] is not null },
-        new("s3:PutBucketObjectLockConfiguration") { When = WantsLocks },
-        new("s3:PutBucketVersioning") { When = WantsLocks },
+        new("s3:PutBucketObjectLockConfiguration") { When = LockValues.WantsBucketLock },
+        new("s3:PutBucketVersioning") { When = LockValues.WantsBucketLock },
     ];
 
     private static readonly Dictionary<S3OperationKind, S3Ask[]> Table = new()
@@ -173,7 +174,4 @@ internal static class S3Asks
 
     /// <summary>Empty when the operation needs none. An operation missing from the table fails at startup.</summary>
     public static S3Ask[] Of(S3OperationKind kind) => Table[kind];
-
-    private static bool WantsLocks(S3Headers headers) =>
-        headers["x-amz-bucket-object-lock-enabled"] is not (null or "" or "false" or "False");
 }

@@ -193,8 +193,8 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.GetObjectLockConfiguration, "GET", S3Level.Bucket, "object-lock")
         {
-            State = S3OperationState.Absent,
-            AbsenceError = S3Errors.ObjectLockConfigurationNotFoundError,
+            State = S3OperationState.Implemented,
+            ProvenBy = "ObjectLockTests",
         },
         new(S3OperationKind.GetPublicAccessBlock, "GET", S3Level.Bucket, "publicAccessBlock")
         {
@@ -287,7 +287,11 @@ internal static class S3OperationRows
             ProvenBy = "BucketVersioningTests",
         },
         new(S3OperationKind.PutBucketWebsite, "PUT", S3Level.Bucket, "website"),
-        new(S3OperationKind.PutObjectLockConfiguration, "PUT", S3Level.Bucket, "object-lock"),
+        new(S3OperationKind.PutObjectLockConfiguration, "PUT", S3Level.Bucket, "object-lock")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "ObjectLockTests",
+        },
         new(S3OperationKind.PutPublicAccessBlock, "PUT", S3Level.Bucket, "publicAccessBlock")
         {
             State = S3OperationState.Implemented,
@@ -376,8 +380,16 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "GetObjectAttributesTests",
         },
-        new(S3OperationKind.GetObjectLegalHold, "GET", S3Level.Object, "legal-hold"),
-        new(S3OperationKind.GetObjectRetention, "GET", S3Level.Object, "retention"),
+        new(S3OperationKind.GetObjectLegalHold, "GET", S3Level.Object, "legal-hold")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "ObjectLockTests",
+        },
+        new(S3OperationKind.GetObjectRetention, "GET", S3Level.Object, "retention")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "ObjectLockTests",
+        },
         new(S3OperationKind.GetObjectTagging, "GET", S3Level.Object, "tagging")
         {
             State = S3OperationState.Implemented,
@@ -404,8 +416,16 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "AccessControlListTests",
         },
-        new(S3OperationKind.PutObjectLegalHold, "PUT", S3Level.Object, "legal-hold"),
-        new(S3OperationKind.PutObjectRetention, "PUT", S3Level.Object, "retention"),
+        new(S3OperationKind.PutObjectLegalHold, "PUT", S3Level.Object, "legal-hold")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "ObjectLockTests",
+        },
+        new(S3OperationKind.PutObjectRetention, "PUT", S3Level.Object, "retention")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "ObjectLockTests",
+        },
         new(S3OperationKind.PutObjectTagging, "PUT", S3Level.Object, "tagging")
         {
             State = S3OperationState.Implemented,

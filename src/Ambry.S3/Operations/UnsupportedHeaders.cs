@@ -12,7 +12,6 @@ namespace Ambry.S3.Operations;
 public static class UnsupportedHeaders
 {
     private const string NotApplicable = "The encryption parameters are not applicable to this object.";
-    private const string NoObjectLock = "Bucket is missing Object Lock Configuration";
 
     private static readonly S3OperationKind[] Writes =
     [
@@ -40,7 +39,6 @@ public static class UnsupportedHeaders
         new("x-amz-server-side-encryption*", PartWrites, S3Errors.NotImplemented),
         new("x-amz-server-side-encryption*", Reads, S3Errors.InvalidRequest) { Message = NotApplicable },
         new("x-amz-copy-source-server-side-encryption*", Copies, S3Errors.InvalidRequest) { Message = NotApplicable },
-        new("x-amz-object-lock-*", Writes, S3Errors.InvalidRequest) { Message = NoObjectLock },
         new("x-amz-rename-source*", [S3OperationKind.PutObject], S3Errors.InvalidRequest)
         {
             Message = "A rename needs the parameter renameObject.",
@@ -51,9 +49,9 @@ public static class UnsupportedHeaders
         },
         new("x-amz-website-redirect-location", Writes, S3Errors.NotImplemented),
         new("x-amz-storage-class", Writes, S3Errors.InvalidStorageClass) { Accepted = StorageClasses.Immediate },
-        new("x-amz-bucket-object-lock-enabled", [S3OperationKind.CreateBucket], S3Errors.NotImplemented)
+        new("x-amz-bucket-object-lock-enabled", [S3OperationKind.CreateBucket], S3Errors.InvalidArgument)
         {
-            Accepted = ["false"],
+            Accepted = ["true", "True", "false", "False"],
         },
         new("x-amz-bucket-namespace", [S3OperationKind.CreateBucket], S3Errors.NotImplemented)
         {

@@ -133,6 +133,11 @@ public sealed class ModelMetadataStore : IMetadataStore
                 return ValueTask.FromResult(new BucketResult(MetadataError.TooLarge, null));
             }
 
+            if (!BucketLock.AllowsChange(present, present with { Settings = settings }))
+            {
+                return ValueTask.FromResult(new BucketResult(MetadataError.InvalidBucketState, null));
+            }
+
             _state.Buckets[bucket.Name] = present with { Settings = settings };
             return ValueTask.FromResult(new BucketResult(MetadataError.None, _state.Buckets[bucket.Name]));
         }
@@ -178,8 +183,22 @@ public sealed class ModelMetadataStore : IMetadataStore
         _objects.DeleteObjectAsync(bucket, key, condition, marker, token);
 
     public ValueTask<ObjectResult> DeleteVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token) =>
-        _objects.DeleteVersionAsync(bucket, key, version, condition, token);
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef version,
+        WriteCondition condition,
+        LockCheck? check,
+        CancellationToken token) =>
+        _objects.DeleteVersionAsync(bucket, key, version, condition, check, token);
+
+    public ValueTask<ObjectResult> SetLockAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        ObjectLock change,
+        LockCheck check,
+        CancellationToken token) =>
+        _objects.SetLockAsync(bucket, key, version, change, check, token);
 
     public ValueTask<ObjectResult> ExchangeObjectAsync(
         BucketRecord bucket,

@@ -66,9 +66,23 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         ChangeAsync(nameof(DeleteObjectAsync), () => inner.DeleteObjectAsync(bucket, key, condition, marker, token));
 
     public ValueTask<ObjectResult> DeleteVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token) =>
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef version,
+        WriteCondition condition,
+        LockCheck? check,
+        CancellationToken token) =>
         ChangeAsync(
-            nameof(DeleteVersionAsync), () => inner.DeleteVersionAsync(bucket, key, version, condition, token));
+            nameof(DeleteVersionAsync), () => inner.DeleteVersionAsync(bucket, key, version, condition, check, token));
+
+    public ValueTask<ObjectResult> SetLockAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        ObjectLock change,
+        LockCheck check,
+        CancellationToken token) =>
+        ChangeAsync(nameof(SetLockAsync), () => inner.SetLockAsync(bucket, key, version, change, check, token));
 
     public ValueTask<ObjectResult> ExchangeObjectAsync(
         BucketRecord bucket,

@@ -22,6 +22,7 @@ internal sealed partial class SimClient
 
         foreach (var version in await SimVersions.ListAsync(world, pageItems: 1000))
         {
+            await UnlockAsync(version);
             await DeleteVersionAsync(version);
         }
 

@@ -14,6 +14,9 @@ internal sealed partial class SimClient
             SimVersions.Bucket, BucketSettingNames.Versioning, BucketSettings.ToBytes(
                 VersioningMode.Enabled), _session.Token);
         SimModel.Demand(set.Error == ObjectError.None, $"enabling versioning answers {set.Error}");
+        set = await world.Objects.SetBucketSettingAsync(
+            SimVersions.Bucket, BucketSettings.ObjectLock, default(BucketLock).Encode(), _session.Token);
+        SimModel.Demand(set.Error == ObjectError.None, $"enabling object lock answers {set.Error}");
     }
 
     /// <summary>
@@ -28,7 +31,9 @@ internal sealed partial class SimClient
         var older = listed.Value?.Items.Where(item => !item.IsLatest).Select(SimVersions.Locate).ToList();
         if (older is { Count: > 0 })
         {
-            await DeleteVersionAsync(_session.Pick(older));
+            var version = _session.Pick(older);
+            await (random.Next(2) == 0 ? LockAsync(version) : Task.CompletedTask);
+            await DeleteVersionAsync(version);
         }
     }
 
@@ -39,7 +44,7 @@ internal sealed partial class SimClient
             $"delete a version of {version.Version.ETag}",
             () => world.Objects.DeleteObjectAsync(
                 version.Path, new DeleteObjectRequest(Owner, version.VersionId, default), _session.Token));
-        if (!answer.IsAnswer)
+        if (!answer.IsAnswer || answer.Error == ObjectError.Locked)
         {
             return;
         }
@@ -48,5 +53,30 @@ internal sealed partial class SimClient
             answer.Error is ObjectError.None or ObjectError.NoSuchVersion,
             $"deleting a version of {version.Version.ETag} answers {answer.Error}");
         model.Versions.EndDeletion(version);
+    }
+
+    private async Task LockAsync(StoredObject version)
+    {
+        var change = random.Next(2) == 0
+            ? new ObjectLock(LegalHold: true)
+            : new ObjectLock(new Retention(IsCompliance: false, version.Version.LastModified.AddYears(100)));
+        var answer = await _session.CallAsync(
+            $"lock a version of {version.Version.ETag}",
+            () => world.Objects.SetLockAsync(version, change, bypassesGovernance: false, _session.Token));
+        if (answer is { IsAnswer: true, Error: ObjectError.None })
+        {
+            model.Versions.NoteLocked(version);
+        }
+    }
+
+    /// <summary>For the final clean-up, when nothing stops any more.</summary>
+    private async Task UnlockAsync(StoredObject version)
+    {
+        model.Versions.NoteUnlocked(version);
+        if (ObjectLock.Of(version.Version).Protects(default))
+        {
+            await world.Objects.SetLockAsync(version, new(LegalHold: false), bypassesGovernance: false, default);
+            await world.Objects.SetLockAsync(version, new(Retention: null), bypassesGovernance: true, default);
+        }
     }
 }

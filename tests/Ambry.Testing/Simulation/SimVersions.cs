@@ -15,6 +15,7 @@ internal sealed class SimVersions
     private readonly HashSet<string> _written = new(StringComparer.Ordinal);
     private readonly HashSet<string> _leaving = new(StringComparer.Ordinal);
     private readonly HashSet<string> _gone = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _locked = new(StringComparer.Ordinal);
 
     /// <summary>All of them, a few at a time.</summary>
     public static async Task<List<StoredObject>> ListAsync(SimWorld world, int pageItems)
@@ -49,13 +50,20 @@ internal sealed class SimVersions
         }
     }
 
+    /// <summary>A lock was acknowledged: the version and the lock must survive every deletion and every stop.</summary>
+    public void NoteLocked(StoredObject version) => _locked.Add(NameOf(version));
+
+    public void NoteUnlocked(StoredObject version) => _locked.Remove(NameOf(version));
+
     public void BeginDeletion(StoredObject version) => _leaving.Add(NameOf(version));
 
     public void EndDeletion(StoredObject version) => _gone.Add(NameOf(version));
 
     /// <summary>While nothing runs: what is listed is what there is from now on.</summary>
-    public void Settle(IEnumerable<StoredObject> listed)
+    public void Settle(List<StoredObject> listed)
     {
+        var locked = listed.Where(version => ObjectLock.Of(version.Version).Protects(default)).Select(NameOf);
+        SimModel.Demand(_locked.IsSubsetOf(locked), "a locked version is gone or has lost its lock");
         var there = listed.Where(
             version => !version.Version.IsDeleteMarker).Select(NameOf).ToHashSet(StringComparer.Ordinal);
         foreach (string name in _written.Where(name => !there.Contains(name)))

@@ -142,7 +142,7 @@ public sealed class BucketOperationsTests : GatewayTest
     public async Task What_is_not_built_says_so_and_touches_nothing()
     {
         await World.PutAsync("/bucket/key", "hello");
-        var answer = await World.SendAsync("PUT", "/bucket/key", [("legal-hold", "")], body: "<Hold/>"u8.ToArray());
+        var answer = await World.SendAsync("POST", "/bucket/key", [("restore", "")], body: "<Restore/>"u8.ToArray());
         answer.Status.ShouldBe(501);
         answer.Code.ShouldBe("NotImplemented");
         (await World.GetAsync("/bucket/key")).Text.ShouldBe("hello");

@@ -181,6 +181,27 @@ internal static class ErrorTable
             Malformed = new("400 InvalidArgument") { Headers = [("x-amz-object-attributes", "Colour")] },
         },
         new(S3OperationKind.GetObjectTagging),
+
+        // The bucket of these tests has no object lock.
+        new(S3OperationKind.GetObjectLockConfiguration),
+        new(S3OperationKind.GetObjectLegalHold, (RequestFault.MissingKey, "400 InvalidRequest")),
+        new(S3OperationKind.GetObjectRetention, (RequestFault.MissingKey, "400 InvalidRequest")),
+        new(S3OperationKind.PutObjectLockConfiguration)
+        {
+            Body = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",
+            Malformed = BadXml,
+        },
+        new(S3OperationKind.PutObjectLegalHold, (RequestFault.MissingKey, "400 InvalidRequest"))
+        {
+            Body = "<LegalHold><Status>OFF</Status></LegalHold>",
+            Malformed = BadXml,
+        },
+        new(S3OperationKind.PutObjectRetention, (RequestFault.MissingKey, "400 InvalidRequest"))
+        {
+            Body = "<Retention/>",
+            Malformed = BadXml,
+        },
+
         new(S3OperationKind.HeadObject) { Malformed = BadQuery("partNumber") },
         new(S3OperationKind.ListParts, (RequestFault.MissingKey, NoSuchUpload)) { Malformed = BadQuery("max-parts") },
         new(S3OperationKind.PutObject, (RequestFault.MissingKey, "200")) { Body = "content", Malformed = BadDigest },

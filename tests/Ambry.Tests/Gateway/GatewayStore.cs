@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
@@ -13,13 +14,14 @@ internal sealed class GatewayStore
     private readonly FaultyObjectStore _faults;
     private readonly InMemoryBlobRouter _router;
 
-    public GatewayStore(TimeProvider time)
+    /// <param name="shards">Holds the buckets and objects in place of the model.</param>
+    public GatewayStore(TimeProvider time, IMetadataStore? shards = null)
     {
         var ids = new RandomIdSource();
         _router = new InMemoryBlobRouter(ids, time);
         Metadata = new ModelMetadataStore(shardCount: 4, bucketShards: 0);
         Objects = FaultyObjectStore.Wrap(
-            new ObjectStore(Metadata, _router, ids, time, NullLogger<ObjectStore>.Instance));
+            new ObjectStore(shards ?? Metadata, _router, ids, time, NullLogger<ObjectStore>.Instance));
         _faults = (FaultyObjectStore)Objects;
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Ambry.Access;
 using Ambry.Gateway;
+using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
 using Ambry.Tests.S3.Auth;
@@ -28,10 +29,10 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
     private readonly WebApplication _app;
     private readonly S3Gateway _gateway;
 
-    private GatewayWorld(GatewayOptions options, HttpProtocols protocols)
+    private GatewayWorld(GatewayOptions options, HttpProtocols protocols, IMetadataStore? shards)
     {
         Options = options;
-        Store = new GatewayStore(Time);
+        Store = new GatewayStore(Time, shards);
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.Logging.SetMinimumLevel(LogLevel.Debug);
@@ -42,7 +43,13 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         });
         _app = builder.Build();
         _gateway = new S3Gateway(
-            Store.Objects, Store.Metadata.Settings, this, Time, new RandomIdSource(), new RecordingLoggers(this), options);
+            Store.Objects,
+            Store.Metadata.Settings,
+            this,
+            Time,
+            new RandomIdSource(),
+            new RecordingLoggers(this),
+            options);
         _app.Run(_gateway.InvokeAsync);
     }
 
@@ -70,9 +77,9 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
     public IPEndPoint Address { get; private set; } = new(IPAddress.Loopback, 0);
 
     public static async Task<GatewayWorld> StartAsync(
-        GatewayOptions? options = null, HttpProtocols protocols = HttpProtocols.Http1)
+        GatewayOptions? options = null, HttpProtocols protocols = HttpProtocols.Http1, IMetadataStore? shards = null)
     {
-        var world = new GatewayWorld(options ?? new GatewayOptions(), protocols);
+        var world = new GatewayWorld(options ?? new GatewayOptions(), protocols, shards);
         await world._app.StartAsync();
         world.Address = new IPEndPoint(IPAddress.Loopback, new Uri(world._app.Urls.Single()).Port);
         return world;

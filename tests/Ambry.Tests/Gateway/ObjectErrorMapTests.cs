@@ -22,6 +22,8 @@ public sealed class ObjectErrorMapTests
         [ObjectError.NotUpgraded] = S3Errors.ServiceUnavailable,
         [ObjectError.BucketQuotaExceeded] = S3Errors.QuotaExceeded,
         [ObjectError.OwnerQuotaExceeded] = S3Errors.QuotaExceeded,
+        [ObjectError.Locked] = S3Errors.AccessDenied,
+        [ObjectError.InvalidBucketState] = S3Errors.InvalidBucketState,
         [ObjectError.TooManyBuckets] = S3Errors.TooManyBuckets,
         [ObjectError.NoSuchUpload] = S3Errors.NoSuchUpload,
         [ObjectError.InvalidPart] = S3Errors.InvalidPart,

@@ -188,6 +188,18 @@ public sealed class PostObjectTests : GatewayTest
             .ShouldBe("Bucket POST must be of the enclosure-type multipart/form-data");
     }
 
+    [Fact]
+    public async Task A_form_locks_its_version_and_a_later_form_leaves_it()
+    {
+        await World.SendAsync("PUT", "/locked", headers: [("x-amz-bucket-object-lock-enabled", "true")]);
+        var first = await PostAsync([("key", "k"), ("x-amz-object-lock-legal-hold", "ON")], Hello, path: "/locked");
+        (await PostAsync([("key", "k")], [1], path: "/locked")).Status.ShouldBe(204);
+
+        var version = ("versionId", first["x-amz-version-id"]!);
+        (await World.SendAsync("DELETE", "/locked/k", [version])).Status.ShouldBe(403);
+        (await World.QueryAsync("/locked/k", version)).Body.ShouldBe(Hello);
+    }
+
     /// <param name="conditions">Left out, each field has its value as its condition.</param>
     private Task<Answer> PostAsync(
         (string Name, string Value)[] fields,

@@ -69,6 +69,25 @@ public sealed class ForcedDeleteTests
         (await RefusalAsync(world, former)).ShouldContain("made anew out of blobs");
     }
 
+    [Fact]
+    public async Task A_locked_version_that_the_restore_lost_keeps_its_generation()
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        await LockGuardTests.LockAsync(world);
+        await LeakAsync(world, "newer than the backup", Large);
+        var former = (await world.Metadata.GetIdentityAsync(default)).Id;
+        world.Age();
+        world.ForgetIdentity();
+        await world.Metadata.GetIdentityAsync(default);
+        world.Age();
+
+        (await RefusalAsync(world, former)).ShouldContain("object lock");
+
+        world.Routing.Time.Advance(TimeSpan.FromDays(10));
+        await world.NewScan().RunAsync(GiveUp(former), new GarbageScanProgress(), default);
+        world.LiveBlobs.ShouldBeEmpty();
+    }
+
     private static GarbageScanOptions GiveUp(Guid generation)
     {
         var options = Unpaced();

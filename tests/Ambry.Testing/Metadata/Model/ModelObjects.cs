@@ -26,7 +26,12 @@ internal sealed class ModelObjects(ModelState state)
         state.Locked(bucket, () => Delete(bucket, key, condition, marker));
 
     public ValueTask<ObjectResult> DeleteVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionRef version, WriteCondition condition, CancellationToken token) =>
+        BucketRecord bucket,
+        ObjectKey key,
+        VersionRef version,
+        WriteCondition condition,
+        LockCheck? check,
+        CancellationToken token) =>
         state.Locked(bucket, () =>
         {
             var versions = state.VersionsOf(bucket, key);
@@ -34,6 +39,11 @@ internal sealed class ModelObjects(ModelState state)
             var error = ModelState.Check(condition, found, MetadataError.NoSuchVersion);
             if (error == MetadataError.None && found is not null)
             {
+                if (ObjectLock.Of(found).Protects(check ?? default))
+                {
+                    return new ObjectResult(MetadataError.Locked, null);
+                }
+
                 versions.Remove(found);
                 state.Keep(bucket, key, versions);
                 state.Release(found);
@@ -41,6 +51,26 @@ internal sealed class ModelObjects(ModelState state)
             }
 
             return new ObjectResult(error, null);
+        });
+
+    public ValueTask<ObjectResult> SetLockAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        ObjectLock change,
+        LockCheck check,
+        CancellationToken token) =>
+        state.Locked(bucket, () =>
+        {
+            var versions = state.VersionsOf(bucket, key);
+            int at = versions.FindIndex(other => other.ReferenceId == version.ReferenceId && !other.IsDeleteMarker);
+            if (at < 0 || ObjectLock.Of(versions[at]).Change(change, check) is not { } next)
+            {
+                return new ObjectResult(at < 0 ? MetadataError.NoSuchVersion : MetadataError.Locked, null);
+            }
+
+            versions[at] = versions[at] with { Fields = next.AddTo(versions[at].Fields) };
+            return new ObjectResult(MetadataError.None, versions[at]);
         });
 
     public ValueTask<ObjectResult> ExchangeObjectAsync(
