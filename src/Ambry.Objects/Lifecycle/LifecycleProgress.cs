@@ -46,9 +46,17 @@ public sealed record LifecycleProgress(
 
     internal byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, LifecycleJson.Default.LifecycleProgress);
 
-    internal LifecycleProgress With(List<DueItem> removed) => removed.Count == 0
-        ? this
-        : this with { Removed = [.. RemovedItems.Add(Removed, StartedAt, removed).TakeLast(RowsMax)] };
+    internal LifecycleProgress With(List<DueItem> removed)
+    {
+        if (removed.Count == 0)
+        {
+            return this;
+        }
+
+        var ofPass = RemovedItems.Add(Removed.Where(row => row.Pass == StartedAt), StartedAt, removed);
+        var earlier = Removed.Where(row => row.Pass != StartedAt);
+        return this with { Removed = [.. earlier.Concat(ofPass).TakeLast(RowsMax)] };
+    }
 }
 
 /// <summary>The items of one kind that one rule removes in one pass.</summary>
