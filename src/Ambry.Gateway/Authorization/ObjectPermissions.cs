@@ -51,8 +51,15 @@ internal static class ObjectPermissions
         return ObjectPath.Of(grant, call.Approved);
     }
 
+    /// <summary>The response to an append reveals the size and the checksum of the existing content.</summary>
+    public static void RequireAppend(S3Call call, ObjectVersion version)
+    {
+        call.Permissions.Require(call, "s3:GetObject", call.TargetFor(call.Target.Key) with { Version = version });
+        RequireKeptAcl(call, version);
+    }
+
     /// <summary>Writing under an existing ACL needs the same right as writing with that ACL.</summary>
-    public static void RequireKeptAcl(S3Call call, ObjectVersion version)
+    private static void RequireKeptAcl(S3Call call, ObjectVersion version)
     {
         if (call.Access.AclOf(version, call.BucketOwner) is { } acl && !acl.IsPrivateTo(call.Caller.CanonicalId))
         {

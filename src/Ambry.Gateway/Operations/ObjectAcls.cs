@@ -31,7 +31,6 @@ internal static class ObjectAcls
     /// <summary>An append keeps the object's ACL, so a request for another one is rejected.</summary>
     public static void CheckAppend(S3Call call, ObjectVersion current)
     {
-        ObjectPermissions.RequireKeptAcl(call, current);
         if (RequestedAcls.FromHeaders(call, call.TargetFor(call.Target.Key), OwnerOfNew(call)) is { } wanted
             && !wanted.Grants.ToHashSet().SetEquals(Of(call, current).Grants))
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -28,6 +29,11 @@ internal sealed class ObjectAppender(IObjectStore store)
         await Unversioned.CheckAsync(store, call);
         var found = await store.FindObjectAsync(call.Path, call.Aborted);
         var current = found.Error == ObjectError.NoSuchKey ? null : found.Require(call);
+        if (current is not null)
+        {
+            ObjectPermissions.RequireAppend(call, current.Version);
+        }
+
         conditions.ToCondition().Preview(current).Require(call);
         if (offset != (current?.Version.SizeBytes ?? 0))
         {
