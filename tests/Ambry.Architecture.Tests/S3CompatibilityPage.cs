@@ -89,7 +89,7 @@ internal static class S3CompatibilityPage
                 $"`{rule.Name}`",
                 string.Join(", ", rule.Operations),
                 rule.Accepted.Count == 0 ? "—" : string.Join(", ", rule.Accepted.Select(value => $"`{value}`")),
-                rule.KnownError is null ? rule.Error.Code : $"{rule.KnownError.Code}; {rule.Error.Code} if unknown");
+                rule.Error.Code);
         }
 
         page.Append('\n');

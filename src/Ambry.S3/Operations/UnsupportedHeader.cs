@@ -11,11 +11,6 @@ public sealed record UnsupportedHeader(string Name, IReadOnlyList<S3OperationKin
     /// <summary>Values that need no unimplemented feature.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
-    /// <summary>Values that AWS knows and that get <see cref="KnownError"/>.</summary>
-    public IReadOnlyList<string> Known { get; init; } = [];
-
-    public S3Error? KnownError { get; init; }
-
     /// <summary>Overrides the error's default message.</summary>
     public string? Message { get; init; }
 
@@ -27,7 +22,7 @@ public sealed record UnsupportedHeader(string Name, IReadOnlyList<S3OperationKin
             return;
         }
 
-        throw new S3Exception(Known.Contains(value) ? KnownError ?? Error : Error, Message)
+        throw new S3Exception(Error, Message)
         {
             Extras = [new("ArgumentName", name.ToLowerInvariant()), new("ArgumentValue", value)],
         };
