@@ -3,7 +3,6 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
-using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
@@ -41,7 +40,6 @@ public sealed class S3Gateway : IDisposable
 
     public S3Gateway(
         IObjectStore store,
-        ISystemSettings settings,
         ICredentialStore credentials,
         TimeProvider time,
         IIdSource ids,
@@ -60,7 +58,7 @@ public sealed class S3Gateway : IDisposable
         _forms = new FormAuthentication(_verifier, _refusals, time);
         _owners = new Owners(options, credentials);
         _permissions = new Permissions(options, time);
-        var blocks = new AccountBlocks(settings, time);
+        var blocks = new AccountBlocks(store, time);
         var buckets = new BucketAccessCache(store, blocks, _logger);
         Explainer = new AccessExplainer(store, credentials, buckets, options, time);
         _authorizer = new Authorizer(store, buckets, _refusals, options);
@@ -137,6 +135,11 @@ public sealed class S3Gateway : IDisposable
         Cors.Apply(call);
         call.Request = EffectiveHeaders.Apply(received, call.Target.Query);
         call.Operation = Resolve(call);
+        if (call.Operation.ControlPath is not null)
+        {
+            call.Target = call.Target.WithoutBucket();
+        }
+
         if (call.Operation.Kind != S3OperationKind.CorsPreflight)
         {
             await AuthenticateAsync(call, received);

@@ -9,6 +9,8 @@ namespace Ambry.Metadata;
 /// </summary>
 public interface IMetadataStore
 {
+    ISystemSettings Settings { get; }
+
     /// <summary>How many shards there are; numbered from 0.</summary>
     int ShardCount { get; }
 

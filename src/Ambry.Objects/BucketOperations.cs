@@ -24,6 +24,19 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
         BucketRecord bucket, string name, CancellationToken token) =>
         metadata.FindBucketSettingAsync(bucket, name, token);
 
+    public async ValueTask<ReadOnlyMemory<byte>?> FindAccountSettingAsync(
+        string owner, string name, CancellationToken token) =>
+        (await metadata.Settings.FindAsync($"{name}/{owner}", token))?.Value;
+
+    public async ValueTask<ObjectError> SetAccountSettingAsync(
+        string owner, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
+    {
+        var result = value is { } bytes
+            ? await metadata.Settings.PutAsync($"{name}/{owner}", bytes, expectedVersion: null, token)
+            : await metadata.Settings.DeleteAsync($"{name}/{owner}", expectedVersion: null, token);
+        return ObjectErrorMap.From(result.Error);
+    }
+
     public ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token) =>
         metadata.ListBucketsAsync(token);
 

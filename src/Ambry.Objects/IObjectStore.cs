@@ -22,6 +22,15 @@ public interface IObjectStore
     /// <exception cref="IOException">The setting is not cached and cannot be read.</exception>
     ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(BucketRecord bucket, string name, CancellationToken token);
 
+    /// <summary>Reads a setting that applies to all buckets of an owner, or returns null. Never cached.</summary>
+    /// <param name="name">One of <see cref="BucketSettingNames"/>.</param>
+    /// <exception cref="IOException">The setting cannot be read.</exception>
+    ValueTask<ReadOnlyMemory<byte>?> FindAccountSettingAsync(string owner, string name, CancellationToken token);
+
+    /// <param name="value">Null removes it.</param>
+    ValueTask<ObjectError> SetAccountSettingAsync(
+        string owner, string name, ReadOnlyMemory<byte>? value, CancellationToken token);
+
     /// <summary>By name, in ordinal order.</summary>
     ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token);
 

@@ -58,6 +58,13 @@ public sealed class ObjectStore : IObjectStore
         BucketRecord bucket, string name, CancellationToken token) =>
         _buckets.FindBucketSettingAsync(bucket, name, token);
 
+    public ValueTask<ReadOnlyMemory<byte>?> FindAccountSettingAsync(
+        string owner, string name, CancellationToken token) => _buckets.FindAccountSettingAsync(owner, name, token);
+
+    public ValueTask<ObjectError> SetAccountSettingAsync(
+        string owner, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
+        _buckets.SetAccountSettingAsync(owner, name, value, token);
+
     public ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token) =>
         _buckets.ListBucketsAsync(token);
 

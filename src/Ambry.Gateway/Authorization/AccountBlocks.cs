@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Ambry.Access;
-using Ambry.Metadata;
+using Ambry.Objects;
 
 namespace Ambry.Gateway.Authorization;
 
@@ -8,9 +8,9 @@ namespace Ambry.Gateway.Authorization;
 /// Stores and caches the public access blocks of accounts. The cache has one entry per account that owns a possibly
 /// public bucket, and rereads an entry only while requests use it. Thread safe.
 /// </summary>
-internal sealed class AccountBlocks(ISystemSettings settings, TimeProvider time)
+internal sealed class AccountBlocks(IObjectStore store, TimeProvider time)
 {
-    private const string Prefix = "public-access-block/";
+    private const string Name = BucketSettingNames.PublicAccessBlock;
 
     /// <summary>A busy entry is reread in the background before it stops being fresh.</summary>
     private static readonly TimeSpan RefreshAfter = TimeSpan.FromMilliseconds(500);
@@ -26,19 +26,18 @@ internal sealed class AccountBlocks(ISystemSettings settings, TimeProvider time)
 
     /// <summary>Reads the stored value, bypassing the cache; null if the account has none.</summary>
     public async ValueTask<PublicAccessBlock?> ReadAsync(string account, CancellationToken token) =>
-        BlockCodec.Read((await settings.FindAsync(Prefix + account, token))?.Value);
+        BlockCodec.Read(await store.FindAccountSettingAsync(account, Name, token));
 
     /// <param name="block">Null removes it.</param>
     /// <exception cref="IOException">The change may not be stored.</exception>
     public async Task WriteAsync(string account, PublicAccessBlock? block, CancellationToken token)
     {
-        var result = block is { } value
-            ? await settings.PutAsync(Prefix + account, BlockCodec.Write(value), expectedVersion: null, token)
-            : await settings.DeleteAsync(Prefix + account, expectedVersion: null, token);
+        var value = block is { } flags ? BlockCodec.Write(flags) : default(ReadOnlyMemory<byte>?);
+        var error = await store.SetAccountSettingAsync(account, Name, value, token);
         _entries.TryRemove(account, out _);
-        if (result.Error != MetadataError.None)
+        if (error != ObjectError.None)
         {
-            throw new IOException($"The public access block of an account cannot be stored: {result.Error}.");
+            throw new IOException($"The public access block of an account cannot be stored: {error}.");
         }
     }
 

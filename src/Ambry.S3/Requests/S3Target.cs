@@ -100,6 +100,9 @@ public sealed class S3Target
     /// <exception cref="S3Exception">KeyTooLongError.</exception>
     public S3Target WithKey(byte[] key) => new(RawPath, Bucket, CheckKey(key), Query, IsVirtualHost);
 
+    /// <summary>Returns the target of an S3 Control request, whose host and path name no bucket and no key.</summary>
+    public S3Target WithoutBucket() => new(RawPath, bucket: null, key: default, Query, isVirtualHost: false);
+
     private static (string Target, string Host) SplitAbsoluteForm(S3Request request)
     {
         if (!AbsoluteForm.TrySplit(request.Target, out var authority, out var pathAndQuery))

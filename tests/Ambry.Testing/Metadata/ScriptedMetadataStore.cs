@@ -25,6 +25,8 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
 
     public int ShardCount => inner.ShardCount;
 
+    public ISystemSettings Settings => inner.Settings;
+
     public ValueTask<BucketResult> CreateBucketAsync(BucketSeed seed, CancellationToken token) =>
         inner.CreateBucketAsync(seed, token);
 

@@ -42,14 +42,7 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
             kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = protocols);
         });
         _app = builder.Build();
-        _gateway = new S3Gateway(
-            Store.Objects,
-            Store.Metadata.Settings,
-            this,
-            Time,
-            new RandomIdSource(),
-            new RecordingLoggers(this),
-            options);
+        _gateway = new S3Gateway(Store.Objects, this, Time, new RandomIdSource(), new RecordingLoggers(this), options);
         _app.Run(_gateway.InvokeAsync);
     }
 

@@ -15,7 +15,7 @@ public sealed class OperationHandlersTests
     {
         var options = new GatewayOptions();
         var world = new GatewayStore(TimeProvider.System);
-        var (store, blocks) = (world.Objects, new AccountBlocks(world.Metadata.Settings, TimeProvider.System));
+        var (store, blocks) = (world.Objects, new AccountBlocks(world.Objects, TimeProvider.System));
         var handlers = new OperationHandlers(
             store, blocks, options, new Cors(store, options.Cors), TimeProvider.System);
         var implemented = S3OperationTable.All
