@@ -33,6 +33,9 @@ internal sealed record ErrorRow(S3OperationKind Kind, params (RequestFault Fault
 
     public string? Body { get; init; }
 
+    /// <summary>An authorized caller's result in AccessTableTests, unless it is 200, or 204 for DELETE.</summary>
+    public string? Allowed { get; init; }
+
     /// <summary>What makes the request malformed; null when nothing can.</summary>
     public Malformation? Malformed { get; init; }
 }
@@ -60,6 +63,7 @@ internal static class ErrorTable
         + GatewayOptions.DefaultOwnerId
         + "</ID></Grantee><Permission>FULL_CONTROL</Permission></Grant></AccessControlList></AccessControlPolicy>";
 
+    private const string NoBlock = "404 NoSuchPublicAccessBlockConfiguration";
     private const string Block = "<PublicAccessBlockConfiguration/>";
 
     private static readonly (string, string)[] Account = [("x-amz-account-id", GatewayOptions.DefaultAccountId)];
@@ -79,10 +83,10 @@ internal static class ErrorTable
 
         // Policies and public access blocks.
         new(S3OperationKind.DeleteAccountPublicAccessBlock) { Headers = Account },
-        new(S3OperationKind.GetAccountPublicAccessBlock) { Headers = Account },
+        new(S3OperationKind.GetAccountPublicAccessBlock) { Headers = Account, Allowed = NoBlock },
         new(S3OperationKind.PutAccountPublicAccessBlock) { Headers = Account, Body = Block, Malformed = BadXml },
         new(S3OperationKind.DeletePublicAccessBlock),
-        new(S3OperationKind.GetPublicAccessBlock),
+        new(S3OperationKind.GetPublicAccessBlock) { Allowed = NoBlock },
         new(S3OperationKind.PutPublicAccessBlock) { Body = Block, Malformed = BadXml },
         new(S3OperationKind.DeleteBucketPolicy),
         new(S3OperationKind.GetBucketPolicy),
@@ -93,6 +97,7 @@ internal static class ErrorTable
                 {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "*", "Resource": "arn:aws:s3:::bucket/x"}}
                 """,
             Malformed = new("400 MalformedPolicy") { Body = "{broken" },
+            Allowed = "204",
         },
 
         // Buckets.
@@ -103,7 +108,7 @@ internal static class ErrorTable
         {
             Malformed = BadXml,
         },
-        new(S3OperationKind.DeleteBucket),
+        new(S3OperationKind.DeleteBucket) { Allowed = "409 BucketNotEmpty" },
         new(S3OperationKind.DeleteBucketCors),
         new(S3OperationKind.DeleteBucketLifecycle),
         new(S3OperationKind.DeleteBucketOwnershipControls),
@@ -114,12 +119,12 @@ internal static class ErrorTable
             Malformed = BadXml,
         },
         new(S3OperationKind.GetBucketAcl),
-        new(S3OperationKind.GetBucketCors),
-        new(S3OperationKind.GetBucketLifecycleConfiguration),
+        new(S3OperationKind.GetBucketLifecycleConfiguration) { Allowed = "404 NoSuchLifecycleConfiguration" },
+        new(S3OperationKind.GetBucketCors) { Allowed = "404 NoSuchCORSConfiguration" },
         new(S3OperationKind.GetBucketLocation),
         new(S3OperationKind.GetBucketVersioning),
         new(S3OperationKind.GetBucketOwnershipControls),
-        new(S3OperationKind.GetBucketTagging),
+        new(S3OperationKind.GetBucketTagging) { Allowed = "404 NoSuchTagSet" },
         new(S3OperationKind.HeadBucket),
         new(S3OperationKind.ListMultipartUploads) { Malformed = BadQuery("max-uploads") },
         new(S3OperationKind.ListObjectVersions) { Malformed = BadQuery("max-keys") },
@@ -148,12 +153,16 @@ internal static class ErrorTable
                 + "</OwnershipControls>",
             Malformed = BadXml,
         },
-        new(S3OperationKind.PutBucketTagging) { Body = "<Tagging><TagSet/></Tagging>", Malformed = BadXml },
+        new(S3OperationKind.PutBucketTagging) { Allowed =
+            "204", Body = "<Tagging><TagSet/></Tagging>", Malformed = BadXml },
 
         // A form is signed within; these requests have none. PostObjectTests has its faults.
         new(
             S3OperationKind.PostObject,
-            [.. Enum.GetValues<RequestFault>().Select(fault => (fault, "412 PreconditionFailed"))]),
+            [.. Enum.GetValues<RequestFault>().Select(fault => (fault, "412 PreconditionFailed"))])
+        {
+            Allowed = "204",
+        },
 
         // Objects. Who writes or deletes a key does not need it to be there.
         new(S3OperationKind.AbortMultipartUpload, (RequestFault.MissingKey, NoSuchUpload)),

@@ -17,6 +17,11 @@ public class FaultyObjectStore : DispatchProxy
     /// <summary>Runs when a bucket has been looked up and nobody has been told yet.</summary>
     public Action? AfterFindBucket { get; set; }
 
+    /// <summary>Runs after the look-up of an object, before the caller gets the result.</summary>
+    public Action? AfterFindObject { get; set; }
+
+    public bool AreSettingsUnavailable { get; set; }
+
     public static IObjectStore Wrap(IObjectStore inner)
     {
         var wrapped = Create<IObjectStore, FaultyObjectStore>();
@@ -39,10 +44,19 @@ public class FaultyObjectStore : DispatchProxy
             }
         }
 
+        if (AreSettingsUnavailable && targetMethod.Name.EndsWith("SettingAsync", StringComparison.Ordinal))
+        {
+            throw new IOException("The system shard is unavailable.");
+        }
+
         var answer = targetMethod.Invoke(_inner, BindingFlags.DoNotWrapExceptions, null, args, null);
         if (targetMethod.Name == nameof(IObjectStore.FindBucketAsync))
         {
             AfterFindBucket?.Invoke();
+        }
+        else if (targetMethod.Name == nameof(IObjectStore.FindObjectAsync))
+        {
+            AfterFindObject?.Invoke();
         }
 
         return answer;
