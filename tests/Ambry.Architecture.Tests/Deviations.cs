@@ -11,15 +11,19 @@ internal static class Deviations
         new(
             "Access to a bucket",
             "The owner, and the principals that policies and ACLs name",
-            "The owner and the root owner. Unsigned requests get 403, also for a missing bucket",
-            "There are no bucket policies; an operator must be able to manage all data, and strangers need not "
-            + "learn bucket names"),
+            "Also the store's root account. Unsigned requests get 403 for a missing bucket",
+            "An operator must be able to manage all data, and strangers need not learn bucket names"),
         new(
-            "ACLs and object ownership",
-            "The ownership setting can enable ACLs",
-            "ACLs stay off, as in a new AWS bucket. The setting is stored and shown; ACLs that grant nothing to "
-            + "others are accepted",
-            "Each grant is refused with AWS's code, so no client relies on one that has no effect"),
+            "Public access block of a new bucket",
+            "All four switches are on",
+            "None is stored; the bucket is private until a policy or an ACL opens it",
+            "Applications for self-hosted stores set a public policy right after creating their bucket"),
+        new(
+            "Principals in a stored policy",
+            "Rewritten to ARNs, or to unique ids after a deletion",
+            "The text stays as sent; a deleted principal's grant still ends",
+            "Tools compare the text"),
+        new("The canned ACL aws-exec-read", "Grants READ to EC2", "400", "There is no such grantee"),
         new(
             "Encryption, MFA delete, directory buckets",
             "Available",
