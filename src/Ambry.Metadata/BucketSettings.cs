@@ -15,6 +15,9 @@ public static class BucketSettings
     /// <summary>A <see cref="BucketLock"/>; absent for a bucket without object lock.</summary>
     public const string ObjectLock = "object-lock";
 
+    /// <summary>The default encryption, as the XML document that S3 returns.</summary>
+    public const string Encryption = "encryption";
+
     public const int MaxCount = 64;
 
     public const int MaxNameBytes = 64;

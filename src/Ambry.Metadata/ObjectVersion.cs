@@ -84,4 +84,5 @@ public readonly record struct VersionField(int Number, ReadOnlyMemory<byte> Valu
 /// <param name="Value">Base64; for a composite one with the suffix -N.</param>
 public sealed record ObjectChecksum(string Algorithm, string Value, bool IsComposite = false);
 
-public readonly record struct PartSummary(int Number, long SizeBytes, string? Checksum);
+/// <param name="Salt">Selects the key of an encrypted part; null for plaintext and for an object's first put.</param>
+public readonly record struct PartSummary(int Number, long SizeBytes, string? Checksum, string? Salt = null);

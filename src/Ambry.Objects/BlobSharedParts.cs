@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -64,7 +65,7 @@ internal sealed class BlobSharedParts(
     public async ValueTask<(ObjectError Error, IReadOnlyList<BlobPart> Parts)> PartsOfAsync(
         ObjectVersion version, CancellationToken token)
     {
-        var whole = new BlobPart(version.Blob.Id, version.SizeBytes);
+        var whole = new BlobPart(version.Blob.Id, version.StoredBytes());
         if (!whole.Id.IsList)
         {
             return (ObjectError.None, [whole]);

@@ -18,6 +18,9 @@ public static class BucketSettingNames
     /// <summary>The lifecycle rules, as S3's XML document with one more element.</summary>
     public const string Lifecycle = "lifecycle";
 
+    /// <summary>The default encryption, as the XML document that S3 returns.</summary>
+    public const string Encryption = Metadata.BucketSettings.Encryption;
+
     /// <summary>The tags of the bucket, as the XML document that S3 returns.</summary>
     public const string Tagging = "tagging";
 

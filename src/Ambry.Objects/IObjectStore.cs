@@ -154,7 +154,7 @@ public interface IObjectStore
 
     /// <summary>
     /// Makes a whole object a part without moving its bytes. Returns Conflict if they must be copied instead, because
-    /// the object was replaced or has too many pieces.
+    /// the object was replaced or has too many pieces, or either side is encrypted.
     /// </summary>
     /// <param name="digest">The digest of the object's bytes.</param>
     ValueTask<Outcome<PartRecord>> SharePartAsync(

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -100,6 +101,12 @@ internal sealed class MultipartUploads(
             return located.Error;
         }
 
+        if (source.Version.IsEncrypted() || upload.Fields.Find(VersionFields.Encryption) is not null)
+        {
+            // All parts of an object have one data key.
+            return ObjectError.Conflict;
+        }
+
         var begun = await pending.BeginAsync(bucket, upload.Key, upload.Owner, upload.Id, token);
         var blobMetadata = begun with
         {
@@ -196,7 +203,7 @@ internal sealed class MultipartUploads(
         var begun = await pending.BeginAsync(
             located.Bucket, located.Upload.Key, version.Owner, version.ReferenceId, token);
         var blobMetadata = Complete(begun, located.Upload, version);
-        var parts = request.Parts.Select(part => new BlobPart(part.Blob, part.SizeBytes)).ToList();
+        var parts = request.Parts.Select(part => new BlobPart(part.Blob, part.StoredBytes())).ToList();
         var stitched = await router.StitchAsync(
             new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, blobMetadata.Encode()), parts, token);
         if (stitched.Error != RouterError.None)
@@ -249,7 +256,8 @@ internal sealed class MultipartUploads(
         Checksum = request.Checksum,
         Parts =
         [
-            .. request.Parts.Select(part => new PartSummary(part.Number, part.SizeBytes, ChecksumOf(part, request))),
+            .. request.Parts.Select(part => new PartSummary(
+                part.Number, part.SizeBytes, ChecksumOf(part, request), EncryptedContent.SaltOf(part.Checksums))),
         ],
         UploadId = upload.Id,
     };

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -29,8 +30,9 @@ internal sealed class ObjectAppends(
             return ObjectError.NoSuchBucket;
         }
 
-        // A copy's shared content becomes a single part on append.
-        if (current.Version.Parts.Count >= PartsMax && current.Version.Blob.OwningKey is null)
+        // A copy's shared content becomes a single part on append, unless its parts are encrypted separately.
+        if (current.Version.Parts.Count >= PartsMax
+            && (current.Version.Blob.OwningKey is null || current.Version.IsEncrypted()))
         {
             return ObjectError.TooManyParts;
         }
@@ -98,8 +100,9 @@ internal sealed class ObjectAppends(
             return new Appended(share.Error);
         }
 
-        var summary = new PartSummary(1, share.List.SizeBytes, null);
-        var result = await InstallAsync(appending, [share.List], [summary], absorbs: false, token);
+        var old = appending.Current.Version;
+        var summaries = old.IsEncrypted() ? EncryptedContent.PartsOf(old) : [new PartSummary(1, old.SizeBytes, null)];
+        var result = await InstallAsync(appending, [share.List], summaries, absorbs: false, token);
         if (result.HadNoEffect)
         {
             await sharedParts.UndoAsync(share.List.Id, release);
@@ -128,7 +131,7 @@ internal sealed class ObjectAppends(
         };
         var stitched = await router.StitchAsync(
             new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, blobMetadata.Encode()),
-            [.. parts, new BlobPart(appending.Added.Blob, appending.Added.SizeBytes)],
+            [.. parts, new BlobPart(appending.Added.Blob, appending.Added.StoredBytes())],
             token);
         if (stitched.Error != RouterError.None)
         {
@@ -164,7 +167,10 @@ internal sealed class ObjectAppends(
         var digest = appending.Request.Combine(added, summaries.Count + 1);
         var checksum = digest.Checksums.Count > 0 ? digest.Checksums[0] : null;
         var last = new PartSummary(
-            0, added.SizeBytes, added.Checksums.FirstOrDefault(sum => sum.Algorithm == checksum?.Algorithm)?.Value);
+            0,
+            added.SizeBytes,
+            added.Checksums.FirstOrDefault(sum => sum.Algorithm == checksum?.Algorithm)?.Value,
+            EncryptedContent.SaltOf(added.Checksums));
         return appending.Current.Version with
         {
             ReferenceId = appending.Begun.ReferenceId,

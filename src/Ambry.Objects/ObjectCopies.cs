@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 
 namespace Ambry.Objects;
@@ -32,6 +33,7 @@ internal sealed class ObjectCopies(
             var request = decide(found.Value);
             var sourceKey = new ObjectKey(source.Key);
             var version = found.Value.Version;
+            Invariant.Check(version.IsEncrypted() == request.Fields.Find(VersionFields.Encryption).HasValue);
             var referenceId = SharingId.Create(ids, clock.Now());
             var added = await metadata.AddReferenceAsync(sourceBucket, sourceKey, version, referenceId, token);
             if (added == MetadataError.NoSuchKey)

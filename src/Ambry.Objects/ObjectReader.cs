@@ -1,3 +1,4 @@
+using Ambry.Objects.Encryption;
 using Ambry.Router;
 
 namespace Ambry.Objects;
@@ -18,6 +19,10 @@ public sealed class ObjectReader : IAsyncDisposable
     /// <summary>The next verified block, valid until the next call; empty at the end.</summary>
     /// <exception cref="IOException">The rest is unreadable; the caller must abort its operation.</exception>
     public ValueTask<ReadOnlyMemory<byte>> ReadAsync(CancellationToken token) => _blob.ReadAsync(token);
+
+    /// <summary>The next block. Encrypted content is decrypted only about as far as the caller wants now.</summary>
+    public ValueTask<ReadOnlyMemory<byte>> ReadAsync(int wantedBytes, CancellationToken token) =>
+        _blob is DecryptingReader decrypting ? decrypting.ReadAsync(wantedBytes, token) : _blob.ReadAsync(token);
 
     /// <summary>As <see cref="IBlobReader.TryOffer"/>.</summary>
     public bool TryOffer(int consumedBytes) => _blob.TryOffer(consumedBytes);

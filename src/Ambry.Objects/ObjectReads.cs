@@ -1,4 +1,6 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
+using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
@@ -39,6 +41,13 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
     public async ValueTask<Outcome<ObjectReader>> OpenReadAsync(
         StoredObject source, long offset, long length, CancellationToken token)
     {
+        Invariant.Check(source.Version.IsEncrypted() == source.DataKey is not null);
+        EncryptedRange? range = source.DataKey is null ? null : EncryptedRange.Of(source.Version, offset, length);
+        if (range is not null)
+        {
+            (offset, length) = (range.First.StoredOffset, range.StoredLength);
+        }
+
         // The version existed when it was looked up; a blob that was replaced since then stays readable.
         var opened = await router.OpenReadAsync(
             source.Version.Blob.Id, offset, length, ReadScope.IncludeDeleted, token);
@@ -59,7 +68,8 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
             return error;
         }
 
-        return new ObjectReader(opened.Reader);
+        return new ObjectReader(
+            range is null ? opened.Reader : new DecryptingReader(opened.Reader, range, source.DataKey!));
     }
 
     public async ValueTask<Outcome<ListPage>> ListObjectsAsync(

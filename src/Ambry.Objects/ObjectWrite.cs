@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Router;
 
 namespace Ambry.Objects;
@@ -37,7 +38,7 @@ internal sealed class ObjectWrite(
     {
         ReferenceId = BlobMetadata.ReferenceId,
         Blob = new BlobReference(put.Id),
-        SizeBytes = put.SizeBytes,
+        SizeBytes = request.Content.PlainBytesOf(put.SizeBytes),
         ETag = BlobMetadata.ETag,
         LastModified = BlobMetadata.LastModified,
         Owner = BlobMetadata.Owner,

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Router;
 
 namespace Ambry.Objects;
@@ -23,5 +24,10 @@ internal sealed class PartWrite(ObjectBlobMetadata begun, int number, ObjectCont
     }
 
     public PartRecord ToRecord(PutBlobResult put) => new(
-        number, put.Id, put.SizeBytes, BlobMetadata.ETag, BlobMetadata.LastModified, BlobMetadata.Checksums);
+        number,
+        put.Id,
+        content.PlainBytesOf(put.SizeBytes),
+        BlobMetadata.ETag,
+        BlobMetadata.LastModified,
+        BlobMetadata.Checksums);
 }

@@ -9,6 +9,12 @@ namespace Ambry.Objects;
 /// <param name="VersionId">As S3 shows it; null when the bucket never had versioning.</param>
 public sealed record StoredObject(ObjectPath Path, ObjectVersion Version, string? VersionId)
 {
+    /// <summary>Required to read an encrypted version.</summary>
+    internal byte[]? DataKey { get; private init; }
+
+    /// <param name="dataKey">Null for plaintext.</param>
+    public StoredObject WithDataKey(byte[]? dataKey) => dataKey is null ? this : this with { DataKey = dataKey };
+
     internal static StoredObject Of(ObjectPath path, BucketRecord bucket, ObjectVersion version) =>
         new(path with { Bucket = bucket.Ref }, version, VersionIds.Format(version, bucket.Versioning));
 

@@ -49,6 +49,12 @@ internal static class FieldCodec
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(field.Number, last, nameof(fields));
             ArgumentOutOfRangeException.ThrowIfGreaterThan(field.Number, byte.MaxValue, nameof(fields));
             last = field.Number;
+            if (field.Number == VersionFields.Encryption)
+            {
+                // Releases without encryption refuse field number 0, so they cannot mistake ciphertext for content.
+                writer.Byte(0);
+            }
+
             writer.Byte((byte)field.Number);
             writer.Bytes(field.Value.Span, RecordLimits.FieldBytes);
         }
@@ -67,6 +73,11 @@ internal static class FieldCodec
         while (fields.Count < count && !reader.Failed)
         {
             int number = reader.Byte();
+            if (number == 0 && reader.Byte() == VersionFields.Encryption)
+            {
+                number = VersionFields.Encryption;
+            }
+
             if (number <= last)
             {
                 reader.Fail();

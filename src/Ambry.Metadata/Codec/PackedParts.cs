@@ -10,6 +10,8 @@ namespace Ambry.Metadata.Codec;
 /// </summary>
 internal sealed class PackedParts : IReadOnlyList<PartSummary>
 {
+    private const char SaltMark = '\0';
+
     private readonly ReadOnlyMemory<byte> _stored;
     private PartSummary[]? _parts;
 
@@ -75,6 +77,10 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
         return count;
     }
 
+    /// <summary>A salt follows the checksum in the same text, so parts keep their layout.</summary>
+    public static string? TextOf(PartSummary part) =>
+        part.Salt is null ? part.Checksum : $"{part.Checksum}{SaltMark}{part.Salt}";
+
     public IEnumerator<PartSummary> GetEnumerator() => ((IEnumerable<PartSummary>)All()).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
@@ -107,6 +113,11 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
         return alike;
     }
 
+    private static PartSummary ToPart(int number, long sizeBytes, string? text) =>
+        text?.IndexOf(SaltMark, StringComparison.Ordinal) is int mark and >= 0
+            ? new PartSummary(number, sizeBytes, mark == 0 ? null : text[..mark], text[(mark + 1)..])
+            : new PartSummary(number, sizeBytes, text);
+
     private static int BehindNumber(ReadOnlySpan<byte> bytes, int at)
     {
         while (at < bytes.Length && bytes[at] >= 0x80)
@@ -135,7 +146,7 @@ internal sealed class PackedParts : IReadOnlyList<PartSummary>
         var parts = new PartSummary[Count];
         for (int i = 0; i < parts.Length; i++)
         {
-            parts[i] = new PartSummary(
+            parts[i] = ToPart(
                 reader.Count(RecordLimits.Parts), reader.NumberUpTo(long.MaxValue), reader.OptionalText());
         }
 

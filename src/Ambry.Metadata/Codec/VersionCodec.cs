@@ -197,7 +197,7 @@ internal static class VersionCodec
         {
             writer.Count(part.Number, RecordLimits.Parts);
             writer.Number(part.SizeBytes);
-            writer.OptionalText(part.Checksum);
+            writer.OptionalText(PackedParts.TextOf(part));
         }
     }
 }

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
@@ -103,7 +104,7 @@ public sealed class MetadataVerifier
     private async ValueTask VerifyAsync(BucketWalk walk, ObjectKey key, ObjectVersion version, CancellationToken token)
     {
         walk.Count(version);
-        var found = await walk.Check.CheckAsync(version.Blob.Id, version.SizeBytes, token);
+        var found = await CheckBlobAsync(walk, key, version, token);
         if (found.Fault is null && version.Blob.OwningKey is { } owningKey)
         {
             found = await CheckReferenceAsync(version, owningKey, token);
@@ -117,6 +118,18 @@ public sealed class MetadataVerifier
         }
 
         _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
+    }
+
+    /// <summary>The stored size of an encrypted version depends on its parts, which the listing omits.</summary>
+    private async ValueTask<CheckedBlob> CheckBlobAsync(
+        BucketWalk walk, ObjectKey key, ObjectVersion listed, CancellationToken token)
+    {
+        ObjectVersion? whole = listed.IsEncrypted()
+            ? (await _metadata.FindVersionAsync(walk.Bucket, key, VersionRef.Of(listed), token)).Version
+            : listed;
+        return whole?.ReferenceId == listed.ReferenceId
+            ? await walk.Check.CheckAsync(whole.Blob.Id, whole.StoredBytes(), token)
+            : new CheckedBlob(MetadataFaultKind.Unavailable, listed.Blob.Id);
     }
 
     private async ValueTask<CheckedBlob> CheckReferenceAsync(
@@ -201,7 +214,7 @@ public sealed class MetadataVerifier
         BucketWalk walk, UploadRecord upload, PartRecord part, CancellationToken token)
     {
         walk.CountPart();
-        var found = await walk.Check.CheckAsync(part.Blob, part.SizeBytes, token);
+        var found = await walk.Check.CheckAsync(part.Blob, part.StoredBytes(), token);
         bool isFault = false;
         if (found.Fault is not null)
         {

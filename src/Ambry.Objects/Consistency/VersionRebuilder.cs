@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -26,7 +27,8 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
         BlobId blob, ObjectBlobMetadata blobMetadata, BlobProperties properties, CancellationToken token)
     {
         var checksum = blobMetadata.Checksums.Count > 0 ? blobMetadata.Checksums[0] : null;
-        var (error, parts) = await PartsOfAsync(blob, checksum?.Algorithm, token);
+        bool isEncrypted = blobMetadata.Fields.Find(VersionFields.Encryption) is not null;
+        var (error, parts) = await PartsOfAsync(blob, checksum?.Algorithm, isEncrypted, token);
         if (error != RouterError.None)
         {
             return new RebuiltVersion(error, null, ETagSource.Unknown);
@@ -43,7 +45,9 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
         {
             ReferenceId = blobMetadata.ReferenceId,
             Blob = new BlobReference(blob),
-            SizeBytes = properties.SizeBytes,
+            SizeBytes = !isEncrypted ? properties.SizeBytes
+                : parts.Count > 0 ? parts.Sum(part => part.SizeBytes)
+                : ContentCipher.PlainBytesOf(properties.SizeBytes),
             ETag = etag,
             LastModified = blobMetadata.LastModified == default ? properties.CreatedAt : blobMetadata.LastModified,
             Owner = blobMetadata.Owner,
@@ -61,7 +65,7 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
 
     /// <summary>A blob from a single put has chunks but no parts.</summary>
     private async ValueTask<(RouterError Error, IReadOnlyList<PartSummary> Parts)> PartsOfAsync(
-        BlobId blob, string? algorithm, CancellationToken token)
+        BlobId blob, string? algorithm, bool isEncrypted, CancellationToken token)
     {
         if (blob.Kind != BlobKind.Composite)
         {
@@ -72,6 +76,18 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
         if (list.Error != RouterError.None || list.Parts[0].Id.Kind == BlobKind.Chunk)
         {
             return (list.Error, []);
+        }
+
+        if (isEncrypted && list.Parts[0].Id.Kind == BlobKind.Loan)
+        {
+            // An append lists shared content as one part, whose pieces are encrypted separately.
+            var shared = await router.GetPartsAsync(list.Parts[0].Id, ReadScope.Live, token);
+            if (shared.Error != RouterError.None)
+            {
+                return (shared.Error, []);
+            }
+
+            list = list with { Parts = [.. shared.Parts, .. list.Parts.Skip(1)] };
         }
 
         var parts = new List<PartSummary>(list.Parts.Count);
@@ -86,8 +102,9 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
             ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata);
             parts.Add(new PartSummary(
                 blobMetadata is { PartNumber: > 0 } ? blobMetadata.PartNumber : parts.Count + 1,
-                part.SizeBytes,
-                blobMetadata?.Checksums.FirstOrDefault(sum => sum.Algorithm == algorithm)?.Value));
+                isEncrypted ? ContentCipher.PlainBytesOf(part.SizeBytes) : part.SizeBytes,
+                blobMetadata?.Checksums.FirstOrDefault(sum => sum.Algorithm == algorithm)?.Value,
+                EncryptedContent.SaltOf(blobMetadata?.Checksums ?? [])));
         }
 
         return (RouterError.None, parts);

@@ -6,7 +6,7 @@ using Ambry.Store.Index;
 namespace Ambry.Store.Records;
 
 /// <summary>
-/// The only place that turns a blob into the parts of a PUT record; encryption or compression would belong here. Owns
+/// The only place that turns a blob into the parts of a PUT record; compression would belong here. Owns
 /// pooled memory until the append completes. Not thread safe.
 /// </summary>
 internal sealed class PutRecord : IDisposable
