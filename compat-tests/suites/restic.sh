@@ -42,6 +42,8 @@ forget_and_prune() {
 
 check "restic init makes the bucket and the repository" restic init
 check "back up a tree" restic backup "$dir/tree"
+check "the bucket encrypts from now on" aws s3api put-bucket-encryption --bucket "$bucket" \
+  --server-side-encryption-configuration '{"Rules": [{"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}'
 check "back up what changed" second_backup
 check "check" restic check
 check "restore both snapshots" restore_both

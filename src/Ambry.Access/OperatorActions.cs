@@ -25,6 +25,7 @@ public static class OperatorActions
         ["ambry:ListAccessKeys"] = OperatorRight.Read,
         ["ambry:ListBlobs"] = OperatorRight.Read,
         ["ambry:ListJobs"] = OperatorRight.Read,
+        ["ambry:ListKmsKeys"] = OperatorRight.Read,
         ["ambry:ListRequestSwitches"] = OperatorRight.Read,
         ["ambry:ListUsers"] = OperatorRight.Read,
         ["ambry:AddMappingMember"] = OperatorRight.Operate,
@@ -39,9 +40,12 @@ public static class OperatorActions
         ["ambry:Compact"] = OperatorRight.Operate,
         ["ambry:CountUsage"] = OperatorRight.Operate,
         ["ambry:CreateAccessKey"] = OperatorRight.Operate,
+        ["ambry:CreateKmsKey"] = OperatorRight.Operate,
         ["ambry:CreateUser"] = OperatorRight.Operate,
         ["ambry:DeleteAccessKey"] = OperatorRight.Operate,
+        ["ambry:DeleteKmsKey"] = OperatorRight.Operate,
         ["ambry:DeleteUser"] = OperatorRight.Operate,
+        ["ambry:ExportKmsKeys"] = OperatorRight.Operate,
         ["ambry:FindOrphans"] = OperatorRight.Operate,
         ["ambry:GiveUpBlob"] = OperatorRight.Operate,
         ["ambry:PutClusterMap"] = OperatorRight.Operate,
@@ -55,6 +59,7 @@ public static class OperatorActions
         ["ambry:SwitchRequests"] = OperatorRight.Operate,
         ["ambry:TryLifecycle"] = OperatorRight.Operate,
         ["ambry:UpdateAccessKey"] = OperatorRight.Operate,
+        ["ambry:UpdateKmsKey"] = OperatorRight.Operate,
         ["ambry:VerifyMapping"] = OperatorRight.Operate,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 

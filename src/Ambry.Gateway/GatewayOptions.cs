@@ -1,4 +1,5 @@
 using System.Net;
+using Ambry.Gateway.Encryption;
 using Ambry.S3.Auth;
 
 namespace Ambry.Gateway;
@@ -44,6 +45,11 @@ public sealed record GatewayOptions
 
     /// <summary>The length of a day in lifecycle rules; shorter only on test systems.</summary>
     public TimeSpan LifecycleDay { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>The master keys of SSE-S3 and SSE-KMS; null refuses both.</summary>
+    public IKeyService? Keys { get; init; }
+
+    public bool AllowsCustomerKeysWithoutTls { get; init; }
 
     /// <summary>Maximum total size of header names and values; twice AWS's 8 KB, for presigning proxies.</summary>
     public int HeaderBytesMax { get; init; } = 16 * 1024;

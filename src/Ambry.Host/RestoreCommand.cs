@@ -1,3 +1,5 @@
+using Ambry.Identity.Kms;
+
 #pragma warning disable RS0030 // A backup is often only readable: the disk seam opens for writing.
 using System.CommandLine;
 using Ambry.Disks;
@@ -44,7 +46,7 @@ internal static class RestoreCommand
 
     private static readonly Option<bool> WithoutKeys = new("--without-keys")
     {
-        Description = "Restore although access keys will be refused until the key ring is found.",
+        Description = "Restore although access keys and encrypted objects are refused until the key ring is found.",
     };
 
     public static Command Create()
@@ -115,6 +117,14 @@ internal static class RestoreCommand
     /// <summary>An access key that cannot be unsealed would later be rejected with no visible cause.</summary>
     private static void RequireKey(Setting setting, KeyRing? ring)
     {
+        if (setting.Name.StartsWith(KmsKey.Prefix, StringComparison.Ordinal)
+            && KmsKey.Parse(setting).MissingFrom(ring) is [var missing, ..])
+        {
+            throw new MetadataRestoreException(
+                $"The keys of encrypted objects are sealed with key {missing}, which is not here. Give the key ring "
+                + $"with {Keys.Name}, or restore with {WithoutKeys.Name}. Nothing was restored.");
+        }
+
         if (setting.Name.StartsWith(CredentialRecord.Prefix, StringComparison.Ordinal)
             && CredentialRecord.TryParse(setting.Name, setting.Value) is { SealedSecret: { } box } record
             && ring?.TryOpen(box, record.Place) is null)

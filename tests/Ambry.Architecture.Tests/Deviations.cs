@@ -25,7 +25,17 @@ internal static class Deviations
             "Tools compare the text"),
         new("The canned ACL aws-exec-read", "Grants READ to EC2", "400", "There is no such grantee"),
         new(
-            "Encryption, MFA delete, directory buckets",
+            "Encryption of a new bucket",
+            "SSE-S3 is the default, and SSE-C is blocked",
+            "No default: GetBucketEncryption answers 404. SSE-C is allowed until the bucket blocks it",
+            "An operator must first keep a copy of the key ring; clients of other stores expect SSE-C to work"),
+        new(
+            "KMS keys",
+            "Key policies and `kms:` permissions apply; requests need Signature Version 4",
+            "Any signed request that may access the object may use its key. A key in use cannot be deleted",
+            "Keys belong to the operator; see [encryption.md](encryption.md)"),
+        new(
+            "DSSE-KMS, MFA delete, directory buckets",
             "Available",
             "Requests for them answer NotImplemented",
             "A success would promise a protection or a kind of bucket that is not there"),

@@ -247,11 +247,11 @@ public sealed class BadInputTests(AmbryFixture fixture) : SharedStoreTest(fixtur
     }
 
     [Theory]
-    [InlineData("PUT", "x-amz-server-side-encryption", "AES256", 501, "NotImplemented")]
+    [InlineData("PUT", "x-amz-server-side-encryption", "aws:kms:dsse", 501, "NotImplemented")]
     [InlineData("PUT", "x-amz-tagging", "a=b&a=c", 400, "InvalidArgument")]
     [InlineData("PUT", "x-amz-storage-class", "GLACIER", 400, "InvalidStorageClass")]
     [InlineData("PUT", "x-amz-expected-bucket-owner", "123456789012", 403, "AccessDenied")]
-    [InlineData("GET", "x-amz-server-side-encryption-customer-algorithm", "AES256", 400, "InvalidRequest")]
+    [InlineData("GET", "x-amz-server-side-encryption-customer-algorithm", "AES256", 400, "InvalidArgument")]
     public async Task A_promise_that_cannot_be_kept_is_refused(
         string method, string name, string value, int status, string code)
     {

@@ -4,6 +4,7 @@ using Ambry.Control.Buckets;
 using Ambry.Control.Certificates;
 using Ambry.Control.Cluster;
 using Ambry.Control.Credentials;
+using Ambry.Control.Encryption;
 using Ambry.Control.MetadataStore;
 using Ambry.Control.Policies;
 using Ambry.Host;
@@ -38,6 +39,7 @@ internal static class ControlLine
             CredentialCommand.Create(io, "credential"),
             AccessCommand.Create(io),
             LifecycleCommand.Create(io),
+            KmsCommand.Create(io),
             CorsCommand.Create(io),
             CertificateCommand.Create(io),
             AdminLink.Ca,

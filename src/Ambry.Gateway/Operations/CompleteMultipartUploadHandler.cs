@@ -1,3 +1,4 @@
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -14,8 +15,8 @@ namespace Ambry.Gateway.Operations;
 /// POST ?uploadId: creates an object from parts. A retry with the same parts gets the same response as long as the
 /// object is current.
 /// </summary>
-internal sealed class CompleteMultipartUploadHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
-    : IOperationHandler
+internal sealed class CompleteMultipartUploadHandler(
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption) : IOperationHandler
 {
     // The checksum headers here describe the object, not this document.
     private static readonly BodyRules Rules = BodyRules.Document with { ReadsChecksumHeaders = false };
@@ -33,6 +34,8 @@ internal sealed class CompleteMultipartUploadHandler(IObjectStore store, Gateway
         var listing = found.Error == ObjectError.NoSuchUpload ? null : found.Require(call);
         if (listing is not null)
         {
+            encryption.DescribeUpload(call, listing.Upload!.Fields);
+
             // Skipped on a retry: the condition held at the first Complete, whose object it would now find.
             await LookAhead.CheckAsync(store, call, conditions);
         }
@@ -113,6 +116,7 @@ internal sealed class CompleteMultipartUploadHandler(IObjectStore store, Gateway
         var stored = found.Error == ObjectError.NoSuchKey
             ? throw ObjectErrorMap.ToException(ObjectError.NoSuchUpload, call)
             : found.Require(call);
+        encryption.DescribeUpload(call, stored.Version.Fields);
         return RequireSame(call, uploadId, document, stored);
     }
 

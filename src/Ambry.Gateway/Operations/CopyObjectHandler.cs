@@ -1,7 +1,9 @@
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Objects.Encryption;
 using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
@@ -14,10 +16,10 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>
 /// PUT with a copy source: adds a second key for the same bytes. The bytes are read only to compute a checksum of a
-/// different algorithm than the source's.
+/// different algorithm than the source's, or to change their encryption.
 /// </summary>
-internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
-    : IOperationHandler
+internal sealed class CopyObjectHandler(
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption) : IOperationHandler
 {
     private const string DirectiveHeader = "x-amz-metadata-directive";
 
@@ -36,45 +38,67 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
         ChecksumAlgorithm? algorithm =
             call.Header(Checksums.AlgorithmHeader) is { } name ? Checksums.Parse(name.Trim()) : null;
         await LookAhead.CheckAsync(store, call, conditions);
+        var key = await encryption.CreateKeyAsync(call);
         for (var attempt = 1; attempt <= AttemptsMax; attempt++)
         {
-            var source = await CopySources.FindAsync(store, call, named);
-            Check(call, named, source, replacement);
-            var computed = await KeepAlive.WaitAsync(call, time, ComputeAsync(call, source, algorithm));
-            var copiedVersion = source.VersionId;
-            Outcome<StoredObject> copied;
             try
             {
-                copied = await store.CopyObjectAsync(
-                    named.Path,
-                    named.VersionId,
-                    call.Path,
-                    current =>
-                    {
-                        Check(call, named, current, replacement);
-                        copiedVersion = current.VersionId;
-                        var checksum = Choose(current, source, computed);
-                        return Decide(call, current, replacement, conditions, checksum) with
-                        {
-                            Tags = tags ?? current.Version.Tags,
-                            Fields = fields,
-                        };
-                    },
-                    call.Aborted);
+                await AnswerAsync(call, await CopyAsync(call, Describe, algorithm, key));
+                return;
             }
             catch (SourceChangedException)
             {
-                // The source changed after its checksum was computed: read it again.
+                // The source changed after its checksum was computed or its key was unwrapped: read it again.
                 continue;
             }
-
-            VersionHeaders.ApplySource(call, copiedVersion ?? named.VersionId);
-            await AnswerAsync(call, copied.Require(call));
-            return;
         }
 
         throw new S3Exception(S3Errors.OperationAborted);
+
+        CopyObjectRequest Describe(StoredObject source)
+        {
+            bool isEncrypted = key.Envelope is not null || source.Version.IsEncrypted();
+            Check(call, named, source, isChange: replacement is not null || isEncrypted);
+            VersionHeaders.ApplySource(call, source.VersionId ?? named.VersionId);
+            return Decide(call, source, replacement, conditions, source.Version.Checksum) with
+            {
+                Tags = tags ?? source.Version.Tags,
+                Fields = fields,
+            };
+        }
     }
+
+    private async Task<StoredObject> CopyAsync(
+        S3Call call, Func<StoredObject, CopyObjectRequest> describe, ChecksumAlgorithm? algorithm, DataKey key)
+    {
+        var source = await CopySources.FindAsync(store, call, call.Source);
+        var request = describe(source);
+        var sourceKey = await encryption.UnlockCopySourceAsync(call, source);
+        source = source.WithDataKey(sourceKey.Bytes);
+        if (await encryption.TryShareAsync(call, sourceKey, key) is not { } sharedKey)
+        {
+            return await KeepAlive.WaitAsync(
+                call, time, RewrittenCopy.WriteAsync(store, call, source, request, algorithm, key));
+        }
+
+        var computed = await KeepAlive.WaitAsync(call, time, ComputeAsync(call, source, algorithm));
+        var copied = await store.CopyObjectAsync(
+            call.Source.Path,
+            call.Source.VersionId,
+            call.Path,
+            current => describe(current) with
+            {
+                Checksum = Choose(current, source, computed),
+                Fields = EnvelopeOf(current).SequenceEqual(EnvelopeOf(source))
+                    ? sharedKey.AddTo(request.Fields)
+                    : throw new SourceChangedException(),
+            },
+            call.Aborted);
+        return copied.Require(call);
+    }
+
+    private static ReadOnlySpan<byte> EnvelopeOf(StoredObject found) =>
+        found.Version.Fields.Find(VersionFields.Encryption).GetValueOrDefault().Span;
 
     private static bool IsReplacing(S3Call call) => call.Header(DirectiveHeader) switch
     {
@@ -86,7 +110,7 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
         },
     };
 
-    private static void Check(S3Call call, NamedSource named, StoredObject source, ObjectMetadata? replacement)
+    private static void Check(S3Call call, NamedSource named, StoredObject source, bool isChange)
     {
         ObjectPermissions.RequireSource(call, source.Version);
         if (ObjectTags.ReadReplacement(call) is null)
@@ -95,7 +119,7 @@ internal sealed class CopyObjectHandler(IObjectStore store, GatewayOptions optio
         }
 
         CopySources.CheckConditions(call, source);
-        if (replacement is null && call.Header(StorageClasses.HeaderName) is null
+        if (!isChange && call.Header(StorageClasses.HeaderName) is null
             && CopySources.IsSame(named, call.Path))
         {
             throw new S3Exception(

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
@@ -10,7 +11,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>POST ?uploads: starts an upload and sets the future object's metadata and checksum kind.</summary>
-internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
+internal sealed class CreateMultipartUploadHandler(
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption)
     : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.CreateMultipartUpload;
@@ -26,6 +28,7 @@ internal sealed class CreateMultipartUploadHandler(IObjectStore store, GatewayOp
             Tags = tags,
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
+        request = request with { Fields = (await encryption.CreateKeyAsync(call)).AddTo(request.Fields) };
         var upload = (await store.CreateUploadAsync(call.Path, request, call.Aborted)).Require(call);
         if (name is not null)
         {

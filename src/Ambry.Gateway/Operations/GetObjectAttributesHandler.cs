@@ -1,4 +1,5 @@
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -11,7 +12,7 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>GET ?attributes: the HEAD attributes and the parts, as a document.</summary>
-internal sealed class GetObjectAttributesHandler(IObjectStore store) : IOperationHandler
+internal sealed class GetObjectAttributesHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObjectAttributes;
 
@@ -19,6 +20,7 @@ internal sealed class GetObjectAttributesHandler(IObjectStore store) : IOperatio
     {
         var query = ObjectAttributesQuery.Parse(call.Request.Headers);
         var found = (await store.FindTargetAsync(call)).Require(call);
+        encryption.Describe(call, found);
         VersionHeaders.Apply(call, found);
         call.Http.Response.Headers.LastModified = S3Dates.FormatHttp(found.Version.LastModified);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, Show(found, query));

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -8,7 +9,7 @@ namespace Ambry.Gateway.Operations;
 /// <summary>
 /// GET on an object. The first block is read before 200 is sent; a later failure can only abort the connection.
 /// </summary>
-internal sealed class GetObjectHandler(IObjectStore store) : IOperationHandler
+internal sealed class GetObjectHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObject;
 
@@ -16,6 +17,7 @@ internal sealed class GetObjectHandler(IObjectStore store) : IOperationHandler
     {
         ObjectHeaders.CheckOverrides(call);
         var source = (await store.FindTargetAsync(call)).Require(call);
+        source = source.WithDataKey(await encryption.UnlockAsync(call, source));
         var selection = ObjectSelection.Of(call, source);
         if (selection.Length == 0)
         {

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -6,7 +7,7 @@ using Ambry.S3.Operations;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>HEAD on an object: the GET response without a body, also for ranges and parts.</summary>
-internal sealed class HeadObjectHandler(IObjectStore store) : IOperationHandler
+internal sealed class HeadObjectHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.HeadObject;
 
@@ -14,6 +15,7 @@ internal sealed class HeadObjectHandler(IObjectStore store) : IOperationHandler
     {
         ObjectHeaders.CheckOverrides(call);
         var source = (await store.FindTargetAsync(call)).Require(call);
+        encryption.Describe(call, source);
         ObjectHeaders.Apply(call, source, ObjectSelection.Of(call, source));
     }
 }

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
@@ -10,7 +11,7 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>GET ?uploadId: the parts of an upload so far, by number. Clients resume with it.</summary>
-internal sealed class ListPartsHandler(IObjectStore store) : IOperationHandler
+internal sealed class ListPartsHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.ListParts;
 
@@ -22,6 +23,7 @@ internal sealed class ListPartsHandler(IObjectStore store) : IOperationHandler
         var listing = listed.Require(call);
         var upload = listing.Upload!;
         LifecycleHeaders.Apply(call, upload);
+        encryption.DescribeUpload(call, upload.Fields);
         var isNamed = upload.ChecksumAlgorithm is not null;
         var document = new ListPartsDocument(
             call.BucketName,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -15,7 +16,7 @@ namespace Ambry.Gateway.Operations;
 /// PutObject with x-amz-write-offset-bytes: appends the body. The offset must equal the object's size. AWS supports
 /// this for directory buckets; here every unversioned bucket does. Thread safe.
 /// </summary>
-internal sealed class ObjectAppender(IObjectStore store)
+internal sealed class ObjectAppender(IObjectStore store, ObjectEncryption encryption)
 {
     private const string OffsetHeader = "x-amz-write-offset-bytes";
     private const string SizeHeader = "x-amz-object-size";
@@ -47,10 +48,11 @@ internal sealed class ObjectAppender(IObjectStore store)
 
         CheckMetadata(call, current);
         ObjectAcls.CheckAppend(call, current.Version);
+        var key = await encryption.ContinueAsync(call, current.Version.Fields);
         await using var body = RequestBody.Open(
             call, BodyRules.Object with { ExtraAlgorithms = Combinable(current) is { } algorithm ? [algorithm] : [] });
         var request = new AppendObjectRequest(
-            RequestBody.ToContent(body), (part, count) => Combine(current, part, count));
+            key.EncryptPart(RequestBody.ToContent(body)), (part, count) => Combine(current, part, count));
         var appended = await store.AppendObjectAsync(current, request, call.Aborted);
         var stored = appended.Error == ObjectError.Conflict ? throw WrongOffset(null) : appended.Require(call);
         call.Http.Response.Headers[SizeHeader] = stored.Version.SizeBytes.ToString(CultureInfo.InvariantCulture);

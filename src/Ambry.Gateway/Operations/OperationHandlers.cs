@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -15,18 +16,20 @@ internal sealed class OperationHandlers
     public OperationHandlers(
         IObjectStore store, AccountBlocks accounts, GatewayOptions options, Cors cors, TimeProvider time)
     {
+        var encryption = new ObjectEncryption(store, options);
         IOperationHandler[] handlers =
         [
             .. OfAccess(store, accounts, options),
             new AbortMultipartUploadHandler(store),
-            new CompleteMultipartUploadHandler(store, options, time),
-            new CopyObjectHandler(store, options, time),
+            new CompleteMultipartUploadHandler(store, options, time, encryption),
+            new CopyObjectHandler(store, options, time, encryption),
             new CorsPreflightHandler(cors),
             new CreateBucketHandler(store, accounts, options),
-            new CreateMultipartUploadHandler(store, options, time),
+            new CreateMultipartUploadHandler(store, options, time, encryption),
             new DeleteBucketHandler(store),
             new DeleteBucketCorsHandler(store),
             new DeleteBucketLifecycleHandler(store),
+            new DeleteBucketEncryptionHandler(store),
             new DeleteBucketTaggingHandler(store),
             new DeleteObjectHandler(store),
             new DeleteObjectTaggingHandler(store),
@@ -36,32 +39,34 @@ internal sealed class OperationHandlers
             new GetBucketLocationHandler(store),
             new GetBucketTaggingHandler(store),
             new GetBucketVersioningHandler(store),
-            new GetObjectHandler(store),
-            new GetObjectAttributesHandler(store),
+            new GetObjectHandler(store, encryption),
+            new GetObjectAttributesHandler(store, encryption),
             new GetObjectLockConfigurationHandler(store),
             new GetObjectRetentionHandler(store),
             new GetObjectLegalHoldHandler(store),
+            new GetBucketEncryptionHandler(store),
             new GetObjectTaggingHandler(store),
             new HeadBucketHandler(store),
-            new HeadObjectHandler(store),
+            new HeadObjectHandler(store, encryption),
             new ListBucketsHandler(store, options),
             new ListMultipartUploadsHandler(store),
             new ListObjectVersionsHandler(store),
             new ListObjectsHandler(store),
             new ListObjectsV2Handler(store),
-            new ListPartsHandler(store),
-            new PostObjectHandler(store, options, time),
+            new ListPartsHandler(store, encryption),
+            new PostObjectHandler(store, options, time, encryption),
             new PutBucketCorsHandler(store, options),
+            new PutBucketEncryptionHandler(store, options, encryption),
             new PutBucketTaggingHandler(store, options),
             new PutBucketVersioningHandler(store, options),
-            new PutObjectHandler(store, options, time),
+            new PutObjectHandler(store, options, time, encryption),
             new PutObjectLockConfigurationHandler(store, options),
             new PutObjectRetentionHandler(store, options, time),
             new PutObjectLegalHoldHandler(store, options),
             new PutObjectTaggingHandler(store, options),
             new RenameObjectHandler(store),
-            new UploadPartHandler(store),
-            new UploadPartCopyHandler(store, time),
+            new UploadPartHandler(store, encryption),
+            new UploadPartCopyHandler(store, time, encryption),
         ];
         _handlers = handlers.ToFrozenDictionary(handler => handler.Kind);
         _unbuilt = new UnbuiltOperation(store);

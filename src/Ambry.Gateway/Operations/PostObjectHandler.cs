@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
@@ -14,7 +15,8 @@ namespace Ambry.Gateway.Operations;
 /// POST on a bucket: a browser form upload. The file streams into the store like a PUT body and is aborted at the first
 /// byte over the policy's limit.
 /// </summary>
-internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
+internal sealed class PostObjectHandler(
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption)
     : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PostObject;
@@ -48,6 +50,7 @@ internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions optio
             Tags = tags,
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
+        request = (await encryption.CreateKeyAsync(call)).Encrypt(request);
         var stored = (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
         await AnswerAsync(call, upload.Form, stored);
     }

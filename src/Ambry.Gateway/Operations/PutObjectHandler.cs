@@ -1,3 +1,4 @@
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
@@ -8,10 +9,11 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>PUT on an object: succeeds only after the bytes and the key are durable.</summary>
-internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions options, TimeProvider time)
+internal sealed class PutObjectHandler(
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption)
     : IOperationHandler
 {
-    private readonly ObjectAppender _appender = new(store);
+    private readonly ObjectAppender _appender = new(store, encryption);
 
     public S3OperationKind Kind => S3OperationKind.PutObject;
 
@@ -53,6 +55,7 @@ internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions option
             Tags = tags,
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
+        request = (await encryption.CreateKeyAsync(call)).Encrypt(request);
         return (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
     }
 }

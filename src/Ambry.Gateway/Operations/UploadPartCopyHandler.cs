@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -16,7 +17,8 @@ namespace Ambry.Gateway.Operations;
 /// PUT ?partNumber&amp;uploadId with a copy source: one part from another object. A whole object becomes a shared part
 /// without moving data. A range is read and hashed here, because the part needs its own ETag.
 /// </summary>
-internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider time) : IOperationHandler
+internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider time, ObjectEncryption encryption)
+    : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.UploadPartCopy;
 
@@ -27,6 +29,8 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
         var named = call.Source;
         var upload = (await store.FindUploadAsync(call.Path, uploadId, call.Aborted)).Require(call);
         var source = await CopySources.FindAsync(store, call, named);
+        var key = await encryption.ContinueAsync(call, upload.Fields);
+        source = source.WithDataKey((await encryption.UnlockCopySourceAsync(call, source)).Bytes);
         CopySources.CheckConditions(call, source);
         var (offset, length) = CopySourceRange.Parse(call.Header(CopySourceRange.HeaderName), source.Version.SizeBytes);
         if (length > CopySources.PartBytesMax)
@@ -38,7 +42,7 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
         }
 
         var part = length == source.Version.SizeBytes ? await ShareAsync(call, upload, number, source) : null;
-        part ??= await KeepAlive.WaitAsync(call, time, CopyAsync(call, upload, number, source, (offset, length)));
+        part ??= await KeepAlive.WaitAsync(call, time, CopyAsync(call, upload, number, source, (offset, length), key));
         var shown = upload.ChecksumAlgorithm is null ? [] : part.Checksums.Take(1).Select(Checksums.ToXml).ToList();
         VersionHeaders.ApplySource(call, source.VersionId ?? named.VersionId);
         await ResponseDocuments.WriteAsync(
@@ -80,13 +84,18 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
     }
 
     private async Task<PartRecord> CopyAsync(
-        S3Call call, UploadRecord upload, int number, StoredObject source, (long Offset, long Length) range)
+        S3Call call,
+        UploadRecord upload,
+        int number,
+        StoredObject source,
+        (long Offset, long Length) range,
+        DataKey key)
     {
         using var hashes = new ObjectHashes(Checksums.OfParts(upload));
         var opened = await store.OpenReadAsync(source, range.Offset, range.Length, call.Aborted);
         await using var stream = new ObjectReaderStream(opened.Require(call), range.Length, hashes);
         await stream.OfferFirstBlockAsync(call.Aborted);
-        var content = new ObjectContent(stream, range.Length, hashes.Digest);
+        var content = key.EncryptPart(new ObjectContent(stream, range.Length, hashes.Digest));
         var stored = await store.PutPartAsync(call.Path, UploadIds.Format(upload.Id), number, content, call.Aborted);
         return stored.Require(call);
     }

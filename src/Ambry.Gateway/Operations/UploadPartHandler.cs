@@ -1,3 +1,4 @@
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -10,7 +11,7 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>PUT ?partNumber&amp;uploadId: one part from the body.</summary>
-internal sealed class UploadPartHandler(IObjectStore store) : IOperationHandler
+internal sealed class UploadPartHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.UploadPart;
 
@@ -20,13 +21,14 @@ internal sealed class UploadPartHandler(IObjectStore store) : IOperationHandler
         var number = UploadQuery.ReadPartNumber(call);
         var upload = (await store.FindUploadAsync(call.Path, uploadId, call.Aborted)).Require(call);
         CheckAlgorithm(call, upload);
+        var key = await encryption.ContinueAsync(call, upload.Fields);
 
         // Complete needs this checksum for every part, even if the client sends none or a different one.
         var kept = Checksums.OfParts(upload);
         await using var body = RequestBody.Open(
             call, BodyRules.Object with { DefaultAlgorithm = kept, ExtraAlgorithms = [kept] });
         var stored = await store.PutPartAsync(
-            call.Path, uploadId, number, RequestBody.ToContent(body), call.Aborted);
+            call.Path, uploadId, number, key.EncryptPart(RequestBody.ToContent(body)), call.Aborted);
         var part = stored.Require(call);
         call.Http.Response.Headers.ETag = $"\"{part.ETag}\"";
         if (upload.ChecksumAlgorithm is not null || body.Digest.ClientAlgorithm is not null)

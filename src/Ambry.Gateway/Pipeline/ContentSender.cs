@@ -58,7 +58,7 @@ public sealed class ContentSender(PipeWriter output, TimeProvider time)
             block = isOffered || slice.Length == block.Length ? default : block[slice.Length..];
             if (block.IsEmpty && SentBytes < length)
             {
-                block = await reader.ReadAsync(token);
+                block = await reader.ReadAsync(_sliceBytes, token);
             }
         }
     }

@@ -2,6 +2,7 @@ using System.Net;
 using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
+using Ambry.Host.Encryption;
 using Ambry.Host.Handles;
 using Ambry.Log;
 using Ambry.Network;
@@ -43,6 +44,8 @@ internal sealed record ServerOptions
 
     /// <summary>The file with the key ring; null when none is named.</summary>
     public string? KeyRing { get; init; }
+
+    public EncryptionSettings Encryption { get; init; } = new();
 
     /// <summary>Null when this process serves no S3 clients.</summary>
     public S3Options? S3 { get; init; }

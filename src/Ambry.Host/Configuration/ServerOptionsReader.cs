@@ -1,6 +1,7 @@
 using System.Net;
 using Ambry.Host.Admin;
 using Ambry.Host.Components;
+using Ambry.Host.Encryption;
 using Ambry.Host.Handles;
 using Ambry.Metadata;
 using Ambry.Protocol;
@@ -61,6 +62,7 @@ internal sealed class ServerOptionsReader
             AdminTls = ReadTls("adminTls", ServerSettings.AdminCertificate, ServerSettings.AdminKey),
             AdminTokens = ReadAdminTokens(admin),
             KeyRing = ToPath(_file.Get(ServerSettings.KeyRing)),
+            Encryption = EncryptionSettings.Read(_file, _folder),
             S3 = ReadS3(),
             Handle = ReadHandle(),
             ClusterSecret = ReadClusterSecret(),

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Ambry.Handles;
 using Ambry.Host.Admin;
+using Ambry.Host.Encryption;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
@@ -87,7 +88,7 @@ internal static class ServerSettings
         "keyRing",
         null,
         "a file",
-        "Keys that seal the secrets of access keys in the metadata store, the same for every process of a cluster: 64 "
+        "Keys that seal access keys and master keys in the metadata store, the same for every process of a cluster: 64 "
         + "hexadecimal digits each, as `openssl rand -hex 32` makes; the first one seals, all open. A changed file is "
         + "taken over within seconds. The environment variable `AMBRY_KEY_RING` comes first, `keys` in `dataDir` "
         + "last.");
@@ -384,7 +385,7 @@ internal static class ServerSettings
     public static readonly IReadOnlyList<SettingsKey> All =
     [
         Roles, NodeHost, NodePort, NodeListen, DataCenter, DataDir, ClusterMap, Admin, AdminToken, AdminTokens,
-        AdminCertificate, AdminKey, KeyRing,
+        AdminCertificate, AdminKey, KeyRing, .. EncryptionSettings.Keys,
         S3Listen, S3Region, S3Domains, S3TrustedProxies,
         S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog,
         S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key,

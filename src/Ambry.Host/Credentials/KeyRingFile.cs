@@ -48,7 +48,7 @@ internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string
             return ring;
         }
 
-        string text = "# Opens the secrets of access keys in this folder and in backups of it. Keep a copy elsewhere.\n"
+        string text = "# Opens the access keys and encrypted objects here and in backups. Keep a copy elsewhere.\n"
             + KeyRing.NewKey() + "\n";
         await disk.WriteSecretAsync(FileName, Encoding.UTF8.GetBytes(text), token);
         return KeyRing.Parse(text);

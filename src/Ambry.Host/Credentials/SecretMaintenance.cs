@@ -1,3 +1,4 @@
+using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
@@ -58,6 +59,11 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
         if (await ringFile.ReadAsync(token) is not { } ring || ring.ToString() == seal.Ring?.ToString())
         {
             return;
+        }
+
+        if (Accounts is not null && Settings() is { } stored)
+        {
+            await new KmsKeyStore(stored, seal, TimeProvider.System).CheckRingAsync(ring, token);
         }
 
         seal.Ring = ring;

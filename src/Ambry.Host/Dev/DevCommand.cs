@@ -5,6 +5,7 @@ using Ambry.Access;
 using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
+using Ambry.Host.Encryption;
 using Ambry.Host.Serving;
 using Ambry.Log;
 
@@ -135,6 +136,23 @@ internal static class DevCommand
         Description = "Overwrite deleted content with zeros once its retention is over.",
     };
 
+    private static readonly Option<bool> KeysWithoutTls = new(DevFlags.NameOf(EncryptionSettings.WithoutTlsKey))
+    {
+        Description = EncryptionSettings.WithoutTlsKey.Meaning,
+    };
+
+    private static readonly Option<string?> Vault = new(DevFlags.NameOf(EncryptionSettings.VaultKey))
+    {
+        Description = EncryptionSettings.VaultKey.Meaning,
+        HelpName = "URL",
+    };
+
+    private static readonly Option<string?> VaultToken = new(DevFlags.NameOf(EncryptionSettings.VaultTokenKey))
+    {
+        Description = EncryptionSettings.VaultTokenKey.Meaning,
+        HelpName = "FILE",
+    };
+
     private static readonly Option<bool> Verbose = new("--verbose", "-v")
     {
         Description = "Log every request.",
@@ -147,13 +165,16 @@ internal static class DevCommand
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
             TrustedProxy,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
-            AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, Verbose,
+            AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete,
+            KeysWithoutTls, Vault, VaultToken, Verbose,
         };
         AddPairCheck(command, TlsCertificate, TlsKey);
         AddPairCheck(command, AdminTlsCertificate, AdminTlsKey);
         AddAddressCheck(Listen);
         AddAddressCheck(Admin);
         AddTokenCheck();
+        AddPairCheck(command, Vault, VaultToken);
+        AddVaultCheck();
         AddBytesCheck(SegmentSize, DevLayout.SegmentBytesMin, DevLayout.SegmentBytesMax);
         AddBytesCheck(CompactionRate, 0, long.MaxValue);
         AddBytesCheck(ScrubRate, 0, long.MaxValue);
@@ -201,6 +222,14 @@ internal static class DevCommand
         if (!ListenAddress.TryParse(result.GetValueOrDefault<string>() ?? "", out _, out string fault))
         {
             result.AddError($"{option.Name}: {fault}");
+        }
+    });
+
+    private static void AddVaultCheck() => Vault.Validators.Add(result =>
+    {
+        if (EncryptionSettings.ParseEngine(result.GetValueOrDefault<string>()) is null)
+        {
+            result.AddError($"{Vault.Name}: must be {EncryptionSettings.VaultKey.Range}.");
         }
     });
 
@@ -273,6 +302,12 @@ internal static class DevCommand
                 ReadBytes(parsed, ScrubRate),
                 parsed.GetValue(HardDelete)),
             MetadataStore = defaults.MetadataStore with { CacheBytes = ReadBytes(parsed, cache) },
+            Encryption = new EncryptionSettings
+            {
+                AllowsCustomerKeysWithoutTls = parsed.GetValue(KeysWithoutTls),
+                VaultEngine = EncryptionSettings.ParseEngine(parsed.GetValue(Vault)),
+                VaultTokenFile = parsed.GetValue(VaultToken) is { } file ? Path.GetFullPath(file) : null,
+            },
             LogLevel = parsed.GetValue(Verbose) ? LogVerbosity.Debug : defaults.LogLevel,
         };
     }

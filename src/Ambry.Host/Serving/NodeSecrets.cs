@@ -2,6 +2,7 @@ using Ambry.Disks;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
+using Ambry.Host.Encryption;
 using Ambry.Host.MetadataStore;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
@@ -43,7 +44,9 @@ internal sealed class NodeSecrets
             ? null
             : await RootCredentials.LoadAsync(disk, Environment.GetEnvironmentVariable, token);
         bool isAlone = node.Options.MetadataStore.Place == MetadataPlace.Local;
-        var ring = new KeyRingFile(disk, node.Options.KeyRing, Environment.GetEnvironmentVariable);
+        var environment = await KeyRingCommand.OverlayAsync(
+            node.Options.Encryption.RingCommand, Environment.GetEnvironmentVariable, token);
+        var ring = new KeyRingFile(disk, node.Options.KeyRing, environment);
         var seal = new SecretSeal(isAlone ? await ring.ReadOrMakeAsync(token) : await ring.ReadAsync(token), isAlone);
         return new NodeSecrets(node, disk, root, ring, seal);
     }

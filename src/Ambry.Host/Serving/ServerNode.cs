@@ -5,8 +5,10 @@ using Ambry.Host.Cluster;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
+using Ambry.Host.Encryption;
 using Ambry.Host.Jobs;
 using Ambry.Host.MetadataStore;
+using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Protocol;
@@ -66,6 +68,9 @@ internal sealed class ServerNode : IAsyncDisposable
 
     /// <summary>Null when this process serves no S3 clients.</summary>
     public LateGateway? Gateway { get; private set; }
+
+    /// <summary>Null until the S3 gateway is open, or without one.</summary>
+    public NodeKms? Kms { get; private set; }
 
     /// <summary>The id generator.</summary>
     public IIdSource Ids => _node.Ids;
@@ -134,7 +139,7 @@ internal sealed class ServerNode : IAsyncDisposable
         FollowSettings();
         if (_options.Has(NodeRole.Gateway))
         {
-            OpenGateway();
+            OpenGateway(await NodeKms.OpenVaultAsync(_node, token));
         }
 
         if (MetadataStore.Member is not null && Gateway is null)
@@ -196,7 +201,7 @@ internal sealed class ServerNode : IAsyncDisposable
     private SharedClusterMap ShareMap(ISystemSettings settings) => SharedMap ??= new SharedClusterMap(
         settings, Maps, _node.Logs.CreateLogger("Ambry.Host.ClusterMap"));
 
-    private void OpenGateway()
+    private void OpenGateway(VaultTransit? vault)
     {
         var routing = new RouterOptions { MemoryBudgetBytes = _options.RouterMemoryBytes };
         Router = CreateRouter(routing);
@@ -213,6 +218,7 @@ internal sealed class ServerNode : IAsyncDisposable
             Cors = new CorsOptions { AllowedOrigins = s3.CorsOrigins },
             LogsRequests = s3.LogsRequests,
             LifecycleDay = s3.LifecycleDay,
+            AllowsCustomerKeysWithoutTls = _options.Encryption.AllowsCustomerKeysWithoutTls,
             Signatures = new SignatureOptions { OldUrlLifeMax = s3.OldUrlLifeMax },
         };
         var setup = new S3ComponentSetup(
@@ -231,7 +237,13 @@ internal sealed class ServerNode : IAsyncDisposable
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
             MetadataStore,
-            (parts, metadataStore) => S3Component.Open(parts, setup, metadataStore),
+            (lifetime, metadataStore) =>
+            {
+                Kms = new NodeKms(_node, metadataStore, Seal, vault);
+                lifetime.Drive("master keys", Kms.RunOnceAsync, NodeKms.Interval, _node.Time, _node.WorkerLog);
+                return S3Component.Open(
+                    lifetime, setup with { Options = options with { Keys = Kms.Service } }, metadataStore);
+            },
             _node.Logs.CreateLogger("Ambry.Host.Gateway")));
     }
 

@@ -16,6 +16,7 @@ internal static class ServerRoutes
             .. MetadataRoutes.Create(() => node()?.MetadataStore.Store, () => node()?.Jobs),
             .. ConsistencyRoutes.Create(() => node()?.Gateway?.S3?.Consistency, () => node()?.Jobs),
             .. LifecycleRoutes.Create(() => node()?.Gateway?.S3?.Lifecycle, () => node()?.Jobs),
+            .. KmsRoutes.Create(() => node()?.Kms, () => node()?.Jobs),
             .. JobRoutes.Create(() => node()?.Jobs, TimeProvider.System),
             .. CredentialRoutes.Create(() => node()?.MetadataStore.Settings, () => node()!.Seal, TimeProvider.System),
             BucketRoutes.Create(() => node()?.MetadataStore.Store),

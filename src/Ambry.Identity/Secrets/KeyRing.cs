@@ -58,6 +58,9 @@ internal sealed class KeyRing
 
     public bool Has(string id) => _keys.ContainsKey(id);
 
+    /// <summary>Derives a key for a purpose other than sealing.</summary>
+    public byte[] DeriveKey(string keyId, string purpose) => Derive(_keys[keyId], purpose, KeyBytes);
+
     /// <param name="place">The storage location; unsealing requires the same value.</param>
     public string Seal(string keyId, string secret, string place)
     {

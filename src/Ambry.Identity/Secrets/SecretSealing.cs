@@ -1,4 +1,5 @@
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Kms;
 using Ambry.Metadata;
 
 namespace Ambry.Identity.Secrets;
@@ -39,6 +40,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
             }
         }
 
+        await new KmsKeyStore(settings, seal, TimeProvider.System).ResealAsync(ring, token);
         int done = 0;
         for (int round = 0; round < RoundsMax; round++)
         {

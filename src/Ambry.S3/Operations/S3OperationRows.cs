@@ -43,7 +43,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "DeleteBucketCorsTests",
         },
-        new(S3OperationKind.DeleteBucketEncryption, "DELETE", S3Level.Bucket, "encryption"),
+        new(S3OperationKind.DeleteBucketEncryption, "DELETE", S3Level.Bucket, "encryption")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketEncryptionTests",
+        },
         new(
             S3OperationKind.DeleteBucketIntelligentTieringConfiguration,
             "DELETE",
@@ -116,8 +120,8 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.GetBucketEncryption, "GET", S3Level.Bucket, "encryption")
         {
-            State = S3OperationState.Absent,
-            AbsenceError = S3Errors.ServerSideEncryptionConfigurationNotFoundError,
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketEncryptionTests",
         },
         new(S3OperationKind.GetBucketIntelligentTieringConfiguration, "GET", S3Level.Bucket, "intelligent-tiering")
         {
@@ -247,7 +251,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "PutBucketCorsTests",
         },
-        new(S3OperationKind.PutBucketEncryption, "PUT", S3Level.Bucket, "encryption"),
+        new(S3OperationKind.PutBucketEncryption, "PUT", S3Level.Bucket, "encryption")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketEncryptionTests",
+        },
         new(S3OperationKind.PutBucketIntelligentTieringConfiguration, "PUT", S3Level.Bucket, "intelligent-tiering")
         {
             Refinements = ["id"],

@@ -11,8 +11,6 @@ namespace Ambry.S3.Operations;
 /// </summary>
 public static class UnsupportedHeaders
 {
-    private const string NotApplicable = "The encryption parameters are not applicable to this object.";
-
     private static readonly S3OperationKind[] Writes =
     [
         S3OperationKind.PutObject,
@@ -29,16 +27,12 @@ public static class UnsupportedHeaders
         S3OperationKind.CompleteMultipartUpload,
     ];
 
-    private static readonly S3OperationKind[] Reads =
-        [S3OperationKind.GetObject, S3OperationKind.HeadObject, S3OperationKind.ListParts];
-
-    private static readonly S3OperationKind[] Copies = [S3OperationKind.CopyObject, S3OperationKind.UploadPartCopy];
-
     private static readonly UnsupportedHeader[] Table =
     [
-        new("x-amz-server-side-encryption*", PartWrites, S3Errors.NotImplemented),
-        new("x-amz-server-side-encryption*", Reads, S3Errors.InvalidRequest) { Message = NotApplicable },
-        new("x-amz-copy-source-server-side-encryption*", Copies, S3Errors.InvalidRequest) { Message = NotApplicable },
+        new("x-amz-server-side-encryption", [S3OperationKind.RenameObject], S3Errors.InvalidRequest)
+        {
+            Message = "A rename cannot change the encryption.",
+        },
         new("x-amz-rename-source*", [S3OperationKind.PutObject], S3Errors.InvalidRequest)
         {
             Message = "A rename needs the parameter renameObject.",

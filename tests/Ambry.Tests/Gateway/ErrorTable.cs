@@ -121,6 +121,14 @@ internal static class ErrorTable
         new(S3OperationKind.GetBucketAcl),
         new(S3OperationKind.GetBucketLifecycleConfiguration) { Allowed = "404 NoSuchLifecycleConfiguration" },
         new(S3OperationKind.GetBucketCors) { Allowed = "404 NoSuchCORSConfiguration" },
+        new(S3OperationKind.DeleteBucketEncryption),
+        new(S3OperationKind.GetBucketEncryption) { Allowed = "404 ServerSideEncryptionConfigurationNotFoundError" },
+        new(S3OperationKind.PutBucketEncryption)
+        {
+            Body = "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
+                + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>",
+            Malformed = BadXml,
+        },
         new(S3OperationKind.GetBucketLocation),
         new(S3OperationKind.GetBucketVersioning),
         new(S3OperationKind.GetBucketOwnershipControls),

@@ -2,6 +2,8 @@ using System.Net;
 using System.Text;
 using Ambry.Access;
 using Ambry.Gateway;
+using Ambry.Identity.Kms;
+using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
@@ -26,6 +28,8 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
 
     public static readonly DateTimeOffset Start = new(2026, 11, 23, 12, 0, 0, 250, TimeSpan.Zero);
 
+    public static readonly string RingKey = new('a', 64);
+
     private readonly WebApplication _app;
     private readonly S3Gateway _gateway;
 
@@ -33,6 +37,9 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
     {
         Options = options;
         Store = new GatewayStore(Time, shards);
+        KeyStore = new KmsKeyStore(Store.Metadata.Settings, Seal, Time);
+        Kms = new KeyAdministration(KeyStore, Store.Metadata, null, Time);
+        options = options with { Keys = new KeyService(KeyStore, null, Time) };
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.Logging.SetMinimumLevel(LogLevel.Debug);
@@ -61,6 +68,12 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
     };
 
     public GatewayStore Store { get; }
+
+    public SecretSeal Seal { get; } = new(KeyRing.Parse(RingKey), isAlone: true);
+
+    public KmsKeyStore KeyStore { get; }
+
+    public KeyAdministration Kms { get; }
 
     public List<string> Log { get; } = [];
 

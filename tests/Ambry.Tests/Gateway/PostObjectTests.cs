@@ -138,7 +138,7 @@ public sealed class PostObjectTests : GatewayTest
     [InlineData("x-amz-checksum-crc32", "AAAAAA==", "BadDigest")]
     [InlineData("Content-MD5", "XUFAKrxLKna5cZ2REBfFkg==", null)]
     [InlineData("Content-MD5", "AAAAAAAAAAAAAAAAAAAAAA==", "BadDigest")]
-    [InlineData("x-amz-server-side-encryption", "AES256", "NotImplemented")]
+    [InlineData("x-amz-server-side-encryption", "aws:kms:dsse", "NotImplemented")]
     [InlineData("acl", "public-read", "AccessControlListNotSupported")]
     [InlineData("tagging", "<Tagging><TagSet/></Tagging>", null)]
     [InlineData("tagging", "<Tagging>", "MalformedXML")]

@@ -285,7 +285,7 @@ public sealed class PutObjectTests : GatewayTest
     [Fact]
     public async Task Unbuilt_promises_are_refused()
     {
-        var answer = await World.PutAsync("/bucket/key", "x", ("x-amz-server-side-encryption", "aws:kms"));
+        var answer = await World.PutAsync("/bucket/key", "x", ("x-amz-server-side-encryption", "aws:kms:dsse"));
         answer.Status.ShouldBe(501);
         (await World.PutAsync("/bucket/key", "x", ("x-amz-tagging", ""))).Status.ShouldBe(200);
     }

@@ -9,11 +9,6 @@ namespace Ambry.Tests.S3;
 public sealed class UnsupportedHeadersTests
 {
     [Theory]
-    [InlineData("PUT", "/b/k", "x-amz-server-side-encryption", "AES256", "NotImplemented")]
-    [InlineData("PUT", "/b/k", "X-Amz-Server-Side-Encryption-Customer-Key", "x", "NotImplemented")]
-    [InlineData("POST", "/b/k?uploads", "x-amz-server-side-encryption", "aws:kms", "NotImplemented")]
-    [InlineData("PUT", "/b/k?uploadId=u&partNumber=1", "x-amz-server-side-encryption-context", "x", "NotImplemented")]
-    [InlineData("GET", "/b/k", "x-amz-server-side-encryption-customer-key", "x", "InvalidRequest")]
     [InlineData("PUT", "/b/k", "x-amz-rename-source", "k", "InvalidRequest")]
     [InlineData("PUT", "/b/k", "x-amz-website-redirect-location", "/x", "NotImplemented")]
     [InlineData("PUT", "/b/k", "x-amz-storage-class", "GLACIER", "InvalidStorageClass")]

@@ -9,13 +9,23 @@ internal static class Buckets
     public static Task PutAsync(S3Target target, string path, HttpContent content, CancellationToken token) =>
         SendAsync(target, HttpMethod.Put, path, content, token);
 
+    /// <summary>Makes SSE-S3 the bucket's default.</summary>
+    public static Task EncryptAsync(S3Target target, string bucket, CancellationToken token) => PutAsync(
+        target,
+        $"/{bucket}?encryption=",
+        new StringContent(
+            "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
+            + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>"),
+        token);
+
     private static async Task SendAsync(
         S3Target target, HttpMethod method, string path, HttpContent? content, CancellationToken token)
     {
         using var handler = new SocketsHttpHandler { UseProxy = false };
         using var http = new HttpMessageInvoker(handler);
         using var request = new HttpRequestMessage(method, new Uri(target.Endpoint, path)) { Content = content };
-        target.ToSigner().Sign(request, path, "", TimeProvider.System.GetUtcNow());
+        target.ToSigner().Sign(
+            request, path.Split('?')[0], request.RequestUri!.Query.TrimStart('?'), TimeProvider.System.GetUtcNow());
         using var answer = await http.SendAsync(request, token);
         if (!answer.IsSuccessStatusCode)
         {

@@ -1,0 +1,212 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.S3.Errors;
+using Ambry.S3.Xml;
+
+namespace Ambry.Gateway.Encryption;
+
+/// <summary>
+/// S3's rules for server-side encryption: chooses the kind for a write, checks a request against an existing object or
+/// upload, obtains the data key and sets the response headers. Thread safe.
+/// </summary>
+internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions options)
+{
+    // An entry lives as long as the store caches the document.
+    private readonly ConditionalWeakTable<byte[], EncryptionConfiguration> _configurations = [];
+
+    private IKeyService Keys => options.Keys
+        ?? throw new S3Exception(S3Errors.NotImplemented, "This gateway has no key service.");
+
+    /// <summary>Generates the key of a new object or upload, as the headers or else the bucket ask.</summary>
+    public async ValueTask<DataKey> CreateKeyAsync(S3Call call)
+    {
+        var headers = EncryptionHeaders.Read(call, options);
+        EncryptionConfiguration? bucket = await FindConfigurationAsync(call, headers);
+        Envelope? envelope = headers.Customer is not null
+            ? new Envelope(EncryptionKind.Customer, "")
+            : headers.Managed ?? DefaultOf(bucket);
+        if (envelope is null)
+        {
+            return default;
+        }
+
+        if (envelope.Kind == EncryptionKind.Kms)
+        {
+            envelope = envelope with { HasBucketKey = headers.BucketKey ?? bucket?.HasBucketKey ?? false };
+        }
+
+        headers.Answer(call, envelope, options);
+        return await WrapAsync(call, envelope, RandomNumberGenerator.GetBytes(KeyWrap.KeyBytes), headers.Customer);
+    }
+
+    /// <summary>Tries a bucket's new default, so that a wrong key id fails now instead of at every upload.</summary>
+    public async ValueTask CheckAsync(S3Call call, EncryptionConfiguration configuration)
+    {
+        if (DefaultOf(configuration) is { } envelope)
+        {
+            await WrapAsync(call, envelope, RandomNumberGenerator.GetBytes(KeyWrap.KeyBytes), customer: null);
+        }
+    }
+
+    /// <summary>Unwraps the key of an upload or object to add content, which cannot change the encryption.</summary>
+    public async ValueTask<DataKey> ContinueAsync(S3Call call, IReadOnlyList<VersionField> fields)
+    {
+        var headers = EncryptionHeaders.Read(call, options);
+        Envelope? envelope = CheckSame(call, headers, fields);
+        if (headers.Customer is not null)
+        {
+            await FindConfigurationAsync(call, headers);
+        }
+
+        return new DataKey(envelope, await UnwrapAsync(call, envelope, headers.Customer, S3Errors.InvalidRequest));
+    }
+
+    /// <summary>For completing an upload or listing its parts, where a customer's key is optional.</summary>
+    public void DescribeUpload(S3Call call, IReadOnlyList<VersionField> fields)
+    {
+        var headers = EncryptionHeaders.Read(call, options);
+        Envelope? envelope = CheckSame(call, headers, fields);
+        if (headers.Customer is not null)
+        {
+            UnwrapWithCustomerKey(envelope, headers.Customer, S3Errors.InvalidRequest);
+        }
+    }
+
+    /// <summary>For reading attributes, which needs a customer's key but no master key.</summary>
+    public void Describe(S3Call call, StoredObject source)
+    {
+        (Envelope? envelope, CustomerKey? customer) = CheckRead(call, source);
+        UnwrapWithCustomerKey(envelope, customer, S3Errors.AccessDenied);
+    }
+
+    /// <summary>The data key for reading the content; null for plaintext.</summary>
+    public ValueTask<byte[]?> UnlockAsync(S3Call call, StoredObject source)
+    {
+        (Envelope? envelope, CustomerKey? customer) = CheckRead(call, source);
+        return UnwrapAsync(call, envelope, customer, S3Errors.AccessDenied);
+    }
+
+    public async ValueTask<DataKey> UnlockCopySourceAsync(S3Call call, StoredObject source)
+    {
+        var envelope = Envelope.Of(source.Version.Fields);
+        CustomerKey? customer = EncryptionHeaders.Read(call, options).SourceCustomer;
+        return new DataKey(envelope, await UnwrapAsync(call, envelope, customer, S3Errors.AccessDenied));
+    }
+
+    /// <summary>
+    /// The key of a copy that shares its source's bytes; null if they must be rewritten. Only the same master key
+    /// allows sharing, because the blob keeps its first envelope, and the old master key would still open the copy.
+    /// </summary>
+    public async ValueTask<DataKey?> TryShareAsync(S3Call call, DataKey source, DataKey target)
+    {
+        var headers = EncryptionHeaders.Read(call, options);
+        if (!HasSameKey(source.Envelope, target.Envelope)
+            || !CryptographicOperations.FixedTimeEquals(headers.Customer?.Bytes, headers.SourceCustomer?.Bytes))
+        {
+            return null;
+        }
+
+        return target.Envelope is null
+            ? target
+            : await WrapAsync(call, target.Envelope, source.Bytes!, headers.Customer);
+    }
+
+    private static Envelope? DefaultOf(EncryptionConfiguration? bucket) =>
+        bucket?.Algorithm is { } algorithm ? EncryptionHeaders.ToEnvelope(algorithm, bucket.KeyId) : null;
+
+    private static bool HasSameKey(Envelope? one, Envelope? other) =>
+        one?.Kind == other?.Kind && one?.KeyName == other?.KeyName;
+
+    /// <summary>Null unless the object has a customer's key.</summary>
+    private static byte[]? UnwrapWithCustomerKey(Envelope? envelope, CustomerKey? customer, S3Error wrongKey) =>
+        (envelope, customer) switch
+        {
+            ({ Kind: EncryptionKind.Customer }, null) => throw new S3Exception(
+                S3Errors.InvalidRequest, "The object is encrypted with a customer-provided key, which must be sent."),
+            ({ Kind: EncryptionKind.Customer }, _) =>
+                KeyWrap.TryUnwrap(customer.Bytes, envelope.WrappedKey, envelope.EncodeHeader())
+                ?? throw new S3Exception(wrongKey, "The customer-provided key is not the key of this object."),
+            (_, null) => null,
+            _ => throw new S3Exception(
+                S3Errors.InvalidRequest, "The encryption parameters are not applicable to this object."),
+        };
+
+    /// <summary>As at AWS, a public bucket does not open objects under a KMS key to everybody.</summary>
+    private static void RequireSignature(S3Call call, Envelope envelope)
+    {
+        if (envelope.Kind == EncryptionKind.Kms && call.Authentication.Credential is null)
+        {
+            throw EncryptionHeaders.Invalid("Authorization", "Objects under a KMS key require a signed request.");
+        }
+    }
+
+    private (Envelope? Envelope, CustomerKey? Customer) CheckRead(S3Call call, StoredObject source)
+    {
+        var headers = EncryptionHeaders.Read(call, options);
+        return headers.Managed is null
+            ? (CheckSame(call, headers, source.Version.Fields), headers.Customer)
+            : throw new S3Exception(S3Errors.InvalidRequest, $"A read does not take {EncryptionHeaders.Name}.");
+    }
+
+    private Envelope? CheckSame(S3Call call, EncryptionHeaders headers, IReadOnlyList<VersionField> fields)
+    {
+        var envelope = Envelope.Of(fields);
+        if (headers.Managed is not null && !HasSameKey(headers.Managed, envelope))
+        {
+            throw new S3Exception(S3Errors.InvalidRequest, "The encryption differs from that of the upload or object.");
+        }
+
+        if (envelope is not null && !call.IsKeptAlive)
+        {
+            headers.Answer(call, envelope, options);
+        }
+
+        return envelope;
+    }
+
+    private async ValueTask<DataKey> WrapAsync(S3Call call, Envelope envelope, byte[] key, CustomerKey? customer)
+    {
+        RequireSignature(call, envelope);
+        byte[] wrapped = customer is null
+            ? await Keys.WrapAsync(envelope.KeyName, key, envelope.EncodeHeader(), call.Aborted)
+            : KeyWrap.Wrap(customer.Bytes, key, envelope.EncodeHeader());
+        (await store.RequireUpgradeAsync(call.Aborted)).Require(call);
+        return new DataKey(envelope with { WrappedKey = wrapped }, key);
+    }
+
+    private async ValueTask<byte[]?> UnwrapAsync(
+        S3Call call, Envelope? envelope, CustomerKey? customer, S3Error wrongKey)
+    {
+        byte[]? key = UnwrapWithCustomerKey(envelope, customer, wrongKey);
+        if (key is not null || envelope is null)
+        {
+            return key;
+        }
+
+        RequireSignature(call, envelope);
+        return await Keys.UnwrapAsync(envelope.KeyName, envelope.WrappedKey, envelope.EncodeHeader(), call.Aborted);
+    }
+
+    /// <exception cref="S3Exception">AccessDenied if the bucket blocks the request's customer key.</exception>
+    private async ValueTask<EncryptionConfiguration?> FindConfigurationAsync(S3Call call, EncryptionHeaders headers)
+    {
+        if (!call.Approved.HasSetting(BucketSettingNames.Encryption)
+            || await store.FindBucketSettingAsync(call.Approved, BucketSettingNames.Encryption, call.Aborted)
+                is not { } document)
+        {
+            return null;
+        }
+
+        EncryptionConfiguration configuration =
+            MemoryMarshal.TryGetArray(document, out var bytes) && bytes.Count == bytes.Array!.Length
+                ? _configurations.GetValue(bytes.Array, static whole => EncryptionConfiguration.Parse(whole))
+                : EncryptionConfiguration.Parse(document);
+        return headers.Customer is not null && configuration.BlockedType == "SSE-C"
+            ? throw new S3Exception(S3Errors.AccessDenied, "This bucket blocks uploads with customer-provided keys.")
+            : configuration;
+    }
+}

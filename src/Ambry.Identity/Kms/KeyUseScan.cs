@@ -1,0 +1,78 @@
+using Ambry.Gateway.Encryption;
+using Ambry.Metadata;
+using Ambry.S3.Xml;
+
+namespace Ambry.Identity.Kms;
+
+/// <summary>Searches all bucket defaults, uploads and versions for a use of one master key. Read-only.</summary>
+internal sealed class KeyUseScan(IMetadataStore metadata, string keyName)
+{
+    private const int PageItems = 1000;
+
+    /// <summary>Describes the first use; null if there is none.</summary>
+    /// <exception cref="IOException">Some metadata could not be read.</exception>
+    public async ValueTask<string?> FindFirstAsync(CancellationToken token)
+    {
+        foreach (BucketRecord bucket in await metadata.ListBucketsAsync(token))
+        {
+            // Uploads come before versions, because an upload can become a version during the scan.
+            string? use = await IsDefaultAsync(bucket, token) ? "the default encryption"
+                : await FindUploadAsync(bucket, token) ?? await FindVersionAsync(bucket, token);
+            if (use is not null)
+            {
+                return $"{use} of bucket {bucket.Name}";
+            }
+        }
+
+        return null;
+    }
+
+    private static void Require(MetadataError error)
+    {
+        if (error is not (MetadataError.None or MetadataError.NoSuchBucket))
+        {
+            throw new IOException($"The metadata store cannot be searched now ({error}); try again.");
+        }
+    }
+
+    private bool Uses(IReadOnlyList<VersionField>? fields) => Envelope.Of(fields ?? [])?.KeyName == keyName;
+
+    private async ValueTask<bool> IsDefaultAsync(BucketRecord bucket, CancellationToken token) =>
+        await metadata.FindBucketSettingAsync(bucket, BucketSettings.Encryption, token) is { } document
+        && KeyNames.Parse(EncryptionConfiguration.Parse(document).KeyId) == keyName;
+
+    private async ValueTask<string?> FindUploadAsync(BucketRecord bucket, CancellationToken token)
+    {
+        var query = new UploadListQuery(default, default, default, null, PageItems);
+        while (true)
+        {
+            var page = await metadata.ListUploadsAsync(bucket, query, token);
+            Require(page.Error);
+            bool isUsed = page.Items.Any(item => Uses(item.Upload?.Fields));
+            if (isUsed || !page.IsTruncated)
+            {
+                return isUsed ? "an unfinished upload" : null;
+            }
+
+            query = query with { KeyMarker = page.Items[^1].Key, UploadIdMarker = page.Items[^1].Upload?.Id };
+        }
+    }
+
+    private async ValueTask<string?> FindVersionAsync(BucketRecord bucket, CancellationToken token)
+    {
+        var query = new VersionListQuery(default, default, default, null, PageItems);
+        while (true)
+        {
+            var page = await metadata.ListVersionsAsync(bucket, query, token);
+            Require(page.Error);
+            bool isUsed = page.Items.Any(item => Uses(item.Version?.Fields));
+            if (isUsed || !page.IsTruncated)
+            {
+                return isUsed ? "an object version" : null;
+            }
+
+            var last = page.Items[^1];
+            query = query with { KeyMarker = last.Key, VersionMarker = VersionRef.Of(last.Version!) };
+        }
+    }
+}

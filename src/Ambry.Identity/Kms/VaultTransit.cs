@@ -1,0 +1,97 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Ambry.Gateway.Encryption;
+using Ambry.S3.Errors;
+
+namespace Ambry.Identity.Kms;
+
+/// <summary>
+/// Wraps data keys in the transit engine of HashiCorp Vault. Nothing is cached, so a revocation in Vault applies to the
+/// next request. Thread safe. Failures are those of <see cref="IKeyService"/>.
+/// </summary>
+/// <param name="engine">The engine's URL with a trailing slash, such as https://vault:8200/v1/transit/.</param>
+internal sealed class VaultTransit(Uri engine) : IDisposable
+{
+    // A redirect would carry the token to another server.
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseProxy = false,
+        MaxConnectionsPerServer = 64,
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+    })
+    {
+        Timeout = TimeSpan.FromSeconds(5),
+        MaxResponseContentBufferSize = 1024 * 1024,
+    };
+
+    private volatile string _token = "";
+
+    public void UseToken(string token) => _token = token;
+
+    /// <summary>The context's hash is encrypted with the key, which works with every type of transit key.</summary>
+    public async ValueTask<byte[]> WrapAsync(string key, byte[] dataKey, byte[] context, CancellationToken token)
+    {
+        string plain = Convert.ToBase64String([.. dataKey, .. SHA256.HashData(context)]);
+        var request = new JsonObject { ["plaintext"] = plain };
+        return Encoding.ASCII.GetBytes(FieldOf(await PostAsync($"encrypt/{key}", request, token), "ciphertext"));
+    }
+
+    public async ValueTask<byte[]> UnwrapAsync(string key, byte[] wrapped, byte[] context, CancellationToken token)
+    {
+        var request = new JsonObject { ["ciphertext"] = Encoding.ASCII.GetString(wrapped) };
+        byte[] plain = Convert.FromBase64String(
+            FieldOf(await PostAsync($"decrypt/{key}", request, token), "plaintext"));
+        return plain.Length > KeyWrap.KeyBytes && plain.AsSpan(KeyWrap.KeyBytes).SequenceEqual(SHA256.HashData(context))
+            ? plain[..KeyWrap.KeyBytes]
+            : throw new InvalidDataException("The encryption envelope of an object fails authentication.");
+    }
+
+    public Task RotateAsync(string key, CancellationToken token) => PostAsync($"keys/{key}/rotate", [], token);
+
+    public void Dispose() => _http.Dispose();
+
+    private static string FieldOf(byte[] response, string name)
+    {
+        try
+        {
+            return (string?)JsonNode.Parse(response)?["data"]?[name] is { Length: > KeyWrap.KeyBytes and < 4096 } value
+                ? value
+                : throw new JsonException();
+        }
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        {
+            throw new IOException($"Vault's response has no {name}.", fault);
+        }
+    }
+
+    private async Task<byte[]> PostAsync(string path, JsonObject body, CancellationToken token)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(engine, path))
+        {
+            Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json"),
+            Headers = { { "X-Vault-Token", _token } },
+        };
+        try
+        {
+            using HttpResponseMessage response = await _http.SendAsync(request, token);
+            return response.StatusCode switch
+            {
+                HttpStatusCode.OK or HttpStatusCode.NoContent => await response.Content.ReadAsByteArrayAsync(token),
+                HttpStatusCode.BadRequest => throw new S3Exception(
+                    S3Errors.KmsInvalidState, "Vault cannot use the key: it or its version is missing or retired."),
+                HttpStatusCode.Forbidden => throw new IOException(
+                    $"Vault denies {path}: the token has expired or lacks the right, or the key does not exist."),
+                var status => throw new IOException($"Vault answers {path} with status {(int)status}."),
+            };
+        }
+        catch (Exception fault) when (
+            fault is HttpRequestException or OperationCanceledException && !token.IsCancellationRequested)
+        {
+            throw new IOException($"Vault is not reachable: {fault.GetBaseException().Message}", fault);
+        }
+    }
+}
