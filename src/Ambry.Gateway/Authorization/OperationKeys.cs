@@ -1,8 +1,8 @@
-using System.Globalization;
 using Ambry.Access;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Conditions;
+using Ambry.S3.Locks;
 using Ambry.S3.Tags;
 using Ambry.S3.Xml;
 using static Ambry.S3.Operations.S3OperationKind;
@@ -96,10 +96,7 @@ internal sealed class OperationKeys(S3Call call, TimeProvider time)
         : IsUpload(call) ? call.Header("x-amz-object-lock-" + header)?.Trim()
         : null;
 
-    private DateTimeOffset? RetainUntil() => DateTimeOffset.TryParse(
-        OfLock("retain-until-date", "RetainUntilDate"), null, DateTimeStyles.AssumeUniversal, out var until)
-        ? until
-        : null;
+    private DateTimeOffset? RetainUntil() => LockValues.ParseDate(OfLock("retain-until-date", "RetainUntilDate"));
 
     /// <summary>The decoded source, so that another spelling of the header cannot evade a condition.</summary>
     private string Source()

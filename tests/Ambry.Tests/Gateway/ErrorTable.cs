@@ -200,21 +200,30 @@ internal static class ErrorTable
         new(S3OperationKind.GetObjectTagging),
 
         // The bucket of these tests has no object lock.
-        new(S3OperationKind.GetObjectLockConfiguration),
-        new(S3OperationKind.GetObjectLegalHold, (RequestFault.MissingKey, "400 InvalidRequest")),
-        new(S3OperationKind.GetObjectRetention, (RequestFault.MissingKey, "400 InvalidRequest")),
+        new(S3OperationKind.GetObjectLockConfiguration) { Allowed = "404 ObjectLockConfigurationNotFoundError" },
+        new(S3OperationKind.GetObjectLegalHold, (RequestFault.MissingKey, "400 InvalidRequest"))
+        {
+            Allowed = "400 InvalidRequest",
+        },
+        new(S3OperationKind.GetObjectRetention, (RequestFault.MissingKey, "400 InvalidRequest"))
+        {
+            Allowed = "400 InvalidRequest",
+        },
         new(S3OperationKind.PutObjectLockConfiguration)
         {
+            Allowed = "409 InvalidBucketState",
             Body = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>",
             Malformed = BadXml,
         },
         new(S3OperationKind.PutObjectLegalHold, (RequestFault.MissingKey, "400 InvalidRequest"))
         {
+            Allowed = "400 InvalidRequest",
             Body = "<LegalHold><Status>OFF</Status></LegalHold>",
             Malformed = BadXml,
         },
         new(S3OperationKind.PutObjectRetention, (RequestFault.MissingKey, "400 InvalidRequest"))
         {
+            Allowed = "400 InvalidRequest",
             Body = "<Retention/>",
             Malformed = BadXml,
         },

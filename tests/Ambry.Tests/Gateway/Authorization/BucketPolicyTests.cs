@@ -178,6 +178,28 @@ public sealed class BucketPolicyTests : AccessTest
     }
 
     [Fact]
+    public async Task Retention_is_limited_in_headers_and_documents_and_its_bypass_needs_a_right()
+    {
+        const string Bypass = "x-amz-bypass-governance-retention: true";
+        const string Short = "'NumericLessThanEquals':{'s3:object-lock-remaining-retention-days':30}";
+        await ExpectAsync("200", Owner, "PUT /locked|x-amz-bucket-object-lock-enabled: true");
+        Attach(Ann, Allow("PutObject Delete*", "locked/*"), Allow("PutObjectRetention", "locked/*", when: Short));
+        foreach (var (until, expected) in new[] { ("2026-12-01T00:00:00Z", "200"), ("2027-01-01T00:00:00Z", Denied) })
+        {
+            var headers = $"x-amz-object-lock-mode: GOVERNANCE|x-amz-object-lock-retain-until-date: {until}";
+            var document = $"<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>{until}</RetainUntilDate></Retention>";
+            await ExpectAsync(expected, Ann, $"PUT /locked/x|{headers}");
+            await ExpectAsync(expected, Ann, "PUT /locked/x?retention", document);
+        }
+
+        var id = (await SendAsync(Owner, "HEAD /locked/x"))["x-amz-version-id"];
+        var keys = $"<Delete><Object><Key>x</Key><VersionId>{id}</VersionId></Object></Delete>";
+        await ExpectAsync(Denied, Ann, $"DELETE /locked/x?versionId={id}|{Bypass}");
+        await ExpectAsync("200 AccessDenied", Ann, $"POST /locked?delete|{Bypass}", keys);
+        await ExpectAsync("200", Owner, $"POST /locked?delete|{Bypass}", keys);
+    }
+
+    [Fact]
     public async Task A_trusted_proxy_reports_the_client()
     {
         await SetPolicyAsync(Allow(
