@@ -43,6 +43,22 @@ sync_tree() {
   s3 sync "s3://$bucket/tree/" "$dir/tree-back/"
   diff -r "$dir/tree" "$dir/tree-back"
 }
+anonymous() { curl -sS --noproxy '*' -o "$dir/anonymous" -w '%{http_code}' "$AWS_ENDPOINT_URL/$1"; }
+public_acl() {
+  local open=$bucket-acl
+  refuses AccessControlListNotSupported s3 setacl --acl-public "s3://$bucket/small"
+  # s3cmd before 2.4 cannot set the object ownership.
+  curl -fsS --noproxy '*' -X PUT --aws-sigv4 "aws:amz:$AWS_REGION:s3" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
+    -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -H 'x-amz-object-ownership: ObjectWriter' "$AWS_ENDPOINT_URL/$open"
+  s3 put "$dir/small" "s3://$open/small"
+  same "$(anonymous "$open/small")" 403
+  s3 setacl --acl-public "s3://$open/small"
+  same "$(anonymous "$open/small")" 200
+  cmp "$dir/anonymous" "$dir/small"
+  s3 setacl --acl-private "s3://$open/small"
+  same "$(anonymous "$open/small")" 403
+  s3 rb --recursive --force "s3://$open"
+}
 information() { s3 info "s3://$bucket/small" | grep -q "File size: 4321"; }
 
 check "s3cmd mb" s3 mb "s3://$bucket"
@@ -50,5 +66,6 @@ check "put and get a small file" round_trip small
 check "put and get in parts" round_trip large
 check "listing and odd keys" listing
 check "copy and move" copy_move
+check "setacl --acl-public and a download without keys" public_acl
 check "sync a tree both ways" sync_tree
 check "del --recursive and rb" bash -c "s3cmd -c '$dir/config' del --recursive --force s3://$bucket/ && s3cmd -c '$dir/config' rb s3://$bucket"
