@@ -18,6 +18,12 @@ internal static class Buckets
             + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>"),
         token);
 
+    /// <param name="policy">Null deletes the bucket policy.</param>
+    public static Task SetPolicyAsync(S3Target target, string bucket, string? policy, CancellationToken token) =>
+        policy is null
+            ? SendAsync(target, HttpMethod.Delete, $"/{bucket}?policy=", null, token)
+            : SendAsync(target, HttpMethod.Put, $"/{bucket}?policy=", new StringContent(policy), token);
+
     private static async Task SendAsync(
         S3Target target, HttpMethod method, string path, HttpContent? content, CancellationToken token)
     {

@@ -10,7 +10,7 @@ internal static class S3Command
     private static readonly IS3Case[] Cases =
     [
         new StartCase(), new GetCase(), new PutCase(), new NamesCase(), new TlsCase(), new ManyCase(), new SteadyCase(),
-        new SpaceCase(), new EncryptionCase(),
+        new SpaceCase(), new EncryptionCase(), new PolicyCase(),
     ];
 
     private static readonly TimeSpan LongLength = TimeSpan.FromMinutes(10);
