@@ -108,9 +108,9 @@ public interface IMetadataStore
         CancellationToken token);
 
     /// <summary>
-    /// Replaces or removes a specific version in an unversioned bucket. Idempotent. Returns the installed or removed
-    /// version; PreconditionFailed if another version is current, NoSuchKey if none is, Busy if the bucket has
-    /// versions. A removal proceeds even if versioning was just enabled, because the content already has another key.
+    /// Replaces or removes the expected current version. Idempotent. Returns the installed or removed version;
+    /// PreconditionFailed if another version is current, NoSuchKey if none is. With versioning, the replacement is
+    /// installed like a commit and may be a delete marker. A removal returns Busy if the key has a history.
     /// </summary>
     /// <param name="present">The reference id of the expected version.</param>
     /// <param name="version">The replacement; null to remove the version.</param>

@@ -63,7 +63,7 @@ public sealed record ObjectVersion
     /// <summary>The placeholder blob reference of a delete marker.</summary>
     internal static BlobReference NoBlob { get; } = new(default);
 
-    internal static ObjectVersion Marker(MarkerSeed seed) => new()
+    public static ObjectVersion Marker(MarkerSeed seed) => new()
     {
         Kind = VersionKind.DeleteMarker,
         ReferenceId = seed.ReferenceId,

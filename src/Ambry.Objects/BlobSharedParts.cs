@@ -19,8 +19,9 @@ internal sealed class BlobSharedParts(
     /// <summary>
     /// Returns Conflict if the source has released its blob, or has more pieces than a list can hold.
     /// </summary>
+    /// <param name="piecesMax">A lower limit, beyond which the result is TooManyParts.</param>
     public async ValueTask<SharedPart> ShareAsync(
-        StoredObject source, ObjectBlobMetadata blobMetadata, CancellationToken token)
+        StoredObject source, ObjectBlobMetadata blobMetadata, int? piecesMax, CancellationToken token)
     {
         var version = source.Version;
         var bucket = await metadata.FindRecordAsync(source.Path.Bucket, token);
@@ -34,6 +35,7 @@ internal sealed class BlobSharedParts(
         var owningKey = version.Blob.OwningKey ?? new OwningKey(bucket, key, version.ReferenceId);
         var release = new ReferenceRelease(version.Blob.Id, owningKey, referenceId);
         var (error, pieces) = await PiecesOfAsync(version, token);
+        error = pieces.Count > piecesMax ? ObjectError.TooManyParts : error;
         if (error != ObjectError.None)
         {
             bool isGone = error == ObjectError.Corrupt && !await IsStillThereAsync(bucket, key, version, token);

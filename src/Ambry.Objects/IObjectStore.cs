@@ -119,7 +119,7 @@ public interface IObjectStore
         CancellationToken token);
 
     /// <summary>
-    /// Renames an object within an unversioned bucket in constant time, replacing any object at the new key. At least
+    /// Renames an object within its bucket in constant time, replacing any object at the new key. At least
     /// one of the keys always exists. Both exist briefly, or until the client retries a failed request. Returns
     /// ParametersDiffer if the token was used for another rename to the same key.
     /// </summary>
@@ -127,7 +127,7 @@ public interface IObjectStore
         ObjectPath source, ObjectPath target, RenameObjectRequest request, CancellationToken token);
 
     /// <summary>
-    /// Appends to an object in an unversioned bucket without moving existing data. Returns Conflict if the version is
+    /// Appends to an object without moving existing data. Returns Conflict if the version is
     /// no longer current.
     /// </summary>
     ValueTask<Outcome<StoredObject>> AppendObjectAsync(

@@ -115,7 +115,7 @@ internal sealed class MultipartUploads(
             LastModified = clock.Now(),
             Checksums = digest.Checksums,
         };
-        var share = await sharedParts.ShareAsync(source, blobMetadata, token);
+        var share = await sharedParts.ShareAsync(source, blobMetadata, piecesMax: null, token);
         if (share.Release is not { } release)
         {
             return share.Error;

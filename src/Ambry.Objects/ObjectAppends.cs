@@ -15,6 +15,7 @@ internal sealed class ObjectAppends(
     IBlobRouter router,
     IIdSource ids,
     ObjectClock clock,
+    LockClock locks,
     PendingBlobs pending,
     BlobSharedParts sharedParts)
 {
@@ -68,7 +69,7 @@ internal sealed class ObjectAppends(
     private async ValueTask<Appended> AbsorbAsync(Appending appending, CancellationToken token)
     {
         var old = appending.Current.Version;
-        if (old.Blob.OwningKey is not null)
+        if (old.Blob.OwningKey is not null || appending.Bucket.Versioning != VersioningMode.Off)
         {
             return new Appended(ObjectError.Conflict, IsShared: true);
         }
@@ -91,10 +92,13 @@ internal sealed class ObjectAppends(
         return result;
     }
 
-    /// <summary>Lists the old content as one shared part, because it has other references.</summary>
+    /// <summary>Lists the old content as one shared part, because it has other references or versions.</summary>
     private async ValueTask<Appended> ShareAsync(Appending appending, CancellationToken token)
     {
-        var share = await sharedParts.ShareAsync(appending.Current, appending.Begun with { PartNumber = 1 }, token);
+        // Every version lists all its pieces, so the lists of a versioned object grow with the square of its appends.
+        int? piecesMax = appending.Bucket.Versioning == VersioningMode.Off ? null : PartsMax - 1;
+        var share = await sharedParts.ShareAsync(
+            appending.Current, appending.Begun with { PartNumber = 1 }, piecesMax, token);
         if (share.Release is not { } release)
         {
             return new Appended(share.Error);
@@ -171,6 +175,7 @@ internal sealed class ObjectAppends(
             added.SizeBytes,
             added.Checksums.FirstOrDefault(sum => sum.Algorithm == checksum?.Algorithm)?.Value,
             EncryptedContent.SaltOf(added.Checksums));
+        var inherited = appending.Current.Version.Fields.With(VersionFields.Lock, null);
         return appending.Current.Version with
         {
             ReferenceId = appending.Begun.ReferenceId,
@@ -179,7 +184,7 @@ internal sealed class ObjectAppends(
             LastModified = clock.Now(),
             Checksum = checksum,
             Parts = [.. summaries.Append(last).Select((part, place) => part with { Number = place + 1 })],
-            Fields = appending.Current.Version.Fields.With(appending.Request.Fields),
+            Fields = locks.ApplyDefault(appending.Bucket, inherited.With(appending.Request.Fields)),
             UploadId = null,
         };
     }

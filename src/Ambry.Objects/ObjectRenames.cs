@@ -6,9 +6,10 @@ namespace Ambry.Objects;
 /// <summary>
 /// Renames objects: adds a reference to the blob, commits the new key, and removes the old key. Each step is durable
 /// before the next, so the object always has a key. A crash leaves an extra reference or both keys; retrying the
-/// request removes the old key.
+/// request removes the old key. With versioning, the new key gets a new version and the old key a delete marker.
 /// </summary>
-internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, ObjectClock clock, SharedBlobs shared)
+internal sealed class ObjectRenames(
+    IMetadataStore metadata, IIdSource ids, ObjectClock clock, LockClock locks, SharedBlobs shared)
 {
     public async ValueTask<Outcome<StoredObject>> RenameObjectAsync(
         ObjectPath source, ObjectPath target, RenameObjectRequest request, CancellationToken token)
@@ -31,7 +32,8 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
                 }
             }
 
-            var renaming = new Renaming(bucket, source, target, found.Version, present.Version);
+            var displaced = present.Error == MetadataError.None ? present.Version : null;
+            var renaming = new Renaming(bucket, source, target, found.Version, displaced);
             if (FindEarlier(renaming, request) is { } earlier)
             {
                 return earlier.Error == ObjectError.None
@@ -46,7 +48,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
 
             request.Check(
                 StoredObject.Of(source, bucket, found.Version),
-                present.Version is null ? null : StoredObject.Of(target, bucket, present.Version));
+                displaced is null ? null : StoredObject.Of(target, bucket, displaced));
             var installed = await InstallRenamedAsync(renaming, found.Version, request, token);
             if (installed.Error == MetadataError.None)
             {
@@ -81,6 +83,12 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
     private async ValueTask<ObjectResult> InstallRenamedAsync(
         Renaming renaming, ObjectVersion source, RenameObjectRequest request, CancellationToken token)
     {
+        // The last step needs the upgrade, and must not fail for it once both keys exist.
+        if (renaming.IsVersioned && await metadata.RequireUpgradeAsync(token) is not MetadataError.None and var refusal)
+        {
+            return new ObjectResult(refusal, null);
+        }
+
         var key = new ObjectKey(renaming.SourcePath.Key);
         var referenceId = SharingId.Create(ids, clock.Now());
         var added = await metadata.AddReferenceAsync(renaming.Bucket, key, source, referenceId, token);
@@ -91,11 +99,15 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
 
         var owningKey = source.Blob.OwningKey ?? new OwningKey(renaming.Bucket, key, source.ReferenceId);
         var mark = request.ClientToken is null ? null : RenameMark.Of(renaming.SourcePath, request, source.ReferenceId);
+        var fields = RenameMark.Replace(source.Fields, mark).With(VersionFields.Lock, null);
         var version = source with
         {
             ReferenceId = referenceId,
             Blob = new BlobReference(source.Blob.Id, owningKey),
-            Fields = RenameMark.Replace(source.Fields, mark),
+            Fields = locks.ApplyDefault(renaming.Bucket, fields),
+
+            // Lifecycle rules date a noncurrent version by its successor.
+            LastModified = renaming.IsVersioned ? clock.Now() : source.LastModified,
             UploadId = null,
         };
         var target = new ObjectKey(renaming.TargetPath.Key);
@@ -122,7 +134,7 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
             renaming.Bucket,
             new ObjectKey(renaming.SourcePath.Key),
             source,
-            version: null,
+            renaming.IsVersioned ? ObjectVersion.Marker(new(ids.NextId(), clock.Now(), target.Owner)) : null,
             absorbs: false,
             keepsTags: false,
             CancellationToken.None);
@@ -173,5 +185,8 @@ internal sealed class ObjectRenames(IMetadataStore metadata, IIdSource ids, Obje
         ObjectPath SourcePath,
         ObjectPath TargetPath,
         ObjectVersion? Source,
-        ObjectVersion? Target);
+        ObjectVersion? Target)
+    {
+        public bool IsVersioned => Bucket.Versioning != VersioningMode.Off;
+    }
 }

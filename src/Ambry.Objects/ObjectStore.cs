@@ -43,8 +43,8 @@ public sealed class ObjectStore : IObjectStore
         var sharedParts = new BlobSharedParts(metadata, router, ids, pending, shared);
         _writes = new ObjectWrites(metadata, router, ids, clock, locks, _reads, pending);
         _copies = new ObjectCopies(metadata, ids, clock, locks, _reads, shared);
-        _renames = new ObjectRenames(metadata, ids, clock, shared);
-        _appends = new ObjectAppends(metadata, router, ids, clock, pending, sharedParts);
+        _renames = new ObjectRenames(metadata, ids, clock, locks, shared);
+        _appends = new ObjectAppends(metadata, router, ids, clock, locks, pending, sharedParts);
         _uploads = new MultipartUploads(metadata, router, ids, clock, locks, _reads, pending, sharedParts);
     }
 

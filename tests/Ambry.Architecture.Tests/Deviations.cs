@@ -93,11 +93,14 @@ internal static class Deviations
     /// <summary>Extensions, and behaviour that AWS leaves open.</summary>
     public static readonly string[] Notes =
     [
-        "RenameObject works in every bucket that never had versioning (AWS: directory buckets). Both keys "
+        "RenameObject works in every bucket (AWS: directory buckets). Both keys "
             + "exist for a moment, because they can be in different shards. A client token is remembered while the "
             + "object has the new key.",
         "Appending with `x-amz-write-offset-bytes` works in the same buckets. The object keeps the metadata "
             + "of its first write, and its checksum only if that is a CRC.",
+        "With versioning, an append makes a new version. A rename makes a new version of the new key and a delete "
+            + "marker for the old one; older versions stay where they are.",
+        "`x-amz-website-redirect-location` is stored and returned, but there is no website endpoint that follows it.",
         "An upload with an object lock needs no Content-MD5 or checksum header (AWS: 400), because several backup "
             + "programs send neither.",
         "DeleteObject and DeleteObjects apply conditions on size and time in every bucket (AWS: directory "

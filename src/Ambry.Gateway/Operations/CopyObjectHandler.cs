@@ -120,7 +120,7 @@ internal sealed class CopyObjectHandler(
 
         CopySources.CheckConditions(call, source);
         if (!isChange && call.Header(StorageClasses.HeaderName) is null
-            && CopySources.IsSame(named, call.Path))
+            && call.Header(WebsiteRedirect.HeaderName) is null && CopySources.IsSame(named, call.Path))
         {
             throw new S3Exception(
                 S3Errors.InvalidRequest,
@@ -136,7 +136,7 @@ internal sealed class CopyObjectHandler(
         WriteConditions conditions,
         ObjectChecksum? checksum) => new(
         call.BucketOwner,
-        replacement?.Headers ?? StoredClass.Apply(call, current.Version.Headers),
+        replacement?.Headers ?? StoredClass.Apply(call, WebsiteRedirect.Replace(call, current.Version.Headers)),
         replacement?.UserMetadata ?? current.Version.UserMetadata,
         checksum,
         conditions.ToCondition());

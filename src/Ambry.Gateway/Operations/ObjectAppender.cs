@@ -14,9 +14,9 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>
 /// PutObject with x-amz-write-offset-bytes: appends the body. The offset must equal the object's size. AWS supports
-/// this for directory buckets; here every unversioned bucket does. Thread safe.
+/// this for directory buckets; here every bucket does. Thread safe.
 /// </summary>
-internal sealed class ObjectAppender(IObjectStore store, ObjectEncryption encryption)
+internal sealed class ObjectAppender(IObjectStore store, TimeProvider time, ObjectEncryption encryption)
 {
     private const string OffsetHeader = "x-amz-write-offset-bytes";
     private const string SizeHeader = "x-amz-object-size";
@@ -27,7 +27,6 @@ internal sealed class ObjectAppender(IObjectStore store, ObjectEncryption encryp
     public async Task<StoredObject?> AppendAsync(S3Call call, WriteConditions conditions)
     {
         var offset = ReadOffset(call);
-        await Unversioned.CheckAsync(store, call);
         var found = await store.FindObjectAsync(call.Path, call.Aborted);
         var current = found.Error == ObjectError.NoSuchKey ? null : found.Require(call);
         if (current is not null)
@@ -52,7 +51,10 @@ internal sealed class ObjectAppender(IObjectStore store, ObjectEncryption encryp
         await using var body = RequestBody.Open(
             call, BodyRules.Object with { ExtraAlgorithms = Combinable(current) is { } algorithm ? [algorithm] : [] });
         var request = new AppendObjectRequest(
-            key.EncryptPart(RequestBody.ToContent(body)), (part, count) => Combine(current, part, count));
+            key.EncryptPart(RequestBody.ToContent(body)), (part, count) => Combine(current, part, count))
+        {
+            Fields = ObjectLocks.WithLock([], call, time),
+        };
         var appended = await store.AppendObjectAsync(current, request, call.Aborted);
         var stored = appended.Error == ObjectError.Conflict ? throw WrongOffset(null) : appended.Require(call);
         call.Http.Response.Headers[SizeHeader] = stored.Version.SizeBytes.ToString(CultureInfo.InvariantCulture);
@@ -92,6 +94,7 @@ internal sealed class ObjectAppender(IObjectStore store, ObjectEncryption encryp
         foreach (var field in call.Request.Headers.Fields)
         {
             var isChange = field.Key.StartsWith(ObjectMetadata.UserPrefix, StringComparison.OrdinalIgnoreCase)
+                || field.Key.Equals(WebsiteRedirect.HeaderName, StringComparison.OrdinalIgnoreCase)
                 || field.Key.Equals("x-amz-tagging", StringComparison.OrdinalIgnoreCase);
             if (isChange && field.Value.Length > 0)
             {

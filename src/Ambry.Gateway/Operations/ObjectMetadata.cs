@@ -22,7 +22,7 @@ internal sealed record ObjectMetadata(
         ["Content-Type", "Cache-Control", "Content-Disposition", ContentEncoding, "Content-Language", "Expires"];
 
     public static ObjectMetadata Read(S3Call call, int userMetadataBytesMax) =>
-        new(StoredClass.Apply(call, ReadSystem(call)), ReadUser(call, userMetadataBytesMax));
+        new(StoredClass.Apply(call, WebsiteRedirect.Add(call, ReadSystem(call))), ReadUser(call, userMetadataBytesMax));
 
     private static List<KeyValuePair<string, string>> ReadSystem(S3Call call)
     {

@@ -13,7 +13,7 @@ internal sealed class PutObjectHandler(
     IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption)
     : IOperationHandler
 {
-    private readonly ObjectAppender _appender = new(store, encryption);
+    private readonly ObjectAppender _appender = new(store, time, encryption);
 
     public S3OperationKind Kind => S3OperationKind.PutObject;
 

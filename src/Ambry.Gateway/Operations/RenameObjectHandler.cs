@@ -10,7 +10,7 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>
 /// PUT ?renameObject: moves an object to another key in its bucket. AWS supports this for directory buckets; here every
-/// unversioned bucket does.
+/// bucket does.
 /// </summary>
 internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandler
 {
@@ -31,7 +31,6 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
             throw new S3Exception(S3Errors.InvalidRequest, "An object cannot be renamed to the name that it has.");
         }
 
-        await Unversioned.CheckAsync(store, call);
         var request = new RenameObjectRequest(
             ReadToken(call), Conditions(call), (from, displaced) => Check(call, from, displaced));
         var renamed = await store.RenameObjectAsync(source, call.Path, request, call.Aborted);
@@ -43,7 +42,7 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
             };
         }
 
-        renamed.Require(call);
+        VersionHeaders.ApplyWritten(call, renamed.Require(call));
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
     }
 

@@ -19,6 +19,7 @@ internal enum CommandKind : byte
     SetField = 16,
     SetLock = 17,
     DeleteCheckedVersion = 18,
+    SupersedeVersion = 19,
     PutPart = 21,
     AbortUpload = 22,
     BeginUpload = 24,
@@ -141,6 +142,11 @@ internal sealed record ExchangeCommand(
     ObjectVersion? Version,
     bool Absorbs,
     CommandKind Kind = CommandKind.ExchangeVersion) : Command(Kind);
+
+/// <summary>The exchange in a bucket with versioning: installs a version or marker over the expected one.</summary>
+internal sealed record SupersedeCommand(
+    BucketId Bucket, ObjectKey Key, Guid Present, ObjectVersion Version, VersioningMode Mode, bool KeepsTags)
+    : Command(CommandKind.SupersedeVersion);
 
 internal sealed record CreateUploadCommand(
     BucketId Bucket, UploadRecord Upload) : Command(CommandKind.BeginUpload);

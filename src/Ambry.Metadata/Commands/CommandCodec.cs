@@ -40,6 +40,9 @@ internal static class CommandCodec
             case ExpireCommand expire:
                 expire.Write(writer);
                 break;
+            case SupersedeCommand supersede:
+                ExchangeCommandCodec.Write(writer, supersede);
+                break;
             case ExchangeCommand exchange:
                 ExchangeCommandCodec.Write(writer, exchange);
                 break;
@@ -67,6 +70,7 @@ internal static class CommandCodec
             >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
             >= CommandKind.CountUsage and <= CommandKind.GrantShare => QuotaCommandCodec.Read(ref reader, kind),
             CommandKind.SetLock or CommandKind.DeleteCheckedVersion => LockCommandCodec.Read(ref reader, kind),
+            CommandKind.SupersedeVersion => ExchangeCommandCodec.ReadSupersede(ref reader),
             CommandKind.SetField => FieldCommandCodec.Read(ref reader),
             CommandKind.Expire => ExpireCommand.Read(ref reader),
             CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>

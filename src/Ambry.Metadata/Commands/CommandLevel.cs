@@ -35,7 +35,7 @@ internal static class CommandLevel
         CompleteUploadCommand complete => Of(complete.Version.Fields),
         CreateUploadCommand create => Of(create.Upload.Fields),
         ExchangeCommand { Version: { } version } => Of(version.Fields),
-        SetFieldCommand => Fields,
+        SetFieldCommand or SupersedeCommand => Fields,
         ExpireCommand => Fields,
         SetLockCommand or DeleteVersionCommand { Check: not null } => Fields,
         SetBucketSettingCommand { Setting: BucketSettings.ObjectLock } => Fields,

@@ -26,4 +26,21 @@ internal static class ExchangeCommandCodec
         var version = reader.Bool() ? VersionCodec.Read(ref reader) : null;
         return new ExchangeCommand(bucket, key, present, version, absorbs, kind);
     }
+
+    public static void Write(RecordWriter writer, SupersedeCommand supersede)
+    {
+        ObjectCommandCodec.WriteName(writer, supersede.Bucket, supersede.Key);
+        writer.Id(supersede.Present);
+        VersionCodec.Write(writer, supersede.Version);
+        FieldCodec.WriteMode(writer, supersede.Mode);
+        writer.Bool(supersede.KeepsTags);
+    }
+
+    public static SupersedeCommand ReadSupersede(ref RecordReader reader) => new(
+        BucketCodec.ReadId(ref reader),
+        reader.Key(),
+        reader.Id(),
+        VersionCodec.Read(ref reader),
+        FieldCodec.ReadMode(ref reader),
+        reader.Bool());
 }

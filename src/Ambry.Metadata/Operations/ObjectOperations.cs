@@ -87,9 +87,13 @@ internal sealed class ObjectOperations(ShardSet shards)
         bool keepsTags,
         CancellationToken token)
     {
-        if (version is not null && shards.ModeOf(bucket) != VersioningMode.Off)
+        if (version is not null && shards.ModeOf(bucket) is not VersioningMode.Off and var mode)
         {
-            return ValueTask.FromResult(new ObjectResult(MetadataError.Busy, null));
+            // The old version may stay, so its content cannot be taken over.
+            var supersede = new SupersedeCommand(bucket.Id, key, present, version, mode, keepsTags);
+            return absorbs
+                ? ValueTask.FromResult(new ObjectResult(MetadataError.Shared, null))
+                : shards.ChangeObjectAsync(bucket, key, supersede, token);
         }
 
         var kind = keepsTags ? CommandKind.ExtendVersion : CommandKind.ExchangeVersion;

@@ -29,8 +29,7 @@ internal static class ExchangeCommands
         var installed = command.Version is { } version ? version with { Number = context.Number, IsNull = true } : null;
         if (installed is not null && command.Kind == CommandKind.ExtendVersion)
         {
-            var fields = installed.Fields.With(VersionFields.Access, current.Fields.Find(VersionFields.Access));
-            installed = installed with { Tags = current.Tags, Fields = fields };
+            installed = Inherit(installed, current);
         }
 
         byte[] at = StateKeys.Object(command.Bucket, command.Key);
@@ -50,6 +49,36 @@ internal static class ExchangeCommands
 
         return new CommandOutcome(MetadataError.None, installed ?? current);
     }
+
+    /// <summary>Returns the installed version, or the one that a marker has hidden.</summary>
+    public static async ValueTask<CommandOutcome> ApplyAsync(
+        ApplyContext context, SupersedeCommand command, CancellationToken token)
+    {
+        var current = await context.FindCurrentAsync(command.Bucket, command.Key, token);
+        if (current is not { IsDeleteMarker: false })
+        {
+            return new CommandOutcome(MetadataError.NoSuchKey);
+        }
+
+        if (current.ReferenceId != command.Present)
+        {
+            return current.ReferenceId == command.Version.ReferenceId
+                ? new CommandOutcome(MetadataError.None, current)
+                : new CommandOutcome(MetadataError.PreconditionFailed);
+        }
+
+        var version = command.KeepsTags ? Inherit(command.Version, current) : command.Version;
+        var installed = await VersionChain.InstallAsync(
+            context, command.Bucket, command.Key, version, current, command.Mode, token);
+        return new CommandOutcome(MetadataError.None, installed.IsDeleteMarker ? current : installed);
+    }
+
+    /// <summary>Tags and the ACL change in place, so the caller may have seen older ones.</summary>
+    private static ObjectVersion Inherit(ObjectVersion version, ObjectVersion current) => version with
+    {
+        Tags = current.Tags,
+        Fields = version.Fields.With(VersionFields.Access, current.Fields.Find(VersionFields.Access)),
+    };
 
     private static async ValueTask<MetadataError> CheckAsync(
         ApplyContext context, ExchangeCommand command, ObjectVersion? current, CancellationToken token)

@@ -66,6 +66,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
             SetFieldCommand set => FieldCommands.ApplyAsync(context, set, token),
             SetLockCommand set => FieldCommands.ApplyAsync(context, set, token),
             QuotaCommand quota => QuotaCommands.ApplyAsync(context, quota, token),
+            SupersedeCommand supersede => ExchangeCommands.ApplyAsync(context, supersede, token),
             ExchangeCommand exchange => ExchangeCommands.ApplyAsync(context, exchange, token),
             ExpireCommand expire => ExpireCommands.ApplyAsync(context, expire, token),
             PutSettingCommand or DeleteSettingCommand => SettingCommands.ApplyAsync(context, command, token),

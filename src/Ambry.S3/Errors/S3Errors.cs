@@ -250,6 +250,11 @@ public static class S3Errors
         "TemporaryRedirect",
         307,
         "You are being redirected to the bucket while the DNS server is being updated.");
+    public static readonly S3Error InvalidRedirectLocation = new(
+        "InvalidRedirectLocation",
+        400,
+        "A website redirect location begins with /, http:// or https:// and has at most 2 KB.");
+
     /// <summary>AWS has no storage quotas. SDKs do not retry this status.</summary>
     public static readonly S3Error QuotaExceeded = new(
         "QuotaExceeded",
@@ -413,6 +418,7 @@ public static class S3Errors
         InvalidBucketState, InvalidBucketAclWithObjectOwnership, InvalidBucketOwnerAWSAccountID,
         InvalidLocationConstraint, NoSuchBucket,
         OperationAborted, PermanentRedirect, Redirect, TemporaryRedirect, TooManyBuckets, QuotaExceeded,
+        InvalidRedirectLocation,
         AccessControlListNotSupported, AccessForbidden, ConditionalRequestConflict, InvalidEncryptionAlgorithmError,
         InvalidObjectState, InvalidRange, InvalidStorageClass, InvalidTag, NoSuchKey, NoSuchVersion, NotModified,
         PreconditionFailed, InvalidPart, InvalidPartOrder, InvalidPartNumber, TooManyParts, InvalidWriteOffset,

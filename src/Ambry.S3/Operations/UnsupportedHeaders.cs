@@ -41,7 +41,7 @@ public static class UnsupportedHeaders
         {
             Message = "RANGE is not supported in Copy!",
         },
-        new("x-amz-website-redirect-location", Writes, S3Errors.NotImplemented),
+        new("x-amz-object-lock-*", [S3OperationKind.RenameObject], S3Errors.NotImplemented),
         new("x-amz-storage-class", Writes, S3Errors.InvalidStorageClass) { Accepted = StorageClasses.Immediate },
         new("x-amz-bucket-object-lock-enabled", [S3OperationKind.CreateBucket], S3Errors.InvalidArgument)
         {

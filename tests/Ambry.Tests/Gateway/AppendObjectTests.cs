@@ -57,9 +57,6 @@ public sealed class AppendObjectTests : GatewayTest
         (await AppendAsync("x", 3, ("x-amz-meta-a", "1"))).Code.ShouldBe("InvalidRequest");
         (await AppendAsync("x", 3, ("If-None-Match", "*"))).Code.ShouldBe("PreconditionFailed");
         (await AppendAsync("x", 3, ("x-amz-checksum-crc32", "AAAAAA=="))).Code.ShouldBe("BadDigest");
-        await World.Store.Objects.SetBucketSettingAsync(
-            "bucket", BucketSettingNames.Versioning, "Enabled"u8.ToArray(), CancellationToken.None);
-        (await AppendAsync("x", 3)).Code.ShouldBe("InvalidRequest");
         (await World.GetAsync("/bucket/log")).Text.ShouldBe("one");
     }
 

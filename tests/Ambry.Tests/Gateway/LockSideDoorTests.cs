@@ -29,7 +29,7 @@ public sealed class LockSideDoorTests : LockedBucketTest
         var collector = new GarbageCollector(Shards, World.Store.Router, NullLogger<GarbageCollector>.Instance);
         var passed = new List<string>();
         var (bucket, id, before, isFresh) = ("", "", "", false);
-        foreach (var (number, door) in S3OperationTable.All.SelectMany(DoorsOf).Index())
+        foreach (var (number, door) in ErrorTable.Routed.SelectMany(DoorsOf).Index())
         {
             if (!isFresh)
             {

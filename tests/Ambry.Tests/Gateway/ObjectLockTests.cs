@@ -65,12 +65,16 @@ public sealed class ObjectLockTests : LockedBucketTest
         {
             await ShouldShowAsync(await World.PutAsync(Key, "", headers), shown);
             await ShouldShowAsync(
+                await World.PutAsync(Key, "+", [("x-amz-write-offset-bytes", "0"), .. headers]), shown);
+            await ShouldShowAsync(
                 await World.PutAsync(Key, "", [("x-amz-copy-source", "/bucket/source"), .. headers]), shown);
             var (id, document) = await UploadAsync(Key, headers);
             await ShouldShowAsync(
                 await World.SendAsync("POST", Key, [("uploadId", id)], body: Encoding.UTF8.GetBytes(document)), shown);
         }
 
+        var renamed = await World.SendAsync("PUT", Key, [("renameObject", "")], [("x-amz-rename-source", "source")]);
+        await ShouldShowAsync(renamed, Default);
         (await DeleteAsync((await World.SendAsync("DELETE", Key))["x-amz-version-id"]!)).Status.ShouldBe(204);
 
         async Task ShouldShowAsync(Answer written, string shown) =>

@@ -65,9 +65,6 @@ public sealed class RenameObjectTests : GatewayTest
         (await RenameAsync("new")).Code.ShouldBe("InvalidArgument");
         (await RenameAsync("old", (Source, "old"))).Code.ShouldBe("InvalidRequest");
         (await World.SendAsync("PUT", "/bucket/new", headers: [(Source, "old")])).Code.ShouldBe("InvalidRequest");
-        await World.Store.Objects.SetBucketSettingAsync(
-            "bucket", BucketSettingNames.Versioning, "Enabled"u8.ToArray(), CancellationToken.None);
-        (await RenameAsync("new", (Source, "old"))).Code.ShouldBe("InvalidRequest");
         (await World.GetAsync("/bucket/old")).Text.ShouldBe("1");
     }
 

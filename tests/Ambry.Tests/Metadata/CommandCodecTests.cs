@@ -173,6 +173,7 @@ public sealed class CommandCodecTests
             new SetFieldCommand(bucket, key, VersionRef.Null, samples.Id(), new VersionField(2, new byte[] { 7 })),
             new DeleteVersionCommand(bucket, key, VersionRef.Null, whole, new LockCheck(marker.Now, true)),
             new SetLockCommand(bucket, key, new(3), samples.Id(), new(new(true, marker.Now), false), new(marker.Now)),
+            new SupersedeCommand(bucket, key, samples.Id(), tagged, VersioningMode.Suspended, KeepsTags: true),
             new CountUsageCommand(),
             new AssignOwnersCommand([new(bucket, null, "ann"), new(bucket, "ann", "bob")]),
             new FreezeShareCommand(QuotaScope.Of("ann"), new QuotaRound(7, Usage.Unlimited, 3, new Usage(9, 1))),

@@ -10,7 +10,6 @@ public sealed class UnsupportedHeadersTests
 {
     [Theory]
     [InlineData("PUT", "/b/k", "x-amz-rename-source", "k", "InvalidRequest")]
-    [InlineData("PUT", "/b/k", "x-amz-website-redirect-location", "/x", "NotImplemented")]
     [InlineData("PUT", "/b/k", "x-amz-storage-class", "GLACIER", "InvalidStorageClass")]
     [InlineData("PUT", "/b/k", "Range", "bytes=0-2", "InvalidArgument", "x-amz-copy-source")]
     [InlineData("PUT", "/b", "x-amz-bucket-object-lock-enabled", "yes", "InvalidArgument")]
@@ -41,7 +40,7 @@ public sealed class UnsupportedHeadersTests
 
     [Fact]
     public void A_presigned_url_that_carries_the_header_as_a_parameter_is_refused_too() =>
-        Should.Throw<S3Exception>(() => Check(S3Requests.Head("PUT", "/b/k?x-amz-website-redirect-location=%2Fx")))
+        Should.Throw<S3Exception>(() => Check(S3Requests.Head("PUT", "/b/k?renameObject&x-amz-object-lock-mode=x")))
             .Error.ShouldBe(S3Errors.NotImplemented);
 
     [Theory]

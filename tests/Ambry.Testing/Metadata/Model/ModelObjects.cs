@@ -85,7 +85,7 @@ internal sealed class ModelObjects(ModelState state)
         {
             if (version is not null && state.ModeOf(bucket) != VersioningMode.Off)
             {
-                return new ObjectResult(MetadataError.Busy, null);
+                return absorbs ? new(MetadataError.Shared, null) : Supersede(bucket, key, present, version, keepsTags);
             }
 
             var versions = state.VersionsOf(bucket, key);
@@ -227,5 +227,23 @@ internal sealed class ModelObjects(ModelState state)
         return error == MetadataError.None
             ? new ObjectResult(error, state.Install(bucket, key, version))
             : new ObjectResult(error, null);
+    }
+
+    private ObjectResult Supersede(BucketRecord bucket, ObjectKey key, Guid present, ObjectVersion next, bool keepsTags)
+    {
+        if (state.VersionsOf(bucket, key) is not [{ IsDeleteMarker: false } current, ..])
+        {
+            return new ObjectResult(MetadataError.NoSuchKey, null);
+        }
+
+        if (current.ReferenceId != present)
+        {
+            return current.ReferenceId == next.ReferenceId
+                ? new(MetadataError.None, current)
+                : new(MetadataError.PreconditionFailed, null);
+        }
+
+        var installed = state.Install(bucket, key, keepsTags ? next with { Tags = current.Tags } : next);
+        return new ObjectResult(MetadataError.None, next.IsDeleteMarker ? current : installed);
     }
 }

@@ -186,16 +186,20 @@ public abstract class ObjectBehaviour(StoreSource source) : MetadataStoreBehavio
     }
 
     [Fact]
-    public async Task Once_versions_are_kept_nothing_is_exchanged()
+    public async Task With_versioning_an_exchange_keeps_the_old_version()
     {
         var first = await CommitAsync("k");
         await SetModeAsync(VersioningMode.Enabled);
 
-        (await ExchangeAsync("k", first.ReferenceId, Sample.Version())).Error.ShouldBe(MetadataError.Busy);
+        var second = Sample.Version();
+        (await ExchangeAsync("k", first.ReferenceId, second)).Error.ShouldBe(MetadataError.None);
+        (await ExchangeAsync("k", first.ReferenceId, second)).Error.ShouldBe(MetadataError.None);
+        (await ExchangeAsync("k", first.ReferenceId, Sample.Version())).Error
+            .ShouldBe(MetadataError.PreconditionFailed);
 
-        (await FindAsync("k")).Version!.ReferenceId.ShouldBe(first.ReferenceId);
+        (await FindAsync("k")).Version!.ReferenceId.ShouldBe(second.ReferenceId);
+        (await ExchangeAsync("k", second.ReferenceId, null)).Error.ShouldBe(MetadataError.Busy);
         (await DeletionsAsync()).ShouldBeEmpty();
-        (await ExchangeAsync("k", first.ReferenceId, null)).Error.ShouldBe(MetadataError.None);
     }
 
     [Fact]
