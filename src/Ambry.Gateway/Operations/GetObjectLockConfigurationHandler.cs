@@ -4,8 +4,6 @@ using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Locks;
 using Ambry.S3.Operations;
-using Ambry.S3.Payload;
-using Ambry.S3.Xml;
 using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;

@@ -1,11 +1,9 @@
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.S3.Errors;
 using Ambry.S3.Locks;
 using Ambry.S3.Operations;
 using Ambry.S3.Payload;
-using Ambry.S3.Xml;
 using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;

@@ -6,7 +6,6 @@ using Ambry.S3.Locks;
 using Ambry.S3.Operations;
 using Ambry.S3.Payload;
 using Ambry.S3.Xml;
-using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Operations;
 

@@ -101,7 +101,8 @@ public sealed class LifecycleScan(
 
     private void AddIfDue(OpenKey key, ExpiryKind kind, ObjectVersion version, DateTimeOffset since, List<DueItem> due)
     {
-        if (schedule.Find(kind, key.Key.Span, version, since, key.NoncurrentCount) is var (rule, at) && at <= now)
+        if (schedule.Find(kind, key.Key.Span, version, since, key.NoncurrentCount) is var (rule, at) && at <= now
+            && (kind != ExpiryKind.Noncurrent || !ObjectLock.Of(version).Protects(new LockCheck(now))))
         {
             byte newerMin = (byte)(rule.NoncurrentKept + 1);
             var expiry = new Expiry(

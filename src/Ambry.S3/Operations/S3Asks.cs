@@ -1,6 +1,5 @@
 using Ambry.S3.Acls;
 using Ambry.S3.Locks;
-using Ambry.S3.Requests;
 
 namespace Ambry.S3.Operations;
 

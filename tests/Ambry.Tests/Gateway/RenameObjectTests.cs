@@ -1,4 +1,3 @@
-using Ambry.Objects;
 using Shouldly;
 using Xunit;
 

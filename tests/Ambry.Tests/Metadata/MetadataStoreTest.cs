@@ -74,7 +74,6 @@ public abstract class MetadataStoreTest(int samples = 20) : IAsyncLifetime
     private protected async Task<List<Ambry.Protocol.BlobId>> DeletionsAsync() =>
         [.. (await QueueAsync()).Where(item => item.DeleteBlob is not null).Select(item => item.DeleteBlob!.Value)];
 
-    /// <summary>As a copy is made: a holder first, then the name; what is refused lets go again.</summary>
     private protected async Task CopyAsync(string from, string to, bool isRefused = false)
     {
         if ((await FindAsync(from)).Version is not { } source)
@@ -167,6 +166,4 @@ public abstract class MetadataStoreTest(int samples = 20) : IAsyncLifetime
     private protected ValueTask<ObjectResult> SetTagsAsync(
         string key, VersionRef? version, KeyValuePair<string, string>[] tags) =>
         Store.SetTagsAsync(Bucket, MetadataSamples.Key(key), version, tags, Token);
-
-    /// <summary>As a copy is made: a holder first, then the name.</summary>
 }

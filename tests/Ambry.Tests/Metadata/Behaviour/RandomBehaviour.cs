@@ -149,6 +149,7 @@ public abstract class RandomBehaviour(StoreSource source) : MetadataStoreBehavio
         return $"{set.Error} {side.Bucket.Versioning}";
     }
 
+    /// <summary>As a copy is made: the reference first, then the key.</summary>
     private static async Task<string> CopyAsync(
         Side side, ObjectKey from, ObjectKey to, int pick, ObjectVersion version)
     {

@@ -27,6 +27,22 @@ public sealed class LifecycleWorkerTests
     }
 
     [Fact]
+    public async Task A_locked_version_is_hidden_on_time_and_removed_after_its_lock()
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Enabled, Rule(Days(1) + Noncurrent(1)));
+        var retained = new ObjectLock(new Retention(IsCompliance: false, world.Time.GetUtcNow().AddDays(10)));
+        await world.PutAsync("held", world.Samples.Version() with { Fields = new ObjectLock(null, true).AddTo([]) });
+        await world.PutAsync("retained", world.Samples.Version() with { Fields = retained.AddTo([]) });
+
+        await world.PassAsync(3);
+        await world.PassAsync(6);
+        (await world.ListAsync()).ShouldBe(["held:", "held:e", "retained:", "retained:e"]);
+
+        await world.PassAsync(2);
+        (await world.ListAsync()).Where(item => item.EndsWith('e')).ShouldBe(["held:e"]);
+    }
+
+    [Fact]
     public async Task Tags_of_a_version_with_many_parts_are_seen()
     {
         await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Days(1), TempTag));
