@@ -40,7 +40,7 @@ internal static partial class Log
     public static partial void Unavailable(ILogger logger, string requestId, string operation, string reason);
 
     /// <param name="accessKey">The claimed key: untrusted input.</param>
-    [LoggerMessage(7005, LogLevel.Warning, "Refused {Address}, who said to have access key {AccessKey}: {Reason}")]
+    [LoggerMessage(7005, LogLevel.Warning, "Refused {Address}, which claimed access key {AccessKey}: {Reason}")]
     public static partial void ProofRefused(ILogger logger, PlainText accessKey, string address, string reason);
 
     [LoggerMessage(

@@ -21,7 +21,7 @@ internal static class HttpServers
 {
     /// <summary>
     /// Bytes that a connection receives before its request reads them. The transport's default is 1 MiB, whatever
-    /// Kestrel's MaxRequestBufferSize says, and every upload that waits for the disk fills it.
+    /// Kestrel's MaxRequestBufferSize is, and every upload that waits for the disk fills it.
     /// </summary>
     internal const int ReadAheadBytesMax = 128 * 1024;
 

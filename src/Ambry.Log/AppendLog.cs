@@ -10,7 +10,7 @@ namespace Ambry.Log;
 /// </summary>
 /// <remarks>
 /// Lock order: the semaphore of <see cref="SegmentEditor"/> comes before the locks of the segment set, the pool and the
-/// reclaimer. Appends and reads by position never take that semaphore.
+/// recycler. Appends and reads by position never take that semaphore.
 /// </remarks>
 public sealed class AppendLog : IAppendLog
 {

@@ -101,7 +101,7 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
             }
             else if (error != MetadataError.PreconditionFailed)
             {
-                // Unavailable would tell the caller that its own command may have been applied.
+                // Unavailable would mean that the caller's command may have been applied.
                 return error == MetadataError.Unavailable ? MetadataError.NoLeader : error;
             }
         }

@@ -213,7 +213,7 @@ public sealed class GarbageCollector
 
         public QueueWatch Watch { get; } = new(time);
 
-        /// <summary>Where the next page begins; 0 for the front.</summary>
+        /// <summary>Where the next page begins; 0 for the head.</summary>
         public ulong AfterSequence { get; set; }
 
         public long QueueLength => Math.Max(Interlocked.Read(ref _left), Interlocked.Read(ref _leftBefore));

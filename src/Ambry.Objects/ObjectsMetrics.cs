@@ -15,8 +15,8 @@ public sealed class ObjectsMetrics
     private readonly Meter _meter;
     private readonly Counter<long> _collected;
     private readonly Counter<long> _scanned;
-    private readonly Counter<long> _orphansDeleted;
-    private readonly Counter<long> _orphanBytes;
+    private readonly Counter<long> _deletedBlobs;
+    private readonly Counter<long> _deletedBytes;
     private readonly Counter<long> _verified;
     private readonly Counter<long> _expired;
     private readonly Counter<long> _lifecycleFailures;
@@ -33,16 +33,16 @@ public sealed class ObjectsMetrics
             "ambry.objects.reclaim.items", "{item}", "Entries of the garbage queues that were done, or deferred");
         _scanned = meter.CreateCounter<long>(
             "ambry.objects.orphan_scan.blobs", "{blob}", "Blobs that garbage scans looked at, by what they are");
-        _orphansDeleted = meter.CreateCounter<long>(
+        _deletedBlobs = meter.CreateCounter<long>(
             "ambry.objects.orphan_scan.deleted", "{blob}", "Blobs without a reference that garbage scans deleted");
-        _orphanBytes = meter.CreateCounter<long>(
+        _deletedBytes = meter.CreateCounter<long>(
             "ambry.objects.orphan_scan.deleted.bytes", "By", "Content of blobs that garbage scans deleted");
         _expired = meter.CreateCounter<long>(
             "ambry.objects.lifecycle.removed", "{item}", "Versions and uploads that lifecycle rules removed, by kind");
         _lifecycleFailures = meter.CreateCounter<long>(
             "ambry.objects.lifecycle.failures", "{failure}", "Lifecycle passes that a fault interrupted");
         _verified = meter.CreateCounter<long>(
-            "ambry.objects.verify.names", "{name}", "Names that were compared with their blobs, by what was found");
+            "ambry.objects.verify.names", "{name}", "Keys that were compared with their blobs, by what was found");
     }
 
     /// <summary>An unobserved instance, for a process without a meter factory.</summary>
@@ -72,14 +72,14 @@ public sealed class ObjectsMetrics
     internal void Collected(bool isDone) => _collected.Add(
         1, new KeyValuePair<string, object?>("outcome", isDone ? "done" : "deferred"));
 
-    internal void Scanned(GarbageScanResult verdict) =>
-        _scanned.Add(1, new KeyValuePair<string, object?>("verdict", verdict.ToString()));
+    internal void Scanned(GarbageScanResult result) =>
+        _scanned.Add(1, new KeyValuePair<string, object?>("verdict", result.ToString()));
 
     internal void GarbageDeleted(BlobKind kind, long bytes)
     {
         var tag = new KeyValuePair<string, object?>("kind", kind.ToString());
-        _orphansDeleted.Add(1, tag);
-        _orphanBytes.Add(bytes, tag);
+        _deletedBlobs.Add(1, tag);
+        _deletedBytes.Add(bytes, tag);
     }
 
     internal void Verified(string outcome) =>

@@ -12,15 +12,15 @@ internal sealed class QueueWatch(TimeProvider time)
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
 
-    private ulong? _front;
+    private ulong? _head;
     private long _since;
     private long? _lookedAt;
 
     /// <summary>Whether this process has taken over the queue.</summary>
     public bool IsStandingIn { get; private set; }
 
-    /// <param name="readFront">The first item's sequence; null for an empty queue.</param>
-    public async ValueTask LookAsync(Func<ValueTask<ulong?>> readFront)
+    /// <param name="readHead">The first item's sequence; null for an empty queue.</param>
+    public async ValueTask LookAsync(Func<ValueTask<ulong?>> readHead)
     {
         if (IsStandingIn || (_lookedAt is { } last && time.GetElapsedTime(last) < LookEvery))
         {
@@ -28,10 +28,10 @@ internal sealed class QueueWatch(TimeProvider time)
         }
 
         _lookedAt = time.GetTimestamp();
-        var front = await readFront();
-        if (front is null || front != _front)
+        var head = await readHead();
+        if (head is null || head != _head)
         {
-            (_front, _since) = (front, _lookedAt.Value);
+            (_head, _since) = (head, _lookedAt.Value);
             return;
         }
 
@@ -48,5 +48,5 @@ internal sealed class QueueWatch(TimeProvider time)
     }
 
     /// <summary>Resets the watch when this process leads the shard or no takeover is needed.</summary>
-    public void Reset() => (IsStandingIn, _front, _lookedAt) = (false, null, null);
+    public void Reset() => (IsStandingIn, _head, _lookedAt) = (false, null, null);
 }

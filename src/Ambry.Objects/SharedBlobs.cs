@@ -10,7 +10,7 @@ namespace Ambry.Objects;
 internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, ILogger logger)
 {
     /// <summary>
-    /// How often a copy starts over because its source changed under it, before the client is told to retry. A source
+    /// How often a copy starts over because its source changed under it, before the client must retry. A source
     /// that is overwritten eight times during one look-up is a race the client should know of.
     /// </summary>
     public const int CopyAttempts = 8;

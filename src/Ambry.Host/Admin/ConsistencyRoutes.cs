@@ -24,7 +24,7 @@ internal static class ConsistencyRoutes
             Bucket = call.Context.Request.Query["bucket"] is { Count: > 0 } bucket ? bucket.ToString() : null,
             ReadsContent = IsTrue(call, "content"),
         }), ""));
-        yield return Starting("orphans", Orphans);
+        yield return Starting("orphans", ScanGarbage);
         yield return Starting("rebuild", (call, open) => (open.Rebuild(new RebuildOptions
         {
             IsDryRun = IsTrue(call, "dryRun"),
@@ -36,7 +36,7 @@ internal static class ConsistencyRoutes
                 : (null, NoGateway));
     }
 
-    private static (JobWork? Work, string Refusal) Orphans(AdminCall call, ConsistencyJobs open)
+    private static (JobWork? Work, string Refusal) ScanGarbage(AdminCall call, ConsistencyJobs open)
     {
         var options = new GarbageScanOptions { IsDryRun = !IsTrue(call, "delete") };
         if (call.Context.Request.Query["minAge"] is { Count: > 0 } given)
@@ -61,7 +61,7 @@ internal static class ConsistencyRoutes
         }
 
         options.ForcedGenerations = givenUp;
-        return (open.Orphans(options), "");
+        return (open.ScanGarbage(options), "");
     }
 
     private static bool IsTrue(AdminCall call, string name) => call.Context.Request.Query[name] == "true";

@@ -10,7 +10,7 @@ namespace Ambry.Host.Credentials;
 internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogger logger)
 {
     /// <summary>The same interval as for reloading certificates.</summary>
-    public static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
+    public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
     private byte[]? _known;
 

@@ -13,9 +13,9 @@ namespace Ambry.Host.Credentials;
 internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, ILogger logger)
 {
     /// <summary>The same interval as for reloading certificates.</summary>
-    public static readonly LoopInterval Pace = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
+    public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
-    private string? _toldOf;
+    private string? _logged;
 
     /// <summary>Null when root keys come from the environment, or the process serves no S3.</summary>
     public RootKeyFile? RootKeys { get; init; }
@@ -43,9 +43,9 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
         }
         catch (Exception fault) when (fault is StartupException or IOException)
         {
-            if (_toldOf != fault.Message)
+            if (_logged != fault.Message)
             {
-                _toldOf = fault.Message;
+                _logged = fault.Message;
                 Log.SecretsKept(logger, fault.Message);
             }
 

@@ -14,7 +14,7 @@ internal static class KeyRingCommand
 
     /// <summary>The environment, with the command's output in place of an unset key ring variable.</summary>
     /// <exception cref="StartupException">The command failed or printed no key ring.</exception>
-    public static async Task<Func<string, string?>> OverlayAsync(
+    public static async Task<Func<string, string?>> ExtendEnvironmentAsync(
         IReadOnlyList<string> command, Func<string, string?> environment, CancellationToken token)
     {
         if (command.Count == 0 || environment(KeyRingFile.Variable) is { Length: > 0 })

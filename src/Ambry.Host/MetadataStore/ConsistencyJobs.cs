@@ -54,7 +54,7 @@ internal sealed class ConsistencyJobs(
     };
 
     /// <summary>Finds unreferenced blobs, and deletes them unless this is a dry run.</summary>
-    public JobWork Orphans(GarbageScanOptions options) => async (job, token) =>
+    public JobWork ScanGarbage(GarbageScanOptions options) => async (job, token) =>
     {
         var scan = new GarbageScan(listing, metadataStore, router, time, logs.CreateLogger<GarbageScan>(), metrics);
         var progress = new GarbageScanProgress();
@@ -81,7 +81,7 @@ internal sealed class ConsistencyJobs(
                     + $"{(blob.Bucket.Length > 0 ? ", bucket " + blob.Bucket : "")}"));
         }
 
-        long left = report.Orphans.Blobs - report.Deleted.Blobs;
+        long left = report.Unreferenced.Blobs - report.Deleted.Blobs;
         return report switch
         {
             { IsComplete: false } => new JobResult(
@@ -148,7 +148,7 @@ internal sealed class ConsistencyJobs(
     private static void Count(AdminJob job, GarbageScanReport report)
     {
         job.Count("examined", report.Examined);
-        job.Count("orphaned bytes", report.Orphans.Bytes);
+        job.Count("orphaned bytes", report.Unreferenced.Bytes);
         job.Count("deleted", report.Deleted.Blobs);
         job.Count("deleted bytes", report.Deleted.Bytes);
         if (report.References is { Found: > 0 } references)

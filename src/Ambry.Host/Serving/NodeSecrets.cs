@@ -44,7 +44,7 @@ internal sealed class NodeSecrets
             ? null
             : await RootCredentials.LoadAsync(disk, Environment.GetEnvironmentVariable, token);
         bool isAlone = node.Options.MetadataStore.Place == MetadataPlace.Local;
-        var environment = await KeyRingCommand.OverlayAsync(
+        var environment = await KeyRingCommand.ExtendEnvironmentAsync(
             node.Options.Encryption.RingCommand, Environment.GetEnvironmentVariable, token);
         var ring = new KeyRingFile(disk, node.Options.KeyRing, environment);
         var seal = new SecretSeal(isAlone ? await ring.ReadOrMakeAsync(token) : await ring.ReadAsync(token), isAlone);
@@ -72,6 +72,6 @@ internal sealed class NodeSecrets
             Settings = () => metadata.Settings,
             Alone = () => metadata.Store as LocalMetadataStore,
         };
-        _node.Drive("secrets", maintenance.RunOnceAsync, SecretMaintenance.Pace);
+        _node.Drive("secrets", maintenance.RunOnceAsync, SecretMaintenance.Interval);
     }
 }

@@ -210,7 +210,7 @@ internal sealed class UserService(
     {
         string names = string.Join(", ", buckets.Take(5)) + (buckets.Count > 5 ? ", …" : "");
         return new ServiceResult(
-            $"{id} owns {buckets.Count} bucket(s) ({names}): say who gets them with --buckets-to, or delete them");
+            $"{id} owns {buckets.Count} bucket(s) ({names}): name their new owner with --buckets-to, or delete them");
     }
 }
 

@@ -36,17 +36,17 @@ internal sealed class KeyRing
     /// <exception cref="FormatException">The text is invalid; the message contains no key.</exception>
     public static KeyRing Parse(string text)
     {
-        string[] words = [.. text.Split('\n')
+        string[] lines = [.. text.Split('\n')
             .Select(line => line.Split('#')[0])
             .SelectMany(line => line.Split([' ', '\t', '\r', ','], StringSplitOptions.RemoveEmptyEntries))];
-        if (words.Length is 0 or > KeysMax || words.Any(word => !IsKey(word)))
+        if (lines.Length is 0 or > KeysMax || lines.Any(hex => !IsKey(hex)))
         {
             throw new FormatException(
                 $"a key ring has 1 to {KeysMax} keys of {2 * KeyBytes} hexadecimal digits, such as "
                 + "'openssl rand -hex 32' makes");
         }
 
-        (string Id, byte[] Key)[] keys = [.. words.Select(Convert.FromHexString)
+        (string Id, byte[] Key)[] keys = [.. lines.Select(Convert.FromHexString)
             .Select(key => (Derive(key, "id", IdBytes), Derive(key, "secrets", KeyBytes)))
             .Select(key => (Convert.ToHexStringLower(key.Item1), key.Item2))
             .DistinctBy(key => key.Item1)];
@@ -115,7 +115,7 @@ internal sealed class KeyRing
 
     public override string ToString() => $"{nameof(KeyRing)} {string.Join(' ', _keys.Keys)}";
 
-    private static bool IsKey(string word) => word.Length == 2 * KeyBytes && word.All(char.IsAsciiHexDigit);
+    private static bool IsKey(string hex) => hex.Length == 2 * KeyBytes && hex.All(char.IsAsciiHexDigit);
 
     /// <summary>One key for each purpose: the ring may seal other things later.</summary>
     private static byte[] Derive(byte[] key, string purpose, int length) => HKDF.DeriveKey(

@@ -146,7 +146,7 @@ internal sealed class RaftLogIndex
         if (_slots.Count > 0 && _first != BaseIndex + 1)
         {
             throw new CorruptRecordException(
-                $"The node log lacks entries of shard {shard}: its base is {BaseIndex}, the next is {_first}.");
+                $"The node log lacks entries of shard {shard}: it is compacted to {BaseIndex}, the next is {_first}.");
         }
     }
 

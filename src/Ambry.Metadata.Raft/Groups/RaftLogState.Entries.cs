@@ -169,7 +169,7 @@ internal sealed partial class RaftLogState
         ArgumentOutOfRangeException.ThrowIfGreaterThan(startIndex, _lastIndex + 1);
         _isInstallUnheard = false;
         IsStuck = false;
-        Volatile.Write(ref _heardAt, _host.Time.GetTimestamp());
+        Volatile.Write(ref _leaderSeenAt, _host.Time.GetTimestamp());
         int skip = 0;
         while (skip < incoming.Count && IsKnown(incoming[skip]))
         {

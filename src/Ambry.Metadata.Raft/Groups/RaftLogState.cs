@@ -38,7 +38,7 @@ internal sealed partial class RaftLogState
     private long _seenIndex;
     private bool _isWhole;
     private bool _isInstallUnheard;
-    private long _heardAt;
+    private long _leaderSeenAt;
     private List<RaftLogEntry> _configurations = null!;
     private volatile bool _isFailed;
 
@@ -151,7 +151,7 @@ internal sealed partial class RaftLogState
     {
         var vote = _log.Vote;
         return (vote.IsEmpty || vote.Span.SequenceEqual(Encode(id)))
-            && _host.Time.GetElapsedTime(Volatile.Read(ref _heardAt)) >= _host.ReadLease;
+            && _host.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt)) >= _host.ReadLease;
     }
 
     async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)

@@ -19,7 +19,7 @@ internal sealed class SystemView(
     private const int MaxFullReads = 8;
 
     private readonly Lock _gate = new();
-    private readonly CatchUpRounds _turns = new();
+    private readonly CatchUpRounds _rounds = new();
     private ulong _position;
 
     // Incremented on every change of the cache.
@@ -41,7 +41,7 @@ internal sealed class SystemView(
     /// </summary>
     /// <returns>None, or why the cache may not be current.</returns>
     public ValueTask<MetadataError> CatchUpAsync(CancellationToken token) =>
-        _turns.RunAsync(() => FollowAsync(TimeSpan.Zero, CancellationToken.None), token);
+        _rounds.RunAsync(() => FollowAsync(TimeSpan.Zero, CancellationToken.None), token);
 
     /// <summary>Follows the system shard until cancelled.</summary>
     public async Task RunAsync(CancellationToken token)

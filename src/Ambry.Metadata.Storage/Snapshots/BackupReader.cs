@@ -125,7 +125,7 @@ internal sealed class BackupReader(Stream source) : IDisposable
         long statedItems = reader.NumberUpTo(long.MaxValue);
         var digest = reader.Bytes(SHA256.HashSizeInBytes);
         bool isRight = digest.SequenceEqual(_expected) && reader.AtEnd;
-        Require(isRight && statedShards == shards && statedItems == items, "is not what its end says it is");
+        Require(isRight && statedShards == shards && statedItems == items, "does not match its trailer");
     }
 
     private async ValueTask FillAsync(byte[] buffer, CancellationToken token)

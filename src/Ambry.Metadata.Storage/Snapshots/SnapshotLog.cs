@@ -36,7 +36,7 @@ internal static partial class SnapshotLog
     [LoggerMessage(5320, LogLevel.Information, "Shard {Shard}: a snapshot at index {Index} is being read.")]
     public static partial void SessionOpened(ILogger logger, int shard, long index);
 
-    [LoggerMessage(5321, LogLevel.Information, "Shard {Shard}: nobody reads the snapshot any more; it is let go.")]
+    [LoggerMessage(5321, LogLevel.Information, "Shard {Shard}: the unused snapshot is released.")]
     public static partial void SessionIdle(ILogger logger, int shard);
 
     [LoggerMessage(5322, LogLevel.Warning, "Shard {Shard}: no snapshot can be taken now.")]

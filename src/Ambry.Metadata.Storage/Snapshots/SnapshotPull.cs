@@ -52,9 +52,9 @@ internal sealed class SnapshotPull(SnapshotReading reading)
     {
         // Any committed state will do: the log supplies the rest.
         var wanted = new OpenSnapshot(shard, MustBeCurrent: false);
-        for (int turn = 0; ; turn++)
+        for (int attempt = 0; ; attempt++)
         {
-            var (error, opened) = await RemoteSnapshot.TryOpenAsync(reading, wanted, sources, turn, token)
+            var (error, opened) = await RemoteSnapshot.TryOpenAsync(reading, wanted, sources, attempt, token)
                 .ConfigureAwait(false);
             if (opened is null)
             {
@@ -72,12 +72,12 @@ internal sealed class SnapshotPull(SnapshotReading reading)
             }
 
             SnapshotLog.PullRetried(reading.Logger, shard, snapshot.From, error);
-            if (turn >= reading.Options.RestartsMax)
+            if (attempt >= reading.Options.RestartsMax)
             {
                 return new PullOutcome(error, default);
             }
 
-            await reading.PauseAsync(turn, token).ConfigureAwait(false);
+            await reading.PauseAsync(attempt, token).ConfigureAwait(false);
         }
     }
 

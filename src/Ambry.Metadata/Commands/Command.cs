@@ -122,7 +122,7 @@ internal sealed record SetTagsCommand(
     BucketId Bucket, ObjectKey Key, VersionRef? Version, IReadOnlyList<KeyValuePair<string, string>> Tags)
     : Command(CommandKind.SetTags);
 
-/// <param name="Present">The version's reference id, which tells a null version from its successor.</param>
+/// <param name="Present">The version's reference id, which separates a null version from its successor.</param>
 /// <param name="Field">An empty value removes the field.</param>
 internal sealed record SetFieldCommand(
     BucketId Bucket,

@@ -43,7 +43,7 @@ internal static class BucketLister
         {
             if (!StateKeys.TryReadName(row.Key.Span, out byte[] name, out _))
             {
-                throw new CorruptRecordException("A row of a listing holds no name.");
+                throw new CorruptRecordException("A row of a listing holds no key.");
             }
 
             if (row.Value is null && names.Count > 0 && names[^1].Row.Key.Span.SequenceEqual(row.Key.Span))

@@ -82,7 +82,7 @@ internal static class KeyLister
     {
         if (!StateKeys.TryFindSuffix(item.Key.Span, out int suffix))
         {
-            throw new CorruptRecordException("A key of a listing's table holds no name.");
+            throw new CorruptRecordException("A state key of a listing holds no object key.");
         }
 
         if (IsOlderVersion(query, item.Key.Span, suffix))

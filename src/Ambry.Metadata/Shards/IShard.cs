@@ -7,7 +7,7 @@ internal interface IShard : IAsyncDisposable
 {
     int Number { get; }
 
-    /// <summary>Whether the shard is available, judged from local state alone.</summary>
+    /// <summary>Whether the shard is available, from local state alone.</summary>
     bool IsOpen { get; }
 
     /// <summary>

@@ -35,7 +35,7 @@ internal sealed class ForcedDelete(GarbageScanOptions options, MetadataIdentity 
         {
             throw new IOException(
                 "the metadata store was made anew out of blobs, or restored from a backup of the first format: what "
-                + "has no name may still be needed, and nothing is given up");
+                + "has no key may still be needed, and nothing is given up");
         }
 
         if (now - identity.BornAt < _ageMin)

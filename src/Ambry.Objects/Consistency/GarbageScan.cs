@@ -86,7 +86,8 @@ public sealed class GarbageScan
 
         progress.End();
         var report = progress.ToReport();
-        Log.GarbageScanned(_logger, report.Examined, report.Orphans.Blobs, report.Deleted.Blobs, report.IsComplete);
+        Log.GarbageScanned(
+            _logger, report.Examined, report.Unreferenced.Blobs, report.Deleted.Blobs, report.IsComplete);
         return report;
     }
 

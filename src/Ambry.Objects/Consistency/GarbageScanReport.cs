@@ -97,7 +97,7 @@ public sealed record GarbageScanReport(
     public ReferenceTally? References { get; init; }
 
     /// <summary>The unreferenced blobs found, whether or not they were deleted.</summary>
-    public BlobTally Orphans => Results.GetValueOrDefault(GarbageScanResult.Orphan);
+    public BlobTally Unreferenced => Results.GetValueOrDefault(GarbageScanResult.Orphan);
 
     public BlobTally Of(GarbageScanResult result) => Results.GetValueOrDefault(result);
 }

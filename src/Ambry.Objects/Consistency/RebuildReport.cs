@@ -105,10 +105,10 @@ public sealed record RebuildReport(
     /// <summary>The information that no rebuild can recover from blobs.</summary>
     public static IReadOnlyList<string> NotKnown { get; } =
     [
-        "Names given by copying: a copy shares the blob of its source, which knows only the first name.",
-        "Names given by renaming: such an object is back under the name it was first written with.",
-        "Versions: of each name the newest blob became the object; older ones are there, but have no name.",
-        "Deletions: a name deleted or overwritten shortly before the loss, or while a copy of it was kept, is back.",
+        "Keys given by copying: a copy shares the blob of its source, which knows only the first key.",
+        "Keys given by renaming: such an object is back under the key it was first written with.",
+        "Versions: of each key the newest blob became the object; older ones are there, but have no key.",
+        "Deletions: a key deleted or overwritten shortly before the loss, or while a copy of it was kept, is back.",
         "Puts that were refused or never answered: one may be back as an object.",
         "Tags, settings of buckets, owners of buckets: the owner of the oldest object was taken for the latter.",
         "ACLs: every object is private. Encryption is as it was when the object was first written.",

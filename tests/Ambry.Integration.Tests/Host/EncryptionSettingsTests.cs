@@ -19,7 +19,7 @@ public sealed class EncryptionSettingsTests
     {
         string key = new('c', 64);
 
-        var environment = await KeyRingCommand.OverlayAsync(["echo", key], _ => null, default);
+        var environment = await KeyRingCommand.ExtendEnvironmentAsync(["echo", key], _ => null, default);
 
         environment(KeyRingFile.Variable).ShouldBe(key + "\n");
     }
@@ -30,6 +30,7 @@ public sealed class EncryptionSettingsTests
     [InlineData("yes", "too long")]
     [InlineData("no-such-program", "no-such-program")]
     public async Task A_failing_command_stops_the_start(string program, string cause) =>
-        (await Should.ThrowAsync<StartupException>(KeyRingCommand.OverlayAsync([program], _ => null, default)))
+        (await Should.ThrowAsync<StartupException>(KeyRingCommand.ExtendEnvironmentAsync(
+            [program], _ => null, default)))
             .Message.ShouldContain(cause);
 }

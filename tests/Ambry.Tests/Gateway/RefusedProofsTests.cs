@@ -18,7 +18,7 @@ public sealed class RefusedProofsTests : GatewayTest
         }
 
         Lines().ShouldBe([
-            $"Warning 7005 Refused 127.0.0.1, who said to have access key {GatewayWorld.AccessKey}: "
+            $"Warning 7005 Refused 127.0.0.1, which claimed access key {GatewayWorld.AccessKey}: "
             + "SignatureDoesNotMatch",
         ]);
         World.Time.Advance(RefusedProofs.Period);

@@ -55,7 +55,7 @@ public sealed class ConsistencyOverNodesTests
         scanned.Results.Keys
             .ShouldBeSubsetOf([GarbageScanResult.Held, GarbageScanResult.Orphan, GarbageScanResult.Gone]);
         await world.RunAsync(rounds: 3);
-        (await first.ScanAsync()).Orphans.Blobs.ShouldBe(0);
+        (await first.ScanAsync()).Unreferenced.Blobs.ShouldBe(0);
 
         var verified = await first.VerifyAsync();
         (verified.FaultCount, verified.IsComplete).ShouldBe((0L, true));

@@ -49,7 +49,7 @@ public sealed class ConsistencyRandomTests(ITestOutputHelper output)
 
         var report = await world.ScanAsync();
         await world.CollectGarbageAsync();
-        (await world.ScanAsync()).Orphans.Blobs.ShouldBe(0, "one scan finds all of them");
+        (await world.ScanAsync()).Unreferenced.Blobs.ShouldBe(0, "one scan finds all of them");
 
         output.WriteLine($"{report.Examined} examined, {report.Deleted.Blobs} deleted, {reached.Count} held");
         report.Deleted.Blobs.ShouldBeGreaterThan(0);

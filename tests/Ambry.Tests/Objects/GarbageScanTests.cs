@@ -27,7 +27,7 @@ public sealed class GarbageScanTests
 
         report.Of(GarbageScanResult.Held).Blobs.ShouldBe(6);
         report.Examined.ShouldBe(6);
-        (report.Orphans.Blobs, report.Deleted.Blobs, report.IsComplete).ShouldBe((0, 0, true));
+        (report.Unreferenced.Blobs, report.Deleted.Blobs, report.IsComplete).ShouldBe((0, 0, true));
         (await world.ReadAsync("large")).ShouldBe(Large);
     }
 
@@ -42,15 +42,15 @@ public sealed class GarbageScanTests
 
         var dry = await world.ScanAsync(isDryRun: true);
 
-        (dry.Orphans.Blobs, dry.Deleted.Blobs, dry.IsDryRun).ShouldBe((6, 0, true));
-        dry.Orphans.Bytes.ShouldBeGreaterThan(Large.Length + Small.Length);
+        (dry.Unreferenced.Blobs, dry.Deleted.Blobs, dry.IsDryRun).ShouldBe((6, 0, true));
+        dry.Unreferenced.Bytes.ShouldBeGreaterThan(Large.Length + Small.Length);
         dry.Listed.Count.ShouldBe(6);
         dry.Listed.ShouldAllBe(blob => blob.Result == GarbageScanResult.Orphan && blob.Bucket == ObjectsWorld.Bucket);
         world.LiveBlobs.Count.ShouldBe(11, "a dry run deletes nothing");
 
         var report = await world.ScanAsync();
 
-        (report.Orphans, report.Deleted).ShouldBe((dry.Orphans, dry.Orphans));
+        (report.Unreferenced, report.Deleted).ShouldBe((dry.Unreferenced, dry.Unreferenced));
         world.LiveBlobs.Count.ShouldBe(5);
         (await world.ReadAsync("kept")).ShouldBe(Large);
         (await world.ScanAsync()).Of(GarbageScanResult.Gone).Blobs.ShouldBe(6);

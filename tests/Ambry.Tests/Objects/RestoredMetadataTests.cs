@@ -81,9 +81,9 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
         options.IsDryRun = false;
         var done = await world.NewScan().RunAsync(options, new GarbageScanProgress(), default);
 
-        output.WriteLine($"{told.Orphans} of {former[0].Written}, {whole.Count} names are whole");
+        output.WriteLine($"{told.Unreferenced} of {former[0].Written}, {whole.Count} names are whole");
         told.Of(GarbageScanResult.OtherMapping).Blobs.ShouldBe(0);
-        done.Deleted.Blobs.ShouldBeGreaterThanOrEqualTo(told.Orphans.Blobs, "what only orphans held goes too");
+        done.Deleted.Blobs.ShouldBeGreaterThanOrEqualTo(told.Unreferenced.Blobs, "what only orphans held goes too");
         await ShouldBeWholeAsync(world, whole, "what had no name was deleted");
         await DeleteAllAsync(world, random, whole);
     }

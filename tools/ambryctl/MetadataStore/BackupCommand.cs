@@ -15,7 +15,7 @@ internal static class BackupCommand
     {
         var command = new Command(
             "backup",
-            "Write buckets, names and settings to a file, while clients go on. The blobs are not in it: it fits the "
+            "Write buckets, keys and settings to a file, while clients go on. The blobs are not in it: it fits the "
             + "data nodes for as long as they keep what was deleted since. 'ambry restore' reads it.")
         {
             AdminTarget.Admin, ClusterOptions.Token, Out,

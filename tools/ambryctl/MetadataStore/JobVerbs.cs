@@ -23,15 +23,15 @@ internal static class JobVerbs
 
     private static readonly Option<string> Age = new("--min-age")
     {
-        Description = "Only what was written longer ago: what is being written now has no name yet.",
+        Description = "Only blobs older than this: a blob that is being written has no key yet.",
         HelpName = "DURATION",
     };
 
     private static readonly Option<string[]> GiveUp = new("--give-up")
     {
         Description =
-            "Treat as garbage also what a generation wrote before the metadata store was restored, and no name has: "
-            + "it may be all that is left of newer objects. Without it the verb names the generations.",
+            "Treat as garbage also the keyless blobs that a generation wrote before the metadata was restored: "
+            + "they may be all that is left of newer objects. Without it the verb names the generations.",
         HelpName = "GENERATION",
         AllowMultipleArgumentsPerToken = true,
     };
@@ -70,12 +70,12 @@ internal static class JobVerbs
         yield return Verb(
             io,
             "verify",
-            "Look up the blobs of every name in the data nodes. Exit 1 when a name has none.",
+            "Look up the blobs of every key in the data nodes. Exit 1 when a key has none.",
             (_, _) => "/mapping/verify");
         yield return Verb(
             io,
             "orphans",
-            "Look for blobs that no name leads to, and with --delete delete them. Exit 1 when there are some left.",
+            "Look for blobs that no key references, and with --delete delete them. Exit 1 when there are some left.",
             (parsed, _) => $"/mapping/orphans?delete={(parsed.GetValue(Delete) ? "true" : "false")}{AgeOf(parsed)}"
                 + GivenUpOf(parsed),
             Delete,

@@ -9,7 +9,7 @@ internal static class MetadataCommand
     {
         var command = new Command(
             "mapping",
-            "The metadata store from names to blobs: how its members are, who they are, its backups, and whether it "
+            "The metadata store from keys to blobs: how its members are, who they are, its backups, and whether it "
             + "fits what the data nodes hold. Long ones run in the process that is asked and are looked at from here; "
             + "Ctrl-C leaves them running.")
         {

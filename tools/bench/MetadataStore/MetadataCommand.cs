@@ -41,7 +41,7 @@ internal static class MetadataCommand
 
     public static Command Create()
     {
-        var command = new Command("mapping", "The metadata store of names alone: figures, targets, met or not.")
+        var command = new Command("mapping", "The metadata store alone: figures, targets, met or not.")
         {
             Dir, Quick, Only, Rounds, Keys, Shards, Json,
         };
