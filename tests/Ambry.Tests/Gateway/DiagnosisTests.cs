@@ -14,7 +14,7 @@ public sealed class DiagnosisTests : GatewayTest
     [Fact]
     public async Task A_request_leaves_one_line_that_names_no_bucket_and_no_key()
     {
-        World.LogLevel = LogLevel.Information;
+        World.Logger.LevelMin = LogLevel.Information;
         var line = await LineOfAsync(await World.PutAsync("/bucket/private", "hello"));
         line.ShouldMatch(
             $"^Information 7000 [0-9A-F]{{16}} {GatewayWorld.AccessKey} PutObject answered 200 - in [0-9.]+ ms, "
@@ -79,12 +79,9 @@ public sealed class DiagnosisTests : GatewayTest
         var id = answer["x-amz-request-id"]!;
         for (var turn = 0; turn < 1000; turn++)
         {
-            lock (World.Log)
+            if (World.Log.SingleOrDefault(line => line.Contains(id, StringComparison.Ordinal)) is { } line)
             {
-                if (World.Log.SingleOrDefault(line => line.Contains(id, StringComparison.Ordinal)) is { } line)
-                {
-                    return line;
-                }
+                return line;
             }
 
             await World.HeadAsync("/bucket");

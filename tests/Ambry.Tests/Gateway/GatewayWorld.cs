@@ -7,6 +7,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
+using Ambry.Testing;
 using Ambry.Tests.S3.Auth;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -40,16 +41,15 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         KeyStore = new KmsKeyStore(Store.Metadata.Settings, Seal, Time);
         Kms = new KeyAdministration(KeyStore, Store.Metadata, null, Time);
         options = options with { Keys = new KeyService(KeyStore, null, Time) };
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Debug);
-        builder.WebHost.ConfigureKestrel(kestrel =>
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             S3Gateway.ConfigureKestrel(kestrel, options);
             kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = protocols);
         });
         _app = builder.Build();
-        _gateway = new S3Gateway(Store.Objects, this, Time, new RandomIdSource(), new RecordingLoggers(this), options);
+        _gateway = new S3Gateway(Store.Objects, this, Time, new RandomIdSource(), Logger, options);
         _app.Run(_gateway.InvokeAsync);
     }
 
@@ -75,10 +75,9 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
 
     public KeyAdministration Kms { get; }
 
-    public List<string> Log { get; } = [];
+    public List<string> Log => [.. Logger.Lines.Select(line => line.ToString())];
 
-    /// <summary>The least that is logged.</summary>
-    public LogLevel LogLevel { get; set; } = LogLevel.Debug;
+    public RecordingLogger Logger { get; } = new() { LevelMin = LogLevel.Debug };
 
     public IPEndPoint Address { get; private set; } = new(IPAddress.Loopback, 0);
 
@@ -179,36 +178,5 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         await _app.StopAsync();
         await _app.DisposeAsync();
         _gateway.Dispose();
-    }
-
-    private sealed class RecordingLoggers(GatewayWorld world) : ILoggerFactory, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider)
-        {
-        }
-
-        public void Dispose()
-        {
-        }
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= world.LogLevel;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter)
-        {
-            lock (world.Log)
-            {
-                world.Log.Add($"{logLevel} {eventId.Id} {formatter(state, exception)} {exception}");
-            }
-        }
     }
 }

@@ -196,10 +196,7 @@ public sealed class GetObjectTests : GatewayTest
         }
 
         World.Store.OpenReaders.ShouldBe(0);
-        lock (World.Log)
-        {
-            World.Log.ShouldNotContain(line => line.StartsWith("Error", StringComparison.Ordinal));
-        }
+        World.Log.ShouldNotContain(line => line.StartsWith("Error", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -90,9 +90,6 @@ public sealed class RefusedProofsTests : GatewayTest
 
     private List<string> Lines()
     {
-        lock (World.Log)
-        {
-            return [.. World.Log.Where(line => line.StartsWith("Warning")).Select(line => line.TrimEnd())];
-        }
+        return [.. World.Log.Where(line => line.StartsWith("Warning")).Select(line => line.TrimEnd())];
     }
 }
