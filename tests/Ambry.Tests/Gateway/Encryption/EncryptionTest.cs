@@ -3,7 +3,6 @@ using System.Text;
 using Ambry.Gateway;
 using Ambry.Router;
 using Shouldly;
-using Xunit;
 
 namespace Ambry.Tests.Gateway.Encryption;
 
