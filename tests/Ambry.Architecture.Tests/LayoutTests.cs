@@ -146,6 +146,7 @@ public sealed class LayoutTests
         || assembly.StartsWith("Microsoft.Extensions.", StringComparison.Ordinal)
         || assembly.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal)
         || assembly.StartsWith("Microsoft.Net.Http", StringComparison.Ordinal)
+        || assembly == "Microsoft.Win32.Primitives"
         || (assembly.StartsWith("System.", StringComparison.Ordinal)
             && assembly is not ("System.CommandLine" or "System.IO.Hashing"));
 }

@@ -51,7 +51,7 @@ internal readonly record struct EncryptionHeaders(
         "AES256" when keyId is null => new Envelope(EncryptionKind.S3, IKeyService.DefaultKey),
         "AES256" => throw Invalid(Name, "A KMS key id requires the algorithm aws:kms."),
         "aws:kms" => new Envelope(
-            EncryptionKind.Kms, KeyNames.Parse(keyId) ?? throw new S3Exception(S3Errors.KmsNotFound)),
+            EncryptionKind.Kms, KeyNames.Parse(keyId) ?? throw new S3Exception(KmsErrors.NotFound)),
         "aws:kms:dsse" => throw new S3Exception(S3Errors.NotImplemented, "DSSE-KMS is not implemented; use aws:kms."),
         _ => throw Invalid(Name, "The encryption algorithm must be AES256 or aws:kms."),
     };

@@ -16,7 +16,7 @@ internal sealed class KeyService(KmsKeyStore store, VaultTransit? vault, TimePro
     private volatile DefaultVersion? _default;
 
     private VaultTransit Vault => vault
-        ?? throw new S3Exception(S3Errors.KmsInvalidState, "The key is in Vault, but vault.address is not set.");
+        ?? throw new S3Exception(KmsErrors.InvalidState, "The key is in Vault, but vault.address is not set.");
 
     public async ValueTask<byte[]> WrapAsync(string keyName, byte[] dataKey, byte[] context, CancellationToken token)
     {
@@ -64,7 +64,7 @@ internal sealed class KeyService(KmsKeyStore store, VaultTransit? vault, TimePro
     {
         KeyVersion? version = key.FindVersion(id);
         return (version is null ? null : key.TryOpen(version, store.Ring)) ?? throw new S3Exception(
-            S3Errors.KmsInvalidState,
+            KmsErrors.InvalidState,
             $"Version {id} of the key {key.Name} is lost: " + (version is null && key.Name != IKeyService.DefaultKey
                 ? "the operator must import it."
                 : $"the operator must put key {KeyRing.IdOf(version?.Sealed ?? id)} back into the key ring."));
@@ -81,7 +81,7 @@ internal sealed class KeyService(KmsKeyStore store, VaultTransit? vault, TimePro
                 _keys.TryRemove(name, out _);
                 return name == IKeyService.DefaultKey
                     ? new KmsKey(name, default, [])
-                    : throw new S3Exception(S3Errors.KmsNotFound, $"The key {name} does not exist.");
+                    : throw new S3Exception(KmsErrors.NotFound, $"The key {name} does not exist.");
             }
 
             _keys[name] = entry = (key, now);
@@ -90,8 +90,8 @@ internal sealed class KeyService(KmsKeyStore store, VaultTransit? vault, TimePro
         return entry.Key switch
         {
             { DeleteAt: not null } =>
-                throw new S3Exception(S3Errors.KmsInvalidState, $"The key {name} is pending deletion."),
-            { IsEnabled: false } => throw new S3Exception(S3Errors.KmsDisabled, $"The key {name} is disabled."),
+                throw new S3Exception(KmsErrors.InvalidState, $"The key {name} is pending deletion."),
+            { IsEnabled: false } => throw new S3Exception(KmsErrors.Disabled, $"The key {name} is disabled."),
             _ => entry.Key,
         };
     }

@@ -82,7 +82,7 @@ internal sealed class VaultTransit(Uri engine) : IDisposable
             {
                 HttpStatusCode.OK or HttpStatusCode.NoContent => await response.Content.ReadAsByteArrayAsync(token),
                 HttpStatusCode.BadRequest => throw new S3Exception(
-                    S3Errors.KmsInvalidState, "Vault cannot use the key: it or its version is missing or retired."),
+                    KmsErrors.InvalidState, "Vault cannot use the key: it or its version is missing or retired."),
                 HttpStatusCode.Forbidden => throw new IOException(
                     $"Vault denies {path}: the token has expired or lacks the right, or the key does not exist."),
                 var status => throw new IOException($"Vault answers {path} with status {(int)status}."),

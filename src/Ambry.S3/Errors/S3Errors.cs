@@ -281,12 +281,6 @@ public static class S3Errors
         "ConditionalRequestConflict",
         409,
         "The conditional request cannot succeed due to a conflicting operation against this resource.");
-    public static readonly S3Error KmsNotFound = new("KMS.NotFoundException", 400, "The key does not exist.");
-
-    public static readonly S3Error KmsDisabled = new("KMS.DisabledException", 400, "The key is disabled.");
-
-    public static readonly S3Error KmsInvalidState = new("KMS.KMSInvalidStateException", 400, "The key is unusable.");
-
     public static readonly S3Error InvalidEncryptionAlgorithmError = new(
         "InvalidEncryptionAlgorithmError",
         400,
@@ -427,7 +421,6 @@ public static class S3Errors
         NoSuchPublicAccessBlockConfiguration, NoSuchTagSet, NoSuchWebsiteConfiguration, NoSuchConfiguration,
         ObjectLockConfigurationNotFoundError, OwnershipControlsNotFoundError, ReplicationConfigurationNotFoundError,
         ServerSideEncryptionConfigurationNotFoundError, InternalError, ServiceUnavailable, SlowDown,
-        KmsNotFound, KmsDisabled, KmsInvalidState,
     ];
 
     /// <summary>Every row, each code once.</summary>
