@@ -11,6 +11,7 @@ internal sealed class ExpiringBucket(SingleNode node, CancellationToken token) :
 {
     private const string Route = $"/buckets/{BucketClient.Name}/lifecycle";
     private const int PollsMax = 1200;
+    private const int BlockObjects = 100_000;
 
     private readonly BucketClient _s3 = new(node.Target);
 
@@ -19,18 +20,22 @@ internal sealed class ExpiringBucket(SingleNode node, CancellationToken token) :
         BaseAddress = node.Admin,
     };
 
-    /// <summary>Does nothing if the last key exists.</summary>
+    /// <summary>Continues an interrupted fill. It repeats a block that may have gaps.</summary>
     public async Task FillAsync(int objects)
     {
         await Buckets.CreateAsync(node.Target, BucketClient.Name, token);
-        var last = await _s3.SendAsync(HttpMethod.Get, $"?prefix={objects - 1:D9}", null, token);
-        int from = last!.Elements(BucketClient.S3 + "Contents").Any() ? objects : 0;
+        int from = 0;
+        while (await ExistsAsync(from + BlockObjects + (BlockObjects / 10)))
+        {
+            from += BlockObjects;
+        }
+
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = 128, CancellationToken = token };
         await Parallel.ForAsync(from, objects, parallel, async (number, stop) =>
         {
             var content = new XElement("x", new string('x', number % 2 * 200));
             await _s3.SendAsync(HttpMethod.Put, $"{number:D9}", content, stop);
-            if (number % 100_000 == 0)
+            if (number % BlockObjects == 0)
             {
                 await Console.Error.WriteLineAsync($"{number} written");
             }
@@ -97,4 +102,8 @@ internal sealed class ExpiringBucket(SingleNode node, CancellationToken token) :
     }
 
     private async Task<JsonNode> GetAsync(string path) => (await _admin.GetFromJsonAsync<JsonNode>(path, token))!;
+
+    private async Task<bool> ExistsAsync(int number) =>
+        (await _s3.SendAsync(HttpMethod.Get, $"?prefix={number:D9}", null, token))!
+            .Elements(BucketClient.S3 + "Contents").Any();
 }
