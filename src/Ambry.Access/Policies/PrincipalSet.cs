@@ -42,8 +42,10 @@ internal sealed class PrincipalSet
         _ => NamesAccount(who) ? PrincipalMatch.Account : PrincipalMatch.None,
     };
 
-    /// <summary>A denial applies by name, and "everybody" includes web identities.</summary>
-    public bool Covers(Principal who) => _isEverybody || Match(who, ids: null) != PrincipalMatch.None;
+    /// <summary>A denial applies by name and follows a renamed user. "Everybody" includes web identities.</summary>
+    public bool Covers(Principal who, IReadOnlyDictionary<string, string>? ids) =>
+        _isEverybody || Match(who, ids: null) != PrincipalMatch.None
+        || (ids is not null && IsBoundTo(who.IssuerId ?? who.UniqueId, ids));
 
     /// <summary>
     /// Whether NotPrincipal exempts the caller. As at AWS, it must list the account, the role and the caller, and it
@@ -54,6 +56,19 @@ internal sealed class PrincipalSet
         || (NamesAccount(who) && who.Boundary is null
             && (who.Kind == PrincipalKind.Account || NamesCaller(who, ids))
             && (who.Kind != PrincipalKind.RoleSession || NamesIssuer(who, ids)));
+
+    private bool IsBoundTo(string? uniqueId, IReadOnlyDictionary<string, string> ids)
+    {
+        foreach (var arn in _identities)
+        {
+            if (ids.TryGetValue(arn, out var bound) && bound == uniqueId)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private bool NamesAccount(Principal who) =>
         _accountNumbers.Contains(who.AccountNumber ?? "") || _canonicalIds.Contains(who.Account);

@@ -55,7 +55,7 @@ internal sealed class Statement
     private PrincipalMatch MatchPrincipal(Principal who, IReadOnlyDictionary<string, string>? ids) =>
         Principals is null ? PrincipalMatch.Direct
         : !IsDeny ? Principals.Match(who, ids)
-        : (IsNotPrincipal ? !Principals.Exempts(who, ids) : Principals.Covers(who)) ? PrincipalMatch.Direct
+        : (IsNotPrincipal ? !Principals.Exempts(who, ids) : Principals.Covers(who, ids)) ? PrincipalMatch.Direct
         : PrincipalMatch.None;
 
     private bool MatchesResource(in Evaluation evaluation)

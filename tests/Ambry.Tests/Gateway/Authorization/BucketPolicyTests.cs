@@ -127,6 +127,16 @@ public sealed class BucketPolicyTests : AccessTest
     }
 
     [Fact]
+    public async Task A_renamed_user_stays_denied()
+    {
+        Attach(Ann, Allow("*", "*"));
+        await SetPolicyAsync(Deny("GetObject", "bucket/*", AnnArn));
+        World.Callers[Ann] = World.Callers[Ann] with { Name = "anna", Arn = AnnArn + "a" };
+        await ExpectAsync(Denied, Ann, "GET /bucket/x");
+        await ExpectAsync("200", Owner, "GET /bucket/x");
+    }
+
+    [Fact]
     public async Task Existing_tags_decide_reads_copies_and_renames()
     {
         Attach(Ann, Allow("*", "*"));
