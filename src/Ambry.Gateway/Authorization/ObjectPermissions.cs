@@ -51,10 +51,13 @@ internal static class ObjectPermissions
         return ObjectPath.Of(grant, call.Approved);
     }
 
-    /// <summary>The response to an append reveals the size and the checksum of the existing content.</summary>
+    /// <summary>
+    /// An append reveals the size and the checksum of the existing content, and writes under its tags and ACL.
+    /// </summary>
     public static void RequireAppend(S3Call call, ObjectVersion version)
     {
         call.Permissions.Require(call, "s3:GetObject", call.TargetFor(call.Target.Key) with { Version = version });
+        RequireTags(call, version);
         RequireKeptAcl(call, version);
     }
 

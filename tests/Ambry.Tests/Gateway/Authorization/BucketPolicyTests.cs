@@ -137,6 +137,17 @@ public sealed class BucketPolicyTests : AccessTest
     }
 
     [Fact]
+    public async Task An_append_needs_the_right_to_set_the_tags_that_it_keeps()
+    {
+        const string Append = "PUT /bucket/y|x-amz-write-offset-bytes: 1";
+        await ExpectAsync("200", Owner, "PUT /bucket/y|x-amz-tagging: scan=clean", "a");
+        Attach(Ann, Allow("GetObject PutObject", "bucket/*"));
+        await ExpectAsync(Denied, Ann, Append, "b");
+        Attach(Ann, Allow("GetObject PutObject PutObjectTagging", "bucket/*"));
+        await ExpectAsync("200", Ann, Append, "b");
+    }
+
+    [Fact]
     public async Task Existing_tags_decide_reads_copies_and_renames()
     {
         Attach(Ann, Allow("*", "*"));
