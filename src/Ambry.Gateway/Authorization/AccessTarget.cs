@@ -16,6 +16,9 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
     /// <summary>Condition keys that belong to this resource instead of to the whole request.</summary>
     public ConditionValues? Keys { get; init; }
 
+    /// <summary>The tags that a write takes from an existing version instead of from the request.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>>? InheritedTags { get; init; }
+
     public static AccessTarget Unowned(Resource resource) => new(null, BucketAccess.Default, resource);
 
     public Facts ToFacts(IRequestContext? context, bool isUpload)

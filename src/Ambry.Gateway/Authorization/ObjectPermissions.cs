@@ -1,4 +1,3 @@
-using Ambry.Access;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -83,13 +82,7 @@ internal static class ObjectPermissions
             return;
         }
 
-        var keys = ConditionValues.Empty.With("s3:RequestObjectTagKeys", [.. source.Tags.Select(tag => tag.Key)]);
-        foreach (var tag in source.Tags.GroupBy(tag => tag.Key, tag => tag.Value, StringComparer.OrdinalIgnoreCase))
-        {
-            keys = keys.With("s3:RequestObjectTag/" + tag.Key, [.. tag]);
-        }
-
-        var target = call.TargetFor(call.Target.Key) with { Keys = keys };
+        var target = call.TargetFor(call.Target.Key) with { InheritedTags = source.Tags };
         call.Permissions.Require(call, "s3:PutObject", target);
         call.Permissions.Require(call, "s3:PutObjectTagging", target);
     }

@@ -29,6 +29,8 @@ internal sealed class RequestContext(S3Call call, AccessTarget target, GatewayOp
         "s3:tlsversion" => Origin.IsForwarded ? null : TlsVersion(),
         "s3:versionid" => target.VersionId,
         "s3:existingobjecttag/" => key.FindTag(target.Version?.Tags),
+        "s3:requestobjecttag/" when target.InheritedTags is { } tags => key.FindTag(tags),
+        "s3:requestobjecttagkeys" when target.InheritedTags is { } tags => tags.Select(tag => tag.Key).ToArray(),
         "s3:x-amz-content-sha256" => call.Authentication.PayloadHash,
         "s3:authtype" or "s3:signatureversion" or "s3:signatureage" => OfSignature(key.Name),
         _ => (_operation ??= new OperationKeys(call, time)).Find(key),

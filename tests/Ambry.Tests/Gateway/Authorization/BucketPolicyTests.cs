@@ -148,6 +148,17 @@ public sealed class BucketPolicyTests : AccessTest
     }
 
     [Fact]
+    public async Task A_tag_in_another_case_does_not_hide_an_inherited_tag()
+    {
+        Attach(Ann, Allow("*", "bucket/*", when: "'StringEqualsIfExists':{'s3:RequestObjectTag/zone':'inner'}"));
+        await ExpectAsync("200", Owner, "PUT /bucket/x|x-amz-tagging: zone=public&ZONE=inner");
+        await ExpectAsync(Denied, Ann, "PUT /bucket/y|x-amz-copy-source: bucket/x");
+        await ExpectAsync(Denied, Ann, "PUT /bucket/y?renameObject|x-amz-rename-source: x");
+        await ExpectAsync("200", Owner, "PUT /bucket/x|x-amz-tagging: zone=inner");
+        await ExpectAsync("200", Ann, "PUT /bucket/y|x-amz-copy-source: bucket/x");
+    }
+
+    [Fact]
     public async Task Existing_tags_decide_reads_copies_and_renames()
     {
         Attach(Ann, Allow("*", "*"));
