@@ -53,8 +53,9 @@ internal sealed class RequestContext(S3Call call, AccessTarget target, GatewayOp
         {
             "s3:authtype" => isForm ? "POST" : signed.IsPresigned ? "REST-QUERY-STRING" : "REST-HEADER",
             "s3:signatureversion" => signedAt is null ? "AWS" : "AWS4-HMAC-SHA256",
+            // A form is valid before its date, so a negative age would pass every limit until then.
             _ => isForm || signed.IsPresigned
-                ? (time.GetUtcNow() - signedAt)?.TotalMilliseconds.ToString("0")
+                ? (time.GetUtcNow() - signedAt)?.Duration().TotalMilliseconds.ToString("0")
                 : null,
         };
     }

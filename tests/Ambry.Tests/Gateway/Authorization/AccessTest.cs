@@ -26,6 +26,8 @@ public abstract class AccessTest : GatewayTest
     protected const string Denied = "403 AccessDenied";
     protected const string PublicRead = "x-amz-acl: public-read";
 
+    private protected DateTimeOffset? SigningTime { get; set; }
+
     private protected static string Show(Answer answer) =>
         $"{answer.Status} {(answer.Text.Contains("<Code>") ? answer.Values("Code")[0] : "")}".Trim();
 
@@ -99,7 +101,10 @@ public abstract class AccessTest : GatewayTest
     }
 
     private protected RequestSigner Signer(string caller) =>
-        new(caller, GatewayWorld.Secret, World.Options.Region, World.Time.GetUtcNow()) { Host = $"{World.Address}" };
+        new(caller, GatewayWorld.Secret, World.Options.Region, SigningTime ?? World.Time.GetUtcNow())
+        {
+            Host = $"{World.Address}",
+        };
 
     private static (string, string) Pair(string text, string separator) =>
         text.Split(separator, 2) is [var name, var value] ? (name, value) : (text, "");

@@ -159,6 +159,15 @@ public sealed class BucketPolicyTests : AccessTest
     }
 
     [Fact]
+    public async Task A_form_dated_in_the_future_does_not_pass_a_limit_on_its_age()
+    {
+        await SetPolicyAsync(Deny("*", "bucket/*", "*", "'NumericGreaterThan':{'s3:signatureAge':60000}"));
+        Show(await PostAsync(Owner, "y")).ShouldBe("204");
+        SigningTime = World.Time.GetUtcNow().AddDays(30);
+        Show(await PostAsync(Owner, "y")).ShouldBe(Denied);
+    }
+
+    [Fact]
     public async Task Existing_tags_decide_reads_copies_and_renames()
     {
         Attach(Ann, Allow("*", "*"));
