@@ -3,6 +3,7 @@ using Ambry.Metadata.Raft.Groups;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -18,6 +19,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
     private readonly MetadataNodeSetup _setup;
     private readonly MemberComponents _parts;
+    private readonly DowngradeGuard _downgrades;
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stop = new();
     private readonly PeriodicTimer _timer;
@@ -37,6 +39,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         _setup = setup;
         _parts = parts;
         _logger = logger;
+        _downgrades = new DowngradeGuard(setup.Disk, setup.Folder, logger);
         _timer = new PeriodicTimer(setup.Timing.SupervisionPeriod, setup.Time);
     }
 
@@ -139,6 +142,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         _gauges.ForEach(gauge => gauge.Dispose());
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
+        await _downgrades.UpdateAsync(_parts.States[0]).ConfigureAwait(false);
         if (_snapshots is { } snapshots)
         {
             await snapshots.DisposeAsync().ConfigureAwait(false);
@@ -301,6 +305,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     {
         try
         {
+            await _downgrades.UpdateAsync(_parts.States[0]).ConfigureAwait(false);
             await SuperviseOnceAsync(_stop.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)

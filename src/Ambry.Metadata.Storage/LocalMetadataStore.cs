@@ -20,6 +20,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
 
     private readonly LocalMetadataParts _parts;
     private readonly LogMaintenance _maintenance;
+    private readonly DowngradeGuard _downgrades;
     private readonly ILogger _logger;
     private readonly string _folder;
     private readonly TimeProvider _time;
@@ -29,7 +30,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
     private int _isDisposed;
 
     private LocalMetadataStore(
-        LocalMetadataParts parts, MetadataOptions options, string folder, TimeProvider time, ILogger logger)
+        LocalMetadataParts parts, MetadataOptions options, IDisk disk, string folder, TimeProvider time, ILogger logger)
         : base(parts.Shards, parts.BucketCache, options.BucketShardCount, options.Limits, time: time)
     {
         _parts = parts;
@@ -37,6 +38,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         _logger = logger;
         _time = time;
         _maintenance = new LogMaintenance(parts.NodeLog, parts.Shards);
+        _downgrades = new DowngradeGuard(disk, folder, logger);
         WasEmpty = parts.WasEmpty;
         _timer = new PeriodicTimer(options.MaintenancePeriod, time);
     }
@@ -92,7 +94,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
             await parts.OpenAsync(disk, folder, options, time, logger, openState, token);
             Log.Opened(logger, folder, parts.Shards.Count, parts.ReplayedEntries);
             parts.Shards.ForEach(shard => shard.Start());
-            store = new LocalMetadataStore(parts, options, folder, time, logger);
+            store = new LocalMetadataStore(parts, options, disk, folder, time, logger);
             await store.EndDeletionsAsync();
             store._loop = store.MaintainAsync();
             return store;
@@ -114,6 +116,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
 
         await _stop.CancelAsync();
         await _loop;
+        await _downgrades.UpdateAsync(Shards[0].State);
         _timer.Dispose();
         _stop.Dispose();
         await base.DisposeAsync();
@@ -154,6 +157,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
     /// <summary>Runs one iteration of the maintenance loop.</summary>
     internal async ValueTask RunMaintenanceOnceAsync(CancellationToken token)
     {
+        await _downgrades.UpdateAsync(Shards[0].State);
         await EndDeletionsAsync();
         await _maintenance.RunOnceAsync(token);
     }

@@ -1,19 +1,19 @@
 using System.Buffers.Binary;
 using Ambry.Disks;
 using Ambry.Log;
+using Ambry.Metadata.Commands;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Snapshots;
 
 namespace Ambry.Metadata.Storage;
 
 /// <summary>
-/// Stores the shard count, which determines key placement and is fixed when the folder is created. One small file,
+/// Stores the shard count, which is fixed when the folder is created, and the command level. One small file,
 /// written under a temporary name and renamed; docs/formats.md, "Metadata: node log entry".
 /// </summary>
 internal static class MetadataManifest
 {
     private const uint Magic = 0x4D424D41;
-    private const ushort Version = 1;
     private const int Bytes = 16;
 
     public const string FileName = "manifest";
@@ -35,36 +35,47 @@ internal static class MetadataManifest
             return shardCount;
         }
 
+        var (stored, level) = await ReadAsync(disk, path, token);
+        return level <= CommandLevel.Newest
+            ? stored
+            : throw new IOException($"The metadata store in {folder} has command level {level}: use a newer release.");
+    }
+
+    /// <summary>Never lowers the level: a replica's state may be behind its manifest while it catches up.</summary>
+    public static async ValueTask RaiseLevelAsync(IDisk disk, string folder, int level, CancellationToken token)
+    {
+        var stored = await ReadAsync(disk, $"{folder}/{FileName}", token);
+        if (level > stored.Level)
+        {
+            await WriteAsync(disk, folder, stored.ShardCount, level, token);
+        }
+    }
+
+    internal static ValueTask CreateAsync(IDisk disk, string folder, int shardCount, CancellationToken token) =>
+        WriteAsync(disk, folder, shardCount, CommandLevel.First, token);
+
+    private static async ValueTask<(int ShardCount, int Level)> ReadAsync(
+        IDisk disk, string path, CancellationToken token)
+    {
         byte[] bytes = new byte[Bytes];
         using var file = disk.Open(path, create: false);
-        int read = await file.ReadAsync(0, bytes, token);
-        return read == Bytes && TryDecode(bytes, out int stored)
-            ? stored
+        bool isIntact = await file.ReadAsync(0, bytes, token) == Bytes
+            && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Magic
+            && BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(8)) == StableHash.Of(bytes.AsSpan(0, 8));
+        int level = BinaryPrimitives.ReadUInt16LittleEndian(bytes.AsSpan(4));
+        int shardCount = BinaryPrimitives.ReadUInt16LittleEndian(bytes.AsSpan(6));
+        return isIntact && level >= CommandLevel.First && shardCount > 0
+            ? (shardCount, level)
             : throw new CorruptRecordException($"{path} is not the manifest of a metadata store.");
     }
 
-    internal static bool TryDecode(ReadOnlySpan<byte> bytes, out int shardCount)
-    {
-        shardCount = 0;
-        if (bytes.Length != Bytes
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != Magic
-            || BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]) != Version
-            || BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]) != StableHash.Of(bytes[..8]))
-        {
-            return false;
-        }
-
-        shardCount = BinaryPrimitives.ReadUInt16LittleEndian(bytes[6..]);
-        return shardCount > 0;
-    }
-
-    internal static async ValueTask CreateAsync(
-        IDisk disk, string folder, int shardCount, CancellationToken token)
+    private static async ValueTask WriteAsync(
+        IDisk disk, string folder, int shardCount, int level, CancellationToken token)
     {
         string path = $"{folder}/{FileName}";
         byte[] bytes = new byte[Bytes];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Magic);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(4), Version);
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(4), checked((ushort)level));
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(6), checked((ushort)shardCount));
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(8), StableHash.Of(bytes.AsSpan(0, 8)));
         string draft = path + ".tmp";

@@ -1,0 +1,39 @@
+using Ambry.Disks;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.State;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Metadata.Storage;
+
+/// <summary>
+/// Copies the command level into the manifest, so that older releases refuse the folder. They do not replay flushed
+/// commands, and would otherwise ignore object locks and quotas. One caller at a time.
+/// </summary>
+internal sealed class DowngradeGuard(IDisk disk, string folder, ILogger logger)
+{
+    private int _recorded = CommandLevel.First;
+
+    /// <summary>A failure is only logged: the caller must go on to free log space or to close the store.</summary>
+    public async ValueTask UpdateAsync(IShardState system)
+    {
+        if (_recorded == CommandLevel.Newest || system.HasFailed || system.IsDamaged)
+        {
+            return;
+        }
+
+        try
+        {
+            var stored = await system.GetAsync(StateKeys.Setting(CommandLevel.SettingName), CancellationToken.None);
+            int level = Math.Min(CommandLevel.OfStored(stored), CommandLevel.Newest);
+            if (level > _recorded)
+            {
+                await MetadataManifest.RaiseLevelAsync(disk, folder, level, CancellationToken.None);
+                _recorded = level;
+            }
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            Log.MaintenanceFailed(logger, failure, folder);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Ambry.Disks;
+using Ambry.Metadata;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Storage;
+using Ambry.Testing;
+using Ambry.Testing.Metadata;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Shouldly;
+using Xunit;
+
+namespace Ambry.Tests.Metadata.Snapshots;
+
+/// <summary>0.1.0 opens only a folder whose manifest has version 1.</summary>
+public sealed class DowngradeTests
+{
+    private const string Folder = "mapping";
+
+    private readonly SimDisk _disk = new();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_manifest_follows_the_command_level(bool isClosed)
+    {
+        await using (var store = await OpenAsync())
+        {
+            await store.RunMaintenanceOnceAsync(default);
+            (await VersionAsync(_disk)).ShouldBe(1);
+            await store.RequireUpgradeAsync(default);
+
+            await (isClosed ? store.DisposeAsync() : store.RunMaintenanceOnceAsync(default));
+
+            (await VersionAsync(_disk)).ShouldBe(3);
+        }
+
+        await using var reopened = await OpenAsync();
+        reopened.Shards.Count.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task A_replica_records_the_level_too()
+    {
+        await using var cluster = new MetadataCluster();
+        var node = MetadataCluster.Name(1);
+        await cluster.OpenAsync(node, node);
+        await cluster.SubmitAsync(
+            0, new PutSettingCommand(CommandLevel.SettingName, "3"u8.ToArray(), null, CommandKind.PutSettingOfMany));
+
+        await cluster.StopAsync(node);
+
+        (await VersionAsync(cluster.DiskOf(node))).ShouldBe(3);
+    }
+
+    [Fact]
+    public async Task The_folder_of_a_newer_release_is_refused()
+    {
+        await (await OpenAsync()).DisposeAsync();
+        await MetadataManifest.RaiseLevelAsync(_disk, Folder, CommandLevel.Newest + 1, default);
+
+        (await Should.ThrowAsync<IOException>(() => OpenAsync().AsTask())).Message.ShouldContain("newer release");
+    }
+
+    private static async Task<int> VersionAsync(IDisk disk)
+    {
+        using var file = disk.Open($"{Folder}/{MetadataManifest.FileName}", create: false);
+        byte[] version = new byte[1];
+        await file.ReadAsync(4, version, default);
+        return version[0];
+    }
+
+    private ValueTask<LocalMetadataStore> OpenAsync() => LocalMetadataStore.OpenAsync(
+        _disk,
+        Folder,
+        new MetadataOptions { ShardCount = 2 },
+        new FakeTimeProvider(),
+        NullLoggerFactory.Instance,
+        default);
+}
