@@ -97,15 +97,12 @@ public sealed class LifecycleWorker(LifecycleServices services)
             return false;
         }
 
-        var claim = await SaveAsync(bucket, progress, stored?.Version ?? 0, token);
-        if (claim.Error != MetadataError.None)
+        if (await TryClaimAsync(bucket, progress, stored?.Version ?? 0, token) is not { } claim)
         {
-            return claim.Error == MetadataError.PreconditionFailed
-                ? false
-                : throw new IOException($"The position cannot be stored: {claim.Error}.");
+            return false;
         }
 
-        await RunSliceAsync(bucket, document, progress, claim.Version, token);
+        await RunSliceAsync(bucket, document, progress, claim, token);
         return true;
     }
 
@@ -134,6 +131,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
         var (from, scanned, began) = (progress.FinishedKey, progress.Scanned, services.Time.GetTimestamp());
         var scan = new LifecycleScan(services.Metadata, bucket, schedule, services.Time.GetUtcNow(), from);
         var removed = new List<DueItem>();
+        long renewed = began;
 
         // A slice must finish a key, or the next one would read the same versions again.
         bool IsOver() =>
@@ -142,6 +140,17 @@ public sealed class LifecycleWorker(LifecycleServices services)
         {
             while (!scan.IsFinished && !IsOver())
             {
+                // One key or the uploads can outlast the lease. Gateways would then take it from each other forever.
+                if (services.Time.GetElapsedTime(renewed) >= SliceLength)
+                {
+                    if (await TryClaimAsync(bucket, progress, claim, token) is not { } next)
+                    {
+                        return;
+                    }
+
+                    (claim, renewed) = (next, services.Time.GetTimestamp());
+                }
+
                 if (!await _remover.RemovePageAsync(bucket, document, scan, removed, token))
                 {
                     return;
@@ -163,6 +172,16 @@ public sealed class LifecycleWorker(LifecycleServices services)
             await SaveAsync(bucket, progress.With(removed), claim, token);
         }
     }
+
+    /// <summary>Takes or renews the lease. Returns the setting's new version; null if another gateway won.</summary>
+    private async ValueTask<ulong?> TryClaimAsync(
+        BucketRecord bucket, LifecycleProgress progress, ulong expectedVersion, CancellationToken token) =>
+        await SaveAsync(bucket, progress, expectedVersion, token) switch
+        {
+            { Error: MetadataError.None } saved => saved.Version,
+            { Error: MetadataError.PreconditionFailed } => null,
+            var failed => throw new IOException($"The position cannot be stored: {failed.Error}."),
+        };
 
     private ValueTask<SettingResult> SaveAsync(
         BucketRecord bucket, LifecycleProgress progress, ulong expectedVersion, CancellationToken token)

@@ -88,6 +88,29 @@ public sealed class LifecycleWorkerTests
     }
 
     [Fact]
+    public async Task The_lease_is_renewed_within_a_key_with_many_versions()
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Enabled, Rule(Noncurrent(9)));
+        await Task.WhenAll(Enumerable.Range(0, 600).Select(_ => world.PutAsync("key")));
+        var running = world.CreateWorker(removalsPerSecond: 1).RunOnceAsync(default).AsTask();
+        var leases = new HashSet<DateTimeOffset>();
+
+        while (!running.IsCompleted)
+        {
+            world.Time.Advance(TimeSpan.FromMilliseconds(100));
+            if (await world.FindProgressAsync() is { FinishedAt: null } progress)
+            {
+                leases.Add(progress.LeaseEnd);
+            }
+
+            await Task.Yield();
+        }
+
+        leases.Count.ShouldBeGreaterThan(1);
+        (await world.FindProgressAsync())!.FinishedAt.ShouldNotBeNull();
+    }
+
+    [Fact]
     public async Task Removing_the_rules_stops_a_running_pass()
     {
         await using var world = await CreateWithDueObjectsAsync(100);
