@@ -57,26 +57,39 @@ internal sealed partial class SimClient
 
     private async Task LockAsync(StoredObject version)
     {
-        var change = random.Next(2) == 0
+        int kind = random.Next(3);
+        var change = kind == 0
             ? new ObjectLock(LegalHold: true)
-            : new ObjectLock(new Retention(IsCompliance: false, version.Version.LastModified.AddYears(100)));
+            : new ObjectLock(new Retention(kind == 1, version.Version.LastModified + SimVersions.RetentionPeriod));
         var answer = await _session.CallAsync(
             $"lock a version of {version.Version.ETag}",
             () => world.Objects.SetLockAsync(version, change, bypassesGovernance: false, _session.Token));
         if (answer is { IsAnswer: true, Error: ObjectError.None })
         {
             model.Versions.NoteLocked(version);
+            await (change.Retention is { IsCompliance: true } ? TryBypassAsync(version) : Task.CompletedTask);
         }
     }
 
-    /// <summary>For the final clean-up, when nothing stops any more.</summary>
+    private async Task TryBypassAsync(StoredObject version)
+    {
+        var deletion = new DeleteObjectRequest(Owner, version.VersionId, default) { BypassesGovernance = true };
+        var answer = await _session.CallAsync(
+            $"bypass the lock of {version.Version.ETag}",
+            () => random.Next(2) == 0
+                ? world.Objects.DeleteObjectAsync(version.Path, deletion, _session.Token)
+                : world.Objects.SetLockAsync(version, new(Retention: null), bypassesGovernance: true, _session.Token));
+        SimModel.Demand(
+            !answer.IsAnswer || answer.Error == ObjectError.Locked, $"bypassing compliance answers {answer.Error}");
+    }
+
+    /// <summary>For the final clean-up, when nothing stops any more and all retentions have ended.</summary>
     private async Task UnlockAsync(StoredObject version)
     {
         model.Versions.NoteUnlocked(version);
         if (ObjectLock.Of(version.Version).Protects(default))
         {
             await world.Objects.SetLockAsync(version, new(LegalHold: false), bypassesGovernance: false, default);
-            await world.Objects.SetLockAsync(version, new(Retention: null), bypassesGovernance: true, default);
         }
     }
 }

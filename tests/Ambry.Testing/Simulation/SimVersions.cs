@@ -12,6 +12,9 @@ internal sealed class SimVersions
 {
     public const string Bucket = "versioned";
 
+    /// <summary>Longer than a run, shorter than the pause before its final clean-up.</summary>
+    public static readonly TimeSpan RetentionPeriod = TimeSpan.FromDays(1);
+
     private readonly HashSet<string> _written = new(StringComparer.Ordinal);
     private readonly HashSet<string> _leaving = new(StringComparer.Ordinal);
     private readonly HashSet<string> _gone = new(StringComparer.Ordinal);
