@@ -52,8 +52,7 @@ public sealed class ObjectStoreVersionsTests
             _ => await world.Store.DeleteObjectAsync(Path("k"), ObjectsWorld.Deletion, default),
         };
 
-        // An append has no version of its own to make: the client hears that when it asks again.
-        changed.Error.ShouldBe(change == "append" ? ObjectError.Busy : ObjectError.None);
+        changed.Error.ShouldBe(ObjectError.None);
         await world.CollectGarbageAsync();
         (await world.ReadAsync(await FindWellAsync(world, "k", "null"))).ShouldBe([0]);
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Metadata;
+using Ambry.Metadata.Commands;
 using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
@@ -115,7 +116,10 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
         ObjectsWorld world, InMemoryMetadataStore metadataStore, Random random, List<Upload> uploads)
     {
         using var backup = new MemoryStream();
-        var header = new BackupHeader(MetadataSamples.Time, metadataStore.ShardCount, null, null);
+        var header = new BackupHeader(MetadataSamples.Time, metadataStore.ShardCount, null, null)
+        {
+            Level = CommandLevel.Newest,
+        };
         await MetadataBackup.WriteAsync(backup, header, OpenAsync, NullLogger.Instance, default);
         await world.CollectGarbageAsync();
         return backup.ToArray();
