@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -30,6 +31,7 @@ internal sealed class ObjectWrites(
         var early = await CheckConditionEarlyAsync(bucket, key, request.Condition, token);
         if (early == ObjectError.None && request.Content.LengthBytes is >= QuotaPreviewBytes and long length)
         {
+            length = request.Content.PlainBytesOf(length);
             early = ObjectErrorMap.From(await metadata.CheckQuotaAsync(bucket, key, length, token));
         }
 
