@@ -43,10 +43,15 @@ internal sealed record RouterServices(
     public NotFoundCache NotFounds { get; } = new(Options, Time);
 
     /// <summary>
+    /// Encryption adds 0.02% to the round sizes that clients use, which must not cost another buffer or request.
+    /// </summary>
+    public static int WithSlack(int bytes) => Math.Min(bytes + (bytes / 4096), BlobLimits.MaxContentBytes);
+
+    /// <summary>
     /// Takes memory from <see cref="SmallReadReserve"/> if the read is small and the budget is short.
     /// </summary>
     public bool TryReserveSmallRead(long length) =>
-        length <= Options.ReadBlockBytesMin
+        length <= WithSlack(Options.ReadBlockBytesMin)
         && Budget.EighthsInUse >= ShortFromEighths
         && SmallReadReserve.TryReserve((int)length);
 

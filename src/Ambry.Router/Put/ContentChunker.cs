@@ -23,7 +23,7 @@ internal sealed class ContentChunker(RouterServices services, Stream content, lo
     /// An upload up to this size finishes quickly unless its client is slow. Larger uploads produce chunks as fast as
     /// they are written, and use all the memory they get.
     /// </summary>
-    private const long SmallContentBytes = 1024 * 1024;
+    private const int SmallContentBytes = 1024 * 1024;
 
     /// <summary>A client that takes longer to fill a buffer is slow, even on a busy machine.</summary>
     private static readonly TimeSpan SlowFrom = TimeSpan.FromSeconds(1);
@@ -45,7 +45,7 @@ internal sealed class ContentChunker(RouterServices services, Stream content, lo
 
     private int ChunkSizeBytes => services.Options.ChunkSizeBytes;
 
-    private bool IsLarge => !(sizeHint <= SmallContentBytes);
+    private bool IsLarge => !(sizeHint <= RouterServices.WithSlack(SmallContentBytes));
 
     /// <summary>Whether the content has been read to its end.</summary>
     public async ValueTask<bool> IsAtEndAsync(CancellationToken token)
@@ -187,6 +187,7 @@ internal sealed class ContentChunker(RouterServices services, Stream content, lo
     {
         int next = (int)Math.Min((long)filledBytes * Growth, ChunkSizeBytes);
         long expected = sizeHint - _consumedBytes ?? 0;
-        return expected > filledBytes ? (int)Math.Min(expected, next) : next;
+        bool fits = expected <= Math.Min(RouterServices.WithSlack(next), ChunkSizeBytes);
+        return expected > filledBytes && fits ? (int)expected : next;
     }
 }

@@ -81,7 +81,8 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
     {
         bool isSmall = services.TryReserveSmallRead(length);
         ByteBudget budget = isSmall ? services.SmallReadReserve : services.Budget;
-        int wanted = (int)(isSmall ? length : Math.Min(length, services.GetReadStepMax()));
+        int step = services.GetReadStepMax();
+        int wanted = isSmall || length <= RouterServices.WithSlack(step) ? (int)length : step;
         if (!isSmall && !await budget.ReserveAsync(wanted, token))
         {
             return new OpenBlobResult(RouterError.Busy, null);

@@ -83,6 +83,18 @@ public sealed class UploadSharesTests
         });
     }
 
+    [Fact]
+    public async Task The_tags_of_an_encrypted_mebibyte_cost_no_further_buffer()
+    {
+        var world = new RouterWorld(nodes: 1, replicas: 1, configure: options => options.ChunkSizeBytes = 4 * MiB);
+        await PutAsync(world, new MemoryStream(new byte[MiB]));
+        long plain = world.Pool.Rented;
+
+        await PutAsync(world, new MemoryStream(new byte[MiB + 256]));
+
+        world.Pool.Rented.ShouldBe(2 * plain);
+    }
+
     private static RouterWorld SmallWorld(int budgetBytes = 12 * MiB) => new(
         nodes: 1, replicas: 1, configure: options =>
         {
