@@ -1,3 +1,4 @@
+using System.Buffers;
 using Ambry.Objects.Encryption;
 using Ambry.Router;
 
@@ -23,6 +24,11 @@ public sealed class ObjectReader : IAsyncDisposable
     /// <summary>The next block. Encrypted content is decrypted only about as far as the caller wants now.</summary>
     public ValueTask<ReadOnlyMemory<byte>> ReadAsync(int wantedBytes, CancellationToken token) =>
         _blob is DecryptingReader decrypting ? decrypting.ReadAsync(wantedBytes, token) : _blob.ReadAsync(token);
+
+    /// <summary>Decrypts the next whole frames straight into the output, which saves a copy.</summary>
+    /// <returns>The bytes written; 0 if the caller must read a block instead, as for all plaintext.</returns>
+    public ValueTask<int> DecryptIntoAsync(IBufferWriter<byte> output, int bytesMax, CancellationToken token) =>
+        _blob is DecryptingReader decrypting ? decrypting.DecryptIntoAsync(output, bytesMax, token) : default;
 
     /// <summary>As <see cref="IBlobReader.TryOffer"/>.</summary>
     public bool TryOffer(int consumedBytes) => _blob.TryOffer(consumedBytes);

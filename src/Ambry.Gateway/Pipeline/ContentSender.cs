@@ -35,15 +35,20 @@ public sealed class ContentSender(PipeWriter output, TimeProvider time)
         var block = first;
         while (SentBytes < length)
         {
-            if (block.IsEmpty || block.Length > length - SentBytes)
+            var written = block.IsEmpty ? await reader.DecryptIntoAsync(output, _sliceBytes, token) : 0;
+            if (written == 0)
             {
-                throw new InvalidDataException(
-                    $"The content does not fit its length: {length - SentBytes} of {length} bytes are due.");
-            }
+                block = block.IsEmpty ? await reader.ReadAsync(_sliceBytes, token) : block;
+                if (block.IsEmpty || block.Length > length - SentBytes)
+                {
+                    throw new InvalidDataException(
+                        $"The content does not fit its length: {length - SentBytes} of {length} bytes are due.");
+                }
 
-            var slice = block[..Math.Min(block.Length, _sliceBytes)];
-            output.Write(slice.Span);
-            var isOffered = reader.TryOffer(slice.Length);
+                written = Math.Min(block.Length, _sliceBytes);
+                output.Write(block.Span[..written]);
+                block = reader.TryOffer(written) ? default : block[written..];
+            }
 
             // Returns only when the client's window has room again.
             var asked = time.GetTimestamp();
@@ -54,12 +59,7 @@ public sealed class ContentSender(PipeWriter output, TimeProvider time)
             }
 
             FollowRate(time.GetElapsedTime(asked));
-            SentBytes += slice.Length;
-            block = isOffered || slice.Length == block.Length ? default : block[slice.Length..];
-            if (block.IsEmpty && SentBytes < length)
-            {
-                block = await reader.ReadAsync(_sliceBytes, token);
-            }
+            SentBytes += written;
         }
     }
 

@@ -48,15 +48,41 @@ internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range,
             filled += plain.Length;
         }
 
-        if (stored.TryOffer(_inputAt))
-        {
-            (_input, _inputAt) = (default, 0);
-        }
-
+        OfferInput();
         _returned = _buffer.AsMemory(_skipBytes, (int)Math.Min(_leftBytes, filled - _skipBytes));
         _leftBytes -= _returned.Length;
         _skipBytes = 0;
         return _returned;
+    }
+
+    /// <inheritdoc cref="ObjectReader.DecryptIntoAsync"/>
+    public async ValueTask<int> DecryptIntoAsync(IBufferWriter<byte> output, int bytesMax, CancellationToken token)
+    {
+        if (!_rest.IsEmpty || _skipBytes > 0 || _leftBytes == 0)
+        {
+            return 0;
+        }
+
+        // No wait follows, so an aborted connection cannot reuse the output's memory during one.
+        await RequireInputAsync(token);
+        int written = 0;
+        while (_leftBytes > 0 && NextFrameBytes is > 0 and int bytes
+            && bytes <= Math.Min(_leftBytes, bytesMax - written) && bytes + _tag.Length <= _input.Length - _inputAt)
+        {
+            ReadOnlySpan<byte> frame = _input.Span.Slice(_inputAt, bytes + _tag.Length);
+            Decrypt(frame[..bytes], frame[bytes..], output.GetSpan(bytes)[..bytes]);
+            output.Advance(bytes);
+            _inputAt += frame.Length;
+            _leftBytes -= bytes;
+            written += bytes;
+        }
+
+        if (written > 0)
+        {
+            OfferInput();
+        }
+
+        return written;
     }
 
     public bool TryOffer(int consumedBytes)
@@ -93,9 +119,14 @@ internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range,
         }
 
         await CopyInputAsync(_tag, token);
+        Decrypt(cipher.Span, _tag, plain.Span);
+    }
+
+    private void Decrypt(ReadOnlySpan<byte> cipher, ReadOnlySpan<byte> tag, Span<byte> plain)
+    {
         bool isLast = _frame == ContentCipher.FramesOf(range.Parts[_part].SizeBytes) - 1;
         _cipher ??= new ContentCipher(dataKey, range.Parts[_part].Salt);
-        _cipher.Decrypt(_frame++, isLast, cipher.Span, _tag, plain.Span);
+        _cipher.Decrypt(_frame++, isLast, cipher, tag, plain);
         if (isLast)
         {
             _cipher.Dispose();
@@ -131,6 +162,14 @@ internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range,
         if (_input.IsEmpty)
         {
             throw new InvalidDataException("Encrypted content is truncated.");
+        }
+    }
+
+    private void OfferInput()
+    {
+        if (stored.TryOffer(_inputAt))
+        {
+            (_input, _inputAt) = (default, 0);
         }
     }
 

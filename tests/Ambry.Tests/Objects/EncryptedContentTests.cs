@@ -1,3 +1,4 @@
+using System.Buffers;
 using Ambry.Gateway.Encryption;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
@@ -144,15 +145,17 @@ public sealed class EncryptedContentTests
         var range = EncryptedRange.Of(version, offset, length ?? version.SizeBytes);
         byte[] frames = [.. stored.Skip((int)range.First.StoredOffset).Take((int)range.StoredLength)];
         await using var reader = new DecryptingReader(new UnevenReader(frames, _random), range, Key);
-        var plain = new MemoryStream();
+        var plain = new ArrayBufferWriter<byte>();
         while (await reader.ReadAsync(_random.Next(4 * Frame), default) is { IsEmpty: false } block)
         {
             int taken = Math.Min(block.Length, _random.Next(1, 2 * Frame));
-            await plain.WriteAsync(block[..taken]);
+            plain.Write(block.Span[..taken]);
             reader.TryOffer(taken).ShouldBeTrue();
+            int bytesMax = _random.Next(4 * Frame);
+            (await reader.DecryptIntoAsync(plain, bytesMax, default)).ShouldBeLessThanOrEqualTo(bytesMax);
         }
 
-        return plain.ToArray();
+        return plain.WrittenSpan.ToArray();
     }
 
     /// <summary>Returns blocks of any size, and wipes a block as soon as its reader may not use it.</summary>

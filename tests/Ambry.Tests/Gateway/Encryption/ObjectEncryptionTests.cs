@@ -6,6 +6,18 @@ namespace Ambry.Tests.Gateway.Encryption;
 
 public sealed class ObjectEncryptionTests : EncryptionTest
 {
+    [Fact]
+    public async Task Many_frames_are_sent_whole_and_by_range_after_a_versioned_append()
+    {
+        string text = string.Join(' ', Enumerable.Range(0, 80_000));
+        await World.SetVersioningAsync("Enabled");
+        await OkAsync(World.PutAsync("/bucket/key", text[..200_000], Writing("s3")));
+        await OkAsync(World.PutAsync("/bucket/key", text[200_000..], [("x-amz-write-offset-bytes", "200000")]));
+
+        (await World.GetAsync("/bucket/key")).Text.ShouldBe(text);
+        (await World.GetAsync("/bucket/key", [("Range", "bytes=7-399999")])).Text.ShouldBe(text[7..400_000]);
+    }
+
     [Theory]
     [InlineData("s3", Sse, "AES256")]
     [InlineData("alias/first", Sse + "-aws-kms-key-id", "arn:aws:kms:us-east-1:000000000000:key/first")]
