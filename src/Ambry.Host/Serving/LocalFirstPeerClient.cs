@@ -9,7 +9,7 @@ namespace Ambry.Host.Serving;
 /// one of several, so it is isolated like a remote one: calls time out and can be abandoned, and content is copied. A
 /// hung disk thus cannot pin the router's memory, and a slow client cannot hold the node's admission. Thread safe.
 /// </summary>
-/// <param name="copyBytesMax">The limit on the copies of unfinished puts. Further puts queue in the transport.</param>
+/// <param name="copyBytesMax">The limit on the content of unfinished calls. Further calls use the transport.</param>
 internal sealed class LocalFirstPeerClient(
     DataNodeId self,
     IPeerClient local,
@@ -20,73 +20,67 @@ internal sealed class LocalFirstPeerClient(
 {
     private static readonly TcpPeerClientOptions Limits = new();
 
-    private long _copyBytes;
+    private readonly LocalCalls _calls =
+        new(Limits.SmallConnections * Limits.SmallRequestsPerConnection, copyBytesMax, time);
 
     public ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token) =>
-        node == self && TryReserve(request.Content.Length)
-            ? WaitAsync(PutCopyAsync(request), Limits.StallTimeout, token)
+        TryBegin(node, request.Content.Length) is { } call
+            ? WaitAsync(call, PutCopyAsync(request), Limits.StallTimeout, token)
             : remote.PutAsync(node, request, token);
 
     public ValueTask<GetBlobResponse> GetAsync(DataNodeId node, GetBlobRequest request, CancellationToken token) =>
-        node == self ? GetCopyAsync(request, token) : remote.GetAsync(node, request, token);
+        TryBegin(node, request.Length ?? BlobLimits.MaxContentBytes) is { } call
+            ? GetCopyAsync(call, request, token)
+            : remote.GetAsync(node, request, token);
 
     public ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token) =>
-        node == self
-            ? WaitAsync(local.DeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
+        TryBegin(node, 0) is { } call
+            ? WaitAsync(call, local.DeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
             : remote.DeleteAsync(node, request, token);
 
     public ValueTask<PeerError> UpdateTtlAsync(DataNodeId node, UpdateTtlRequest request, CancellationToken token) =>
-        node == self
-            ? WaitAsync(local.UpdateTtlAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
+        TryBegin(node, 0) is { } call
+            ? WaitAsync(call, local.UpdateTtlAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
             : remote.UpdateTtlAsync(node, request, token);
 
     public ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
-        node == self
-            ? WaitAsync(local.UndeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
+        TryBegin(node, 0) is { } call
+            ? WaitAsync(call, local.UndeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
             : remote.UndeleteAsync(node, request, token);
 
-    private static async Task DisposeWhenDoneAsync(Task<GetBlobResponse> read)
-    {
-        await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (read.IsCompletedSuccessfully)
-        {
-            (await read).Dispose();
-        }
-    }
+    private LocalCalls.Call? TryBegin(DataNodeId node, int bytes) => node == self ? _calls.TryBegin(bytes) : null;
 
-    private bool TryReserve(int bytes)
+    private async Task EndWhenDoneAsync<T>(LocalCalls.Call call, Task<T> work)
     {
-        if (Interlocked.Add(ref _copyBytes, bytes) <= copyBytesMax)
+        await ((Task)work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _calls.End(call);
+        if (work.IsCompletedSuccessfully && await work is IDisposable response)
         {
-            return true;
+            response.Dispose();
         }
-
-        Interlocked.Add(ref _copyBytes, -bytes);
-        return false;
     }
 
     private async ValueTask<PeerError> PutCopyAsync(PutBlobRequest request)
     {
         int bytes = request.Content.Length;
-        try
-        {
-            using IMemoryOwner<byte> copy = pool.Rent(bytes);
-            request.Content.CopyTo(copy.Memory);
-            request = request with { Content = copy.Memory[..bytes], UserMetadata = request.UserMetadata.ToArray() };
-            return await local.PutAsync(self, request, CancellationToken.None);
-        }
-        finally
-        {
-            Interlocked.Add(ref _copyBytes, -bytes);
-        }
+        using IMemoryOwner<byte> copy = pool.Rent(bytes);
+        request.Content.CopyTo(copy.Memory);
+        request = request with { Content = copy.Memory[..bytes], UserMetadata = request.UserMetadata.ToArray() };
+        return await local.PutAsync(self, request, CancellationToken.None);
     }
 
-    private async ValueTask<GetBlobResponse> GetCopyAsync(GetBlobRequest request, CancellationToken token)
+    private async ValueTask<GetBlobResponse> GetCopyAsync(
+        LocalCalls.Call call, GetBlobRequest request, CancellationToken token)
     {
         Task<GetBlobResponse> read = local.GetAsync(self, request, token).AsTask();
         try
         {
-            GetBlobResponse response = await read.WaitAsync(Limits.StallTimeout, time, token);
+            if (!await _calls.WaitAsync(call, read, Limits.StallTimeout, token))
+            {
+                return new GetBlobResponse(PeerError.Unreachable);
+            }
+
+            GetBlobResponse response = await read;
             if (response.Error != PeerError.None)
             {
                 return new GetBlobResponse(response.Error);
@@ -97,26 +91,24 @@ internal sealed class LocalFirstPeerClient(
             return new GetBlobResponse(
                 response.Properties!, response.UserMetadata.ToArray(), copy, copy.Memory[..response.Content.Length]);
         }
-        catch (TimeoutException)
-        {
-            return new GetBlobResponse(PeerError.Unreachable);
-        }
         finally
         {
-            _ = DisposeWhenDoneAsync(read);
+            _ = EndWhenDoneAsync(call, read);
         }
     }
 
     /// <summary>An abandoned write continues, as it does on a remote node.</summary>
-    private async ValueTask<PeerError> WaitAsync(ValueTask<PeerError> write, TimeSpan limit, CancellationToken token)
+    private async ValueTask<PeerError> WaitAsync(
+        LocalCalls.Call call, ValueTask<PeerError> write, TimeSpan limit, CancellationToken token)
     {
+        Task<PeerError> work = write.AsTask();
         try
         {
-            return await write.AsTask().WaitAsync(limit, time, token);
+            return await _calls.WaitAsync(call, work, limit, token) ? await work : PeerError.Unreachable;
         }
-        catch (TimeoutException)
+        finally
         {
-            return PeerError.Unreachable;
+            _ = EndWhenDoneAsync(call, work);
         }
     }
 }

@@ -54,17 +54,47 @@ public sealed class LocalFirstPeerClientTests
         var stored = new GetBlobResponse(Properties, default, null, new byte[] { 1, 2, 3 });
         _local.Read.SetResult(stored);
 
-        using GetBlobResponse response = await _client.GetAsync(Self, new GetBlobRequest(default), default);
+        using GetBlobResponse response = await _client.GetAsync(Self, new GetBlobRequest(default, 0, 3), default);
 
         response.Content.ToArray().ShouldBe([1, 2, 3]);
         stored.Content.IsEmpty.ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_put_does_not_time_out_while_a_slow_disk_finishes_earlier_ones()
+    {
+        ValueTask<PeerError> first = _client.PutAsync(Self, Put([1]), default);
+        var earlier = _local.Written;
+        _local.Written = new();
+        ValueTask<PeerError> second = _client.PutAsync(Self, Put([2]), default);
+
+        _time.Advance(TimeSpan.FromSeconds(4));
+        earlier.SetResult(PeerError.None);
+        await first;
+        _time.Advance(TimeSpan.FromSeconds(4));
+        _local.Written.SetResult(PeerError.None);
+
+        (await second).ShouldBe(PeerError.None);
+    }
+
+    [Fact]
+    public async Task Abandoned_reads_of_a_hung_disk_count_against_the_limit()
+    {
+        var request = new GetBlobRequest(default, 0, 3);
+        _remote.Read.SetResult(new GetBlobResponse(PeerError.Busy));
+        foreach (PeerError expected in new[] { PeerError.Unreachable, PeerError.Busy })
+        {
+            ValueTask<GetBlobResponse> read = _client.GetAsync(Self, request, default);
+            _time.Advance(TimeSpan.FromSeconds(5));
+            (await read).Error.ShouldBe(expected);
+        }
     }
 
     private static PutBlobRequest Put(byte[] content) => new(default, Properties, default, content);
 
     private sealed class HeldPeer : IPeerClient
     {
-        public TaskCompletionSource<PeerError> Written { get; } = new();
+        public TaskCompletionSource<PeerError> Written { get; set; } = new();
 
         public TaskCompletionSource<GetBlobResponse> Read { get; } = new();
 
