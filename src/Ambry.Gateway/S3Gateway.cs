@@ -72,6 +72,16 @@ public sealed class S3Gateway : IDisposable
 
     public AccessExplainer Explainer { get; }
 
+    /// <summary>Lends the gateway's signature check, logs and metrics to one request of IAM or STS.</summary>
+    public ServiceRequest BeginServiceRequest(HttpContext context)
+    {
+        var call = new S3Call(context, RequestIds.Next(_ids), _owners, _permissions) { CorsRules = _cors.Default };
+        return new ServiceRequest(call, _options, _verifier, _refusals, _metrics, _time, _logger);
+    }
+
+    /// <summary>Whether a request on the S3 listener is for IAM or STS.</summary>
+    public bool IsServiceRequest(HttpContext context) => ServiceRequest.IsOne(context, _options);
+
     /// <summary>Applies the limits and encodings that the gateway relies on; every listener gets them.</summary>
     public static void ConfigureKestrel(KestrelServerOptions kestrel, GatewayOptions options) =>
         KestrelSettings.Apply(kestrel, options);
@@ -228,19 +238,8 @@ public sealed class S3Gateway : IDisposable
             return;
         }
 
-        var error = RequestFaults.ToS3Exception(exception);
-        if (error is null && exception is IOException)
-        {
-            // A leaderless shard or a failing disk: a retry may succeed.
-            Log.Unavailable(_logger, call.Ids.RequestId, call.OperationName, exception.Message);
-            error = new S3Exception(S3Errors.ServiceUnavailable);
-        }
-        else if (error is null)
-        {
-            Log.InternalError(_logger, exception, call.Ids.RequestId, call.OperationName);
-            error = new S3Exception(S3Errors.InternalError);
-        }
-
+        var error = RequestFaults.ToS3Exception(exception)
+            ?? RequestFaults.LogServerError(exception, _logger, call.Ids.RequestId, call.OperationName);
         try
         {
             await _errors.WriteAsync(call, error);

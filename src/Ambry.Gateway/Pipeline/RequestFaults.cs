@@ -1,6 +1,7 @@
 using Ambry.S3.Errors;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Gateway.Pipeline;
 
@@ -27,6 +28,20 @@ internal static class RequestFaults
         BadHttpRequestException => Closing(S3Errors.IncompleteBody),
         _ => null,
     };
+
+    /// <summary>Logs a server error and returns the error for the client, which reveals no detail.</summary>
+    public static S3Exception LogServerError(Exception exception, ILogger logger, string requestId, string operation)
+    {
+        if (exception is IOException)
+        {
+            // A leaderless shard or a failing disk: a retry may succeed.
+            Log.Unavailable(logger, requestId, operation, exception.Message);
+            return new S3Exception(S3Errors.ServiceUnavailable);
+        }
+
+        Log.InternalError(logger, exception, requestId, operation);
+        return new S3Exception(S3Errors.InternalError);
+    }
 
     private static S3Exception Closing(S3Error error) => new(error) { Headers = [new("Connection", "close")] };
 }

@@ -3,6 +3,7 @@ using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Host.Credentials;
 using Ambry.Host.MetadataStore;
+using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -67,7 +68,7 @@ internal static class S3Component
         parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
         var lifecycle = LifecycleComponent.Open(parts, setup, metadataStore, metrics);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
-        return new OpenS3(gateway, consistency, lifecycle);
+        return new OpenS3(gateway, QueryComponent.Open(gateway, setup), consistency, lifecycle);
     }
 
     /// <summary>Runs the worker that deletes the blobs of deleted objects.</summary>
@@ -109,4 +110,5 @@ internal sealed record S3ComponentSetup(
 }
 
 /// <param name="Consistency">Compares keys with blobs.</param>
-internal sealed record OpenS3(S3Gateway Gateway, ConsistencyJobs Consistency, LifecycleServices Lifecycle);
+internal sealed record OpenS3(
+    S3Gateway Gateway, QueryEndpoint Query, ConsistencyJobs Consistency, LifecycleServices Lifecycle);

@@ -40,8 +40,15 @@ internal sealed class LateGateway : IAsyncDisposable
     /// <summary>Null until the metadata store is available.</summary>
     public OpenS3? S3 => _s3;
 
+    /// <summary>Serves S3, IAM and STS.</summary>
     public Task InvokeAsync(HttpContext context) =>
-        _s3 is { } s3 ? s3.Gateway.InvokeAsync(context) : RefuseAsync(context);
+        _s3 is not { } s3 ? RefuseAsync(context)
+        : s3.Gateway.IsServiceRequest(context) ? s3.Query.InvokeAsync(context)
+        : s3.Gateway.InvokeAsync(context);
+
+    /// <summary>Serves only IAM and STS.</summary>
+    public Task InvokeQueryAsync(HttpContext context) =>
+        _s3 is { } s3 ? s3.Query.InvokeAsync(context) : RefuseAsync(context);
 
     public async ValueTask DisposeAsync()
     {

@@ -108,6 +108,9 @@ internal static class AuthErrors
             ],
         };
 
+    public static S3Exception OtherService(string service) =>
+        new(S3Errors.SignatureDoesNotMatch, $"Credential should be scoped to correct service: '{service}'.");
+
     public static S3Exception NotYetValid(DateTimeOffset now) => new(S3Errors.AccessDenied, "Request is not yet valid")
     {
         Extras = [new("ServerTime", AmzDate.ToIso(now))],

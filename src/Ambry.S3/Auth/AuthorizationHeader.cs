@@ -8,7 +8,8 @@ internal static class AuthorizationHeader
     public const string Algorithm = "AWS4-HMAC-SHA256";
     public const string AsymmetricAlgorithm = "AWS4-ECDSA-P256-SHA256";
 
-    public static SignedRequest Read(S3Request request, string authorization)
+    /// <param name="bodyHash">Null for S3, whose requests state the hash in a header.</param>
+    public static SignedRequest Read(S3Request request, string authorization, string? bodyHash = null)
     {
         var (credential, signedHeaders, signature) = ReadParts(authorization);
         if (!CredentialScope.TryParse(credential, out var scope))
@@ -17,7 +18,7 @@ internal static class AuthorizationHeader
         }
 
         var (time, timestamp) = ReadTime(request.Headers);
-        var payloadHash = request.Headers["x-amz-content-sha256"]?.Trim();
+        var payloadHash = bodyHash ?? request.Headers["x-amz-content-sha256"]?.Trim();
         if (string.IsNullOrEmpty(payloadHash))
         {
             throw AuthErrors.MissingContentHash();

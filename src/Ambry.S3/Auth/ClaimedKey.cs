@@ -36,12 +36,17 @@ public static class ClaimedKey
             : Unreadable;
     }
 
+    /// <summary>The Credential field of a version 4 header; null if it has none.</summary>
+    internal static string? CredentialOf(string authorization) =>
+        authorization.IndexOf(CredentialField, StringComparison.Ordinal) is >= 0 and var at
+            ? authorization[(at + CredentialField.Length)..].Split(',')[0]
+            : null;
+
     private static string OfHeader(string authorization)
     {
-        var at = authorization.IndexOf(CredentialField, StringComparison.Ordinal);
-        if (at >= 0)
+        if (CredentialOf(authorization) is { } credential)
         {
-            return OfScope(authorization[(at + CredentialField.Length)..].Split(',')[0]);
+            return OfScope(credential);
         }
 
         // Version 2 format: "AWS key:signature".

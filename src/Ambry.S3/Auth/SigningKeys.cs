@@ -37,13 +37,14 @@ internal sealed class SigningKeys(string region, int capacity)
         return key;
     }
 
-    public static byte[] Derive(ReadOnlySpan<byte> secret, string date, string region)
+    public static byte[] Derive(
+        ReadOnlySpan<byte> secret, string date, string region, string service = CredentialScope.S3Service)
     {
         byte[] first = [.. "AWS4"u8, .. secret];
         var key = HMACSHA256.HashData(first, Encoding.UTF8.GetBytes(date));
         CryptographicOperations.ZeroMemory(first);
         key = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(region));
-        key = HMACSHA256.HashData(key, "s3"u8);
+        key = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(service));
         return HMACSHA256.HashData(key, "aws4_request"u8);
     }
 

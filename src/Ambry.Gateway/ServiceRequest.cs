@@ -1,0 +1,161 @@
+using System.Security.Cryptography;
+using Ambry.Access;
+using Ambry.Gateway.Pipeline;
+using Ambry.S3.Auth;
+using Ambry.S3.Errors;
+using Ambry.S3.Requests;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Gateway;
+
+/// <summary>
+/// One request to IAM or STS, which share the gateway's credentials, CORS rules, log lines and metrics. Not thread
+/// safe.
+/// </summary>
+public sealed class ServiceRequest
+{
+    private readonly S3Call _call;
+    private readonly GatewayOptions _options;
+    private readonly SignatureVerifier _verifier;
+    private readonly RefusedProofs _refusals;
+    private readonly GatewayMetrics _metrics;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly long _started;
+    private S3Request? _head;
+    private string _accessKey = "-";
+
+    internal ServiceRequest(
+        S3Call call,
+        GatewayOptions options,
+        SignatureVerifier verifier,
+        RefusedProofs refusals,
+        GatewayMetrics metrics,
+        TimeProvider time,
+        ILogger logger)
+    {
+        (_call, _options, _verifier, _refusals) = (call, options, verifier, refusals);
+        (_metrics, _time, _logger) = (metrics, time, logger);
+        _started = time.GetTimestamp();
+        UnreadBody.CloseIfNeverContinued(call.Http);
+        Cors.Apply(call);
+    }
+
+    public string Id => _call.Ids.RequestId;
+
+    /// <summary>The name in logs and metrics, from a closed set.</summary>
+    public string Operation { get; set; } = "UnknownAction";
+
+    /// <exception cref="S3Exception">The headers are too long.</exception>
+    public S3Request Head => _head ??= RequestReader.Read(_call.Http, _options.HeaderBytesMax);
+
+    private ClientOrigin Origin => ClientOrigin.Of(_call.Http, _options.TrustedProxies);
+
+    /// <summary>The condition keys that every request has.</summary>
+    public ConditionValues ReadKeys() => ConditionValues
+        .OfConnection(_time.GetUtcNow(), Origin.Address, Origin.IsSecure)
+        .With("aws:RequestedRegion", _options.Region)
+        .With("aws:UserAgent", Head.Headers["User-Agent"] is { } agent ? [agent] : []);
+
+    /// <returns>Null when the request carries no signature.</returns>
+    /// <exception cref="S3Exception">The signature is incomplete, malformed, stale or wrong.</exception>
+    public async ValueTask<S3Credential?> AuthenticateAsync(string service, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            var hash = Convert.ToHexStringLower(SHA256.HashData(body.Span));
+            var credential = await _verifier.AuthenticateServiceAsync(Head, service, hash, _call.Aborted);
+            if (credential is not null)
+            {
+                _accessKey = credential.AccessKey;
+                _call.Http.Features.Get<IClientConnection>()?.Trust();
+            }
+
+            return credential;
+        }
+        catch (S3Exception refusal)
+        {
+            _refusals.Add(ClaimedKey.Of(Head), _call.Http.Connection.RemoteIpAddress, refusal.Error);
+            throw;
+        }
+    }
+
+    public void LogAccessChange() => Log.AccessChanged(_logger, Id, _accessKey, $"{Origin.Address}", Operation);
+
+    /// <summary>Logs an exception that the service did not expect.</summary>
+    /// <returns>The error for the client; null if the client has disconnected.</returns>
+    public S3Exception? Translate(Exception exception)
+    {
+        if (RequestFaults.IsClientGone(exception, _call.Http))
+        {
+            Log.ClientGone(_logger, Id, Operation);
+            return null;
+        }
+
+        return RequestFaults.ToS3Exception(exception)
+            ?? RequestFaults.LogServerError(exception, _logger, Id, Operation);
+    }
+
+    /// <summary>Keeps the connection only if the unread part of the body is short.</summary>
+    public void AbandonBody() => UnreadBody.CloseIfLong(_call, _options.DrainBytesMax);
+
+    /// <summary>Counts and logs the request after its response was sent.</summary>
+    public void Finish(string? errorCode, long bytesIn)
+    {
+        var (response, elapsed) = (_call.Http.Response, _time.GetElapsedTime(_started));
+        _metrics.Finished(Operation, response.StatusCode, elapsed);
+        var level = _options.LogsRequests ? LogLevel.Information : LogLevel.Debug;
+        Log.RequestFinished(
+            _logger,
+            level,
+            Id,
+            _accessKey,
+            Operation,
+            response.StatusCode,
+            errorCode ?? "-",
+            elapsed.TotalMilliseconds,
+            bytesIn,
+            response.ContentLength ?? 0,
+            target: "");
+    }
+
+    /// <summary>
+    /// Such a request goes to the path "/" with a form or an Action parameter. On a bucket's virtual host it must also
+    /// be signed for IAM or STS, because S3 has operations there.
+    /// </summary>
+    internal static bool IsOne(HttpContext http, GatewayOptions options)
+    {
+        var request = http.Request;
+        if (request.Path.Value != "/" || !(IsFormPost(request) || HasAction(request)))
+        {
+            return false;
+        }
+
+        try
+        {
+            var head = RequestReader.Read(http, options.HeaderBytesMax);
+            return SignatureVerifier.ClaimedService(head) switch
+            {
+                "iam" or "sts" => true,
+                _ => S3Target.Parse(head, options.Domains).Bucket is null,
+            };
+        }
+        catch (S3Exception)
+        {
+            // The S3 pipeline reports the malformed request.
+            return false;
+        }
+    }
+
+    private static bool IsFormPost(HttpRequest request) =>
+        HttpMethods.IsPost(request.Method)
+        && request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase)
+            == true;
+
+    private static bool HasAction(HttpRequest request) =>
+        (HttpMethods.IsGet(request.Method) || HttpMethods.IsPost(request.Method))
+        && request.QueryString.Value is { } query
+        && (query.StartsWith("?Action=", StringComparison.Ordinal)
+            || query.Contains("&Action=", StringComparison.Ordinal));
+}

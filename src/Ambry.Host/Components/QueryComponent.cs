@@ -1,0 +1,16 @@
+using Ambry.Gateway;
+using Ambry.Identity.Query;
+using Ambry.Identity.Sts;
+
+namespace Ambry.Host.Components;
+
+/// <summary>Assembles the IAM and STS endpoint of a gateway.</summary>
+internal static class QueryComponent
+{
+    public static QueryEndpoint Open(S3Gateway gateway, S3ComponentSetup setup)
+    {
+        var actions = new QueryActions();
+        CallerIdentity.Register(actions);
+        return new QueryEndpoint(gateway, actions, setup.Options, setup.Time);
+    }
+}

@@ -1,0 +1,66 @@
+using Ambry.Access;
+using Ambry.S3.Auth;
+
+namespace Ambry.Identity.Query;
+
+/// <summary>An authenticated request as the handler of its action sees it. Not thread safe.</summary>
+/// <param name="requestKeys">The condition keys that every request has.</param>
+internal sealed class QueryCall(QueryAction action, ConditionValues requestKeys, AccessState state)
+{
+    public required QueryParameters Parameters { get; init; }
+
+    /// <summary>Null only for an action that is not signed.</summary>
+    public required S3Credential? Credential { get; init; }
+
+    public required string RequestId { get; init; }
+
+    public required DateTimeOffset Now { get; init; }
+
+    public required CancellationToken Aborted { get; init; }
+
+    public Principal Caller => Credential?.Principal ?? Principal.Anonymous;
+
+    /// <summary>The action as policies name it, such as "iam:CreateUser".</summary>
+    public string Action { get; } = $"{action.Service.Name}:{action.Name}";
+
+    /// <summary>Whether the handler has asked for a decision. No response is sent otherwise.</summary>
+    public bool IsChecked { get; private set; }
+
+    /// <summary>Requires a permission on a resource of the caller's own account.</summary>
+    /// <param name="keys">The condition keys of the action and the resource.</param>
+    /// <param name="otherAction">Null for <see cref="Action"/>.</param>
+    /// <exception cref="QueryException">AccessDenied.</exception>
+    public void Authorize(string resourceArn, ConditionValues? keys = null, string? otherAction = null) =>
+        Authorize(Caller, otherAction ?? Action, resourceArn, new Facts(Caller.Account) { Context = keys });
+
+    /// <summary>Requires a permission on a resource of any account, which may have a trust policy.</summary>
+    /// <exception cref="QueryException">AccessDenied. Only the resource's account learns the cause.</exception>
+    public void Authorize(Principal who, string askedAction, string resourceArn, Facts facts)
+    {
+        IsChecked = true;
+        var ask = new Ask(askedAction, Resource.OfArn(resourceArn));
+        var context = new Keys(facts.Context, requestKeys);
+        Decision decision = AccessRules.Decide(who, ask, facts with { Context = context }, state);
+        if (decision.Grant is null)
+        {
+            bool isOwn = who.IsOfAccount && who.Account == facts.Owner;
+            throw Denied(who, askedAction, resourceArn, isOwn ? Denials.Cause(decision.Denial, askedAction) : null);
+        }
+    }
+
+    /// <summary>Marks an action that every authenticated caller may perform.</summary>
+    public void SkipAuthorization() => IsChecked = true;
+
+    public static QueryException Denied(Principal who, string action, string resourceArn, string? cause = null) => new(
+        QueryErrors.AccessDenied,
+        who.IsOfAccount
+            ? $"User: {who.Arn ?? who.Name} is not authorized to perform: {action} on resource: {resourceArn} {cause}"
+                .TrimEnd()
+            : $"Not authorized to perform {action}");
+
+    private sealed class Keys(IRequestContext? ofAction, ConditionValues ofRequest) : IRequestContext
+    {
+        public ConditionValue Find(ConditionKey key) =>
+            ofRequest.Find(key) is { Count: > 0 } value ? value : ofAction?.Find(key) ?? default;
+    }
+}
