@@ -4,6 +4,7 @@ using Ambry.Host.Components;
 using Ambry.Host.Dev;
 using Ambry.Host.Encryption;
 using Ambry.Host.Handles;
+using Ambry.Host.Sessions;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
@@ -49,6 +50,8 @@ internal sealed record ServerOptions
 
     /// <summary>Null when this process serves no S3 clients.</summary>
     public S3Options? S3 { get; init; }
+
+    public IdentitySettings Identity { get; init; } = new();
 
     /// <summary>Null when this process does not serve the handle API.</summary>
     public HandleOptions? Handle { get; init; }

@@ -3,6 +3,7 @@ using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Encryption;
 using Ambry.Host.Handles;
+using Ambry.Host.Sessions;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Replication;
@@ -64,6 +65,8 @@ internal sealed class ServerOptionsReader
             KeyRing = ToPath(_file.Get(ServerSettings.KeyRing)),
             Encryption = EncryptionSettings.Read(_file, _folder),
             S3 = ReadS3(),
+            Identity = IdentitySettings.Read(
+                _file, ReadTls("iamTls", IdentitySettings.CertificateKey, IdentitySettings.PrivateKeyKey)),
             Handle = ReadHandle(),
             ClusterSecret = ReadClusterSecret(),
             PeerTls = ReadPeerTls(),

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Ambry.Handles;
 using Ambry.Host.Admin;
 using Ambry.Host.Encryption;
+using Ambry.Host.Sessions;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
@@ -388,7 +389,7 @@ internal static class ServerSettings
         AdminCertificate, AdminKey, KeyRing, .. EncryptionSettings.Keys,
         S3Listen, S3Region, S3Domains, S3TrustedProxies,
         S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog,
-        S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key,
+        S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key, .. IdentitySettings.Keys,
         HandleListen, HandleKey, HandleKeys, HandleKeyFile, HandleCertificate, HandleCertificateKey, HandleAccounts,
         HandlePublicUrl, HandleCorsOrigins, HandleCacheTtl, HandleSignedUrlTtl, HandleChunkTtl,
         ClusterSecretFile, ClusterSecretRequired, PeerCertificate, PeerKey, PeerAuthority, PeerRefused, Routes,

@@ -7,6 +7,7 @@ using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Encryption;
 using Ambry.Host.Serving;
+using Ambry.Host.Sessions;
 using Ambry.Log;
 
 namespace Ambry.Host.Dev;
@@ -163,7 +164,7 @@ internal static class DevCommand
         var command = new Command("dev", "Run everything in one process on one disk (the default verb).")
         {
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
-            TrustedProxy,
+            TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
             AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete,
             KeysWithoutTls, Vault, VaultToken, Verbose,
@@ -291,6 +292,7 @@ internal static class DevCommand
         return defaults with
         {
             S3 = ReadS3(parsed, defaults.S3!),
+            Identity = IdentityFlags.Read(parsed, ReadTls(parsed, TlsCertificate, TlsKey)),
             Admin = admin! with { IsSecure = adminTls is not null },
             AdminTls = adminTls,
             AdminTokens = token is null ? [] : [AdminTokenSetting.First(token)],

@@ -1,6 +1,8 @@
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
+using Ambry.Host.Connections;
 using Ambry.Host.Handles;
+using Ambry.Host.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -21,7 +23,15 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     {
         if (options.S3 is { } s3)
         {
-            await StartAsync(s3, options.NameOf(ServerSettings.S3Listen), node.Gateway!.InvokeAsync, token);
+            WebApplication app = Add(s3.Listen, certificate, S3Component.Places, node.Gateway!.InvokeAsync);
+            await HttpServers.StartAsync(app, s3.Listen, options.NameOf(ServerSettings.S3Listen), token);
+        }
+
+        if (options.Identity is { Listen: { } iam } identity)
+        {
+            ListenerCertificate? own = await ListenerCertificate.TryLoadAsync(identity.Tls, token);
+            WebApplication app = Add(iam, own, QueryComponent.Places, node.Gateway!.InvokeQueryAsync);
+            await HttpServers.StartAsync(app, iam, options.NameOf(IdentitySettings.ListenKey), token);
         }
 
         if (options.Handle is { } handle)
@@ -48,13 +58,13 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
         }
     }
 
-    private async Task StartAsync(S3Options s3, string option, RequestDelegate answer, CancellationToken token)
+    private WebApplication Add(
+        ListenAddress address, ListenerCertificate? tls, ConnectionLimits places, RequestDelegate answer)
     {
-        WebApplication app = HttpServers.Create(
-            s3.Listen, S3Component.ConfigureKestrel, level, certificate, S3Component.Places);
+        WebApplication app = HttpServers.Create(address, S3Component.ConfigureKestrel, level, tls, places);
         _listeners.Add(new Listener(app, limit => HttpServers.DrainAsync(app, limit)));
         app.Run(answer);
-        await HttpServers.StartAsync(app, s3.Listen, option, token);
+        return app;
     }
 
     private sealed record Listener(IAsyncDisposable Server, Func<TimeSpan, Task<bool>> DrainAsync);

@@ -115,6 +115,7 @@ internal sealed class ServerProcess(ServerOptions options)
         [
             options.PeerListen is { } peers ? $"peers {peers.Host}:{peers.Port}" : null,
             options.S3 is { } s3 ? $"S3 {s3.Listen.Url}" : null,
+            options.Identity.Listen is { } iam ? $"IAM and STS {iam.Url}" : null,
             options.Handle is { } handles ? $"handles {handles.Listen.Url}" : null,
         ];
         Log.Ready(logger, string.Join(", ", addresses.OfType<string>()));

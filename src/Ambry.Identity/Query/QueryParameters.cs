@@ -25,6 +25,8 @@ internal sealed class QueryParameters
     /// <summary>Null if the parameter is absent.</summary>
     public string? this[string name] => _values.GetValueOrDefault(_prefix + name);
 
+    public static QueryParameters Of(Dictionary<string, string> values) => new(values, "");
+
     /// <summary>Joins the parameters of the URL and the body; some clients use both.</summary>
     /// <param name="forms">Percent-encoded pairs, one character per byte.</param>
     public static QueryParameters Parse(params ReadOnlySpan<string> forms)

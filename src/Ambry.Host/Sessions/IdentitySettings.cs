@@ -1,0 +1,59 @@
+using Ambry.Host.Configuration;
+using Ambry.Identity.Oidc;
+
+namespace Ambry.Host.Sessions;
+
+/// <summary>The configuration of IAM and STS, and its keys. Immutable.</summary>
+internal sealed record IdentitySettings
+{
+    public static readonly SettingsKey<ListenAddress> ListenKey = SettingsKeys.Address(
+        "iam.listen", "An additional listener that serves only IAM and STS. The S3 listener serves them too.");
+
+    public static readonly SettingsKey<string> CertificateKey = SettingsKeys.Text(
+        "iamTls.certificate", null, "a PEM file", "Certificate of that listener, like `s3Tls.certificate`.");
+
+    public static readonly SettingsKey<string> PrivateKeyKey = SettingsKeys.Text(
+        "iamTls.key", null, "a PEM file", "Private key of that certificate.");
+
+    public static readonly SettingsKey<IReadOnlyList<string>> PrivateOriginsKey = SettingsKeys.TextList(
+        "oidc.privateOrigins",
+        "origins, such as https://keycloak.internal:8443",
+        "OIDC providers that the gateway may contact at a private address or over plain HTTP.");
+
+    public static readonly IReadOnlyList<SettingsKey> Keys =
+        [ListenKey, CertificateKey, PrivateKeyKey, PrivateOriginsKey];
+
+    /// <summary>Null without a listener of its own.</summary>
+    public ListenAddress? Listen { get; init; }
+
+    public TlsFiles? Tls { get; init; }
+
+    public IReadOnlyList<string> PrivateOrigins { get; init; } = [];
+
+    public static IdentitySettings Read(SettingsReader file, TlsFiles? tls)
+    {
+        ListenAddress? listen = file.Get(ListenKey);
+        IReadOnlyList<string> origins = file.Get(PrivateOriginsKey)!;
+        if (!origins.All(IssuerGuard.IsOrigin))
+        {
+            file.AddFault(PrivateOriginsKey.Name, $"must be {PrivateOriginsKey.Range}");
+        }
+
+        if (tls is not null && !file.Has(ListenKey.Name))
+        {
+            file.AddFault("iamTls", $"means nothing without {ListenKey.Name}");
+        }
+
+        foreach (SettingsKey key in Keys.Where(key => file.Has(key.Name) && !file.Has("s3")))
+        {
+            file.AddFault(key.Name, $"means nothing without {ServerSettings.S3Listen.Name}");
+        }
+
+        return new IdentitySettings
+        {
+            Listen = listen is null ? null : listen with { IsSecure = tls is not null },
+            Tls = tls,
+            PrivateOrigins = origins,
+        };
+    }
+}
