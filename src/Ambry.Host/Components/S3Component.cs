@@ -3,6 +3,7 @@ using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Host.Credentials;
 using Ambry.Host.MetadataStore;
+using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
@@ -101,6 +102,9 @@ internal sealed record S3ComponentSetup(
 {
     /// <summary>Whether this process leads a metadata shard; null for an unreplicated store.</summary>
     public Func<int, bool>? Leads { get; init; }
+
+    /// <summary>Null until the metadata store is available.</summary>
+    public IamServices? Iam { get; init; }
 
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }

@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 using System.Text;
+using Ambry.Access;
+using Ambry.Access.Policies;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.S3.Auth;
@@ -10,33 +14,40 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Credentials;
 
 /// <summary>
-/// Caches S3 access keys and their owners: this process's root keys, and the keys and users last read from the
+/// Caches S3 access keys and their owners: this process's root keys, and the keys and accounts last read from the
 /// settings. The cost of a refresh depends only on the number of changes. Thread safe.
 /// </summary>
-internal sealed class CredentialCache : ICredentialStore
+internal sealed class CredentialCache : ICredentialStore, IKeyCache
 {
-    private readonly string _ownerId;
-    private readonly string _displayName;
     private readonly SecretSeal _seal;
     private readonly ILogger _logger;
     private readonly ConcurrentDictionary<string, bool> _toldOf = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, S3Credential> _credentials = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, S3Owner> _owners = new(StringComparer.Ordinal);
+
+    // By access key, disabled ones and those of unknown accounts too.
+    private readonly ConcurrentDictionary<string, CachedKey> _keys = new(StringComparer.Ordinal);
+
+    // By account: its own access keys.
+    private readonly ConcurrentDictionary<string, ImmutableHashSet<string>> _ownKeys = new(StringComparer.Ordinal);
 
     // Serialises refreshes. Otherwise a stale read could restore a key that was just disabled.
     private readonly SemaphoreSlim _refreshing = new(1);
-
-    // By access key, disabled ones and those of unknown users too; guarded by _refreshing.
-    private readonly Dictionary<string, CredentialRecord> _records = new(StringComparer.Ordinal);
 
     private volatile FrozenDictionary<string, S3Credential> _roots = FrozenDictionary<string, S3Credential>.Empty;
 
     public CredentialCache(
         RootCredentials root, string ownerId, string displayName, SecretSeal seal, ILogger logger)
     {
-        (_ownerId, _displayName, _seal, _logger) = (ownerId, displayName, seal, logger);
+        (_seal, _logger) = (seal, logger);
+        Iam = new IamDirectory(Account.Root(ownerId, displayName));
         UseRoot(root);
     }
+
+    /// <summary>This cache sets its accounts. Its entities follow the settings separately.</summary>
+    public IamDirectory Iam { get; }
+
+    /// <inheritdoc/>
+    public IReadOnlyCollection<string> ConfiguredKeys => _roots.Keys;
 
     /// <inheritdoc/>
     public ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token) =>
@@ -44,28 +55,45 @@ internal sealed class CredentialCache : ICredentialStore
 
     /// <summary>From memory; null when there is no such key, or it is disabled.</summary>
     public S3Credential? Find(string accessKey) =>
-        _roots.GetValueOrDefault(accessKey) ?? _credentials.GetValueOrDefault(accessKey);
+        _roots.GetValueOrDefault(accessKey)
+        ?? (_keys.TryGetValue(accessKey, out CachedKey? key) && Iam.FindAccount(AccountOf(key.Record)) is { } account
+            ? key.Resolve(account)
+            : null);
 
     /// <inheritdoc/>
     public S3Owner? FindOwner(string id) => _owners.GetValueOrDefault(id);
+
+    /// <inheritdoc/>
+    public Principal? FindPrincipal(string name) => Iam.FindPrincipal(name) ?? Find(name)?.Principal;
+
+    /// <inheritdoc/>
+    public Policy? FindTrustPolicy(string roleArn) => Iam.FindTrustPolicy(roleArn);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<CredentialRecord> ListOwnKeys(string accountId) =>
+        [.. _ownKeys.GetValueOrDefault(accountId, [])
+            .Select(accessKey => _keys.GetValueOrDefault(accessKey)?.Record).OfType<CredentialRecord>()];
 
     /// <summary>Replaces all root keys atomically.</summary>
     public void UseRoot(RootCredentials root) => _roots = root.Former
         .Where(pair => pair.Key != root.AccessKey)
         .Append(KeyValuePair.Create(root.AccessKey, root.SecretKey))
-        .Select(pair => Open(pair.Key, pair.Value, _ownerId, _displayName))
+        .Select(pair => new S3Credential(
+            pair.Key, Encoding.UTF8.GetBytes(NoteShort(pair.Key, pair.Value)), Iam.Root.Principal))
         .ToFrozenDictionary(key => key.AccessKey, StringComparer.Ordinal);
 
-    /// <summary>Reloads keys and users from the settings.</summary>
-    /// <param name="names">The setting names of keys and users; null for all.</param>
-    /// <exception cref="IOException">The settings cannot be read just now.</exception>
+    /// <inheritdoc/>
     public async ValueTask RefreshAsync(
         ISystemSettings settings, IReadOnlyCollection<string>? names, CancellationToken token)
     {
         await _refreshing.WaitAsync(token);
         try
         {
-            Take(names is null ? await ReadAllAsync(settings, token) : await ReadAsync(settings, names, token));
+            var changes = names is null ? await ReadAllAsync(settings, token) : await ReadAsync(settings, names, token);
+            foreach ((string name, Setting? setting) in changes)
+            {
+                Take(name, setting);
+            }
         }
         finally
         {
@@ -90,7 +118,7 @@ internal sealed class CredentialCache : ICredentialStore
         ISystemSettings settings, CancellationToken token)
     {
         var found = _owners.Keys.Select(id => UserRecord.Prefix + id)
-            .Concat(_records.Keys.Select(key => CredentialRecord.Prefix + key))
+            .Concat(_keys.Keys.Select(key => CredentialRecord.Prefix + key))
             .ToDictionary(name => name, _ => (Setting?)null, StringComparer.Ordinal);
         foreach (string prefix in (string[])[UserRecord.Prefix, CredentialRecord.Prefix])
         {
@@ -103,107 +131,81 @@ internal sealed class CredentialCache : ICredentialStore
         return found;
     }
 
-    private void Take(Dictionary<string, Setting?> changes)
+    private string AccountOf(CredentialRecord record) => record.UserId ?? Iam.Root.Id;
+
+    private void Take(string name, Setting? setting)
     {
-        var changedUsers = new HashSet<string>(StringComparer.Ordinal);
-        var changedKeys = new HashSet<string>(StringComparer.Ordinal);
-        foreach ((string name, Setting? setting) in changes)
+        bool isTaken = name.StartsWith(UserRecord.Prefix, StringComparison.Ordinal)
+            ? TakeUser(name[UserRecord.Prefix.Length..], setting)
+            : TakeKey(name[CredentialRecord.Prefix.Length..], setting);
+        if (!isTaken && setting is not null)
         {
-            if (name.StartsWith(UserRecord.Prefix, StringComparison.Ordinal))
-            {
-                TakeUser(name[UserRecord.Prefix.Length..], setting);
-                changedUsers.Add(name[UserRecord.Prefix.Length..]);
-            }
-            else
-            {
-                TakeRecord(name[CredentialRecord.Prefix.Length..], setting);
-                changedKeys.Add(name[CredentialRecord.Prefix.Length..]);
-            }
-        }
-
-        if (changedUsers.Count > 0)
-        {
-            changedKeys.UnionWith(_records.Values
-                .Where(record => record.UserId is { } id && changedUsers.Contains(id))
-                .Select(record => record.AccessKey));
-        }
-
-        foreach (string accessKey in changedKeys)
-        {
-            if (_records.TryGetValue(accessKey, out CredentialRecord? record)
-                && record.IsEnabled && TryOpen(record) is { } credential)
-            {
-                _credentials[accessKey] = credential;
-            }
-            else
-            {
-                _credentials.TryRemove(accessKey, out _);
-            }
+            Log.CredentialUnreadable(_logger, name);
         }
     }
 
-    private void TakeUser(string id, Setting? setting)
+    private bool TakeUser(string id, Setting? setting)
     {
-        if (setting is not null && UserRecord.TryParse(setting.Name, setting.Value) is { } user)
+        if (id != Iam.Root.Id && setting is not null && UserRecord.TryParse(setting.Name, setting.Value) is { } user)
         {
             _owners[id] = new S3Owner(user.Id, user.Name, user.AccountId);
-            return;
+            Iam.SetAccount(Account.Of(user));
+            return true;
         }
 
-        _owners.TryRemove(id, out _);
-        NoteUnreadable(setting);
+        if (_owners.TryRemove(id, out _))
+        {
+            Iam.RemoveAccount(id);
+        }
+
+        return false;
     }
 
-    private void TakeRecord(string accessKey, Setting? setting)
+    private bool TakeKey(string accessKey, Setting? setting)
     {
-        if (setting is not null && CredentialRecord.TryParse(setting.Name, setting.Value) is { } record)
+        if (_keys.GetValueOrDefault(accessKey)?.Record is { IamUserId: null } old)
         {
-            _records[accessKey] = record;
-            return;
+            _ownKeys[AccountOf(old)] = _ownKeys[AccountOf(old)].Remove(accessKey);
         }
 
-        _records.Remove(accessKey);
-        NoteUnreadable(setting);
+        if (setting is null || CredentialRecord.TryParse(setting.Name, setting.Value) is not { } record)
+        {
+            _keys.TryRemove(accessKey, out _);
+            return false;
+        }
+
+        _keys[accessKey] = new CachedKey(record, record.IsEnabled ? TryOpen(record) : null);
+        if (record.IamUserId is null)
+        {
+            _ownKeys[AccountOf(record)] = _ownKeys.GetValueOrDefault(AccountOf(record), []).Add(accessKey);
+        }
+
+        return true;
     }
 
-    private void NoteUnreadable(Setting? setting)
+    /// <summary>Null for a secret that this process cannot unseal.</summary>
+    private string? TryOpen(CredentialRecord record)
     {
-        if (setting is not null)
+        if (_seal.TryOpen(record) is { } secret)
         {
-            Log.CredentialUnreadable(_logger, setting.Name);
+            return NoteShort(record.AccessKey, secret);
         }
+
+        if (_toldOf.TryAdd(record.SealedSecret!, true))
+        {
+            Log.SecretSealed(_logger, record.AccessKey, KeyRing.IdOf(record.SealedSecret!));
+        }
+
+        return null;
     }
 
-    /// <summary>Null for a key whose user was deleted, or whose secret this process cannot unseal.</summary>
-    private S3Credential? TryOpen(CredentialRecord record)
-    {
-        if (_seal.TryOpen(record) is not { } secret)
-        {
-            if (_toldOf.TryAdd(record.SealedSecret!, true))
-            {
-                Log.SecretSealed(_logger, record.AccessKey, KeyRing.IdOf(record.SealedSecret!));
-            }
-
-            return null;
-        }
-
-        if (record.UserId is null)
-        {
-            return Open(record.AccessKey, secret, _ownerId, _displayName);
-        }
-
-        return _owners.TryGetValue(record.UserId, out S3Owner? owner)
-            ? Open(record.AccessKey, secret, owner.Id, owner.DisplayName)
-            : null;
-    }
-
-    private S3Credential Open(string accessKey, string secret, string ownerId, string displayName)
+    private string NoteShort(string accessKey, string secret)
     {
         if (secret.Length < NewCredential.SecretKeyLengthMin && _toldOf.TryAdd(accessKey, true))
         {
             Log.SecretShort(_logger, accessKey, NewCredential.SecretKeyLengthMin);
         }
 
-        return new S3Credential(accessKey, Encoding.UTF8.GetBytes(secret), ownerId, displayName);
+        return secret;
     }
 }

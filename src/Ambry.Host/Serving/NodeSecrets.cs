@@ -1,10 +1,12 @@
 using Ambry.Disks;
+using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
 using Ambry.Host.Encryption;
 using Ambry.Host.MetadataStore;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging;
@@ -51,12 +53,18 @@ internal sealed class NodeSecrets
         return new NodeSecrets(node, disk, root, ring, seal);
     }
 
-    /// <summary>Subscribes to the users and access keys. Call before <see cref="ProcessMetadata.Drive"/>.</summary>
+    /// <summary>Null until the metadata store is available, or without an S3 listener.</summary>
+    public IamServices? FindIam(ProcessMetadata metadata) => Accounts is not null && metadata.Settings is { } settings
+        ? new IamServices(settings, Accounts, Seal, _node.Time, _node.Logs.CreateLogger(AuditLog.Category))
+        : null;
+
+    /// <summary>Subscribes to accounts, IAM and access keys. Call before <see cref="ProcessMetadata.Drive"/>.</summary>
     public void Follow(ProcessMetadata metadata)
     {
         if (Accounts is not null)
         {
             metadata.Follow(UserRecord.Prefix, Accounts.RefreshAsync);
+            metadata.Follow(IamDirectory.Prefix, Accounts.Iam.RefreshAsync);
             metadata.Follow(CredentialRecord.Prefix, Accounts.RefreshAsync);
         }
     }

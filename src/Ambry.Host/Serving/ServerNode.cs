@@ -8,6 +8,7 @@ using Ambry.Host.Dev;
 using Ambry.Host.Encryption;
 using Ambry.Host.Jobs;
 using Ambry.Host.MetadataStore;
+using Ambry.Identity.Iam;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
@@ -56,6 +57,9 @@ internal sealed class ServerNode : IAsyncDisposable
 
     /// <summary>Seals the secrets in the metadata store.</summary>
     public SecretSeal Seal => Secrets.Seal;
+
+    /// <summary>Null until the metadata store is available, or without an S3 listener.</summary>
+    public IamServices? Iam => Secrets.FindIam(MetadataStore);
 
     /// <summary>Long-running admin jobs.</summary>
     public AdminJobs Jobs { get; private set; } = null!;
@@ -242,7 +246,7 @@ internal sealed class ServerNode : IAsyncDisposable
                 Kms = new NodeKms(_node, metadataStore, Seal, vault);
                 lifetime.Drive("master keys", Kms.RunOnceAsync, NodeKms.Interval, _node.Time, _node.WorkerLog);
                 return S3Component.Open(
-                    lifetime, setup with { Options = options with { Keys = Kms.Service } }, metadataStore);
+                    lifetime, setup with { Options = options with { Keys = Kms.Service }, Iam = Iam }, metadataStore);
             },
             _node.Logs.CreateLogger("Ambry.Host.Gateway")));
     }

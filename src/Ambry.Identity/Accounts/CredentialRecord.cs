@@ -24,16 +24,25 @@ internal sealed record CredentialRecord(
     /// <summary>A third field name, so that gateways without support for sealed secrets skip the key.</summary>
     private const string SealedSecretName = "sealedSecretKey";
 
+    /// <summary>
+    /// The prefix of both secret fields in an IAM user's key, so that a gateway without IAM finds no secret instead of
+    /// giving the key the rights of the whole account.
+    /// </summary>
+    private const string IamPrefix = "iam.";
+
     /// <summary>The secret as sealed by <see cref="KeyRing"/>; null when it is stored in plaintext.</summary>
     public string? SealedSecret { get; init; }
 
     /// <summary>
     /// The context that a sealed secret is bound to, so that it cannot be unsealed for another key or user.
     /// </summary>
-    public string Place => $"{SettingName} {UserId}";
+    public string Place => IamUserId is null ? $"{SettingName} {UserId}" : $"{SettingName} {UserId} {IamUserId}";
 
     /// <summary>The id of the user whose key it is; null for the root owner.</summary>
     public string? UserId { get; init; }
+
+    /// <summary>The unique id of an IAM user in that account; null for a key of the account itself.</summary>
+    public string? IamUserId { get; init; }
 
     public string SettingName => Prefix + AccessKey;
 
@@ -50,13 +59,19 @@ internal sealed record CredentialRecord(
                 json.WriteString("userId", UserId);
             }
 
+            if (IamUserId is not null)
+            {
+                json.WriteString("iamUserId", IamUserId);
+            }
+
+            string prefix = IamUserId is null ? "" : IamPrefix;
             if (SealedSecret is not null)
             {
-                json.WriteString(SealedSecretName, SealedSecret);
+                json.WriteString(prefix + SealedSecretName, SealedSecret);
             }
             else
             {
-                json.WriteString(UserId is null ? RootSecretName : UserSecretName, SecretKey);
+                json.WriteString(prefix + (UserId is null ? RootSecretName : UserSecretName), SecretKey);
             }
 
             json.WriteBoolean("isEnabled", IsEnabled);
@@ -76,10 +91,11 @@ internal sealed record CredentialRecord(
             using var json = JsonDocument.Parse(value);
             JsonElement root = json.RootElement;
             string accessKey = settingName[Prefix.Length..];
-            string? userId = root.TryGetProperty("userId", out JsonElement user) ? user.GetString() : null;
-            string? box = root.TryGetProperty(SealedSecretName, out JsonElement closed) ? closed.GetString() : null;
+            (string? userId, string? iamUserId) = (FindText(root, "userId"), FindText(root, "iamUserId"));
+            string prefix = iamUserId is null ? "" : IamPrefix;
+            string? box = FindText(root, prefix + SealedSecretName);
             string? secret = box is null
-                ? root.GetProperty(userId is null ? RootSecretName : UserSecretName).GetString()
+                ? root.GetProperty(prefix + (userId is null ? RootSecretName : UserSecretName)).GetString()
                 : "";
             return accessKey.Length > 0 && !string.IsNullOrEmpty(box ?? secret)
                 ? new CredentialRecord(
@@ -90,6 +106,7 @@ internal sealed record CredentialRecord(
                     root.GetProperty("note").GetString() ?? "")
                 {
                     UserId = userId,
+                    IamUserId = iamUserId,
                     SealedSecret = box,
                 }
                 : null;
@@ -101,4 +118,7 @@ internal sealed record CredentialRecord(
             return null;
         }
     }
+
+    private static string? FindText(JsonElement root, string name) =>
+        root.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;
 }

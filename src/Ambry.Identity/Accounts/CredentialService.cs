@@ -27,13 +27,14 @@ internal sealed class CredentialService(ISystemSettings settings, SecretSeal sea
         }
 
         var record = new CredentialRecord(
-            wanted.AccessKey ?? "AK" + RandomNumberGenerator.GetString(AccessAlphabet, 18),
+            wanted.AccessKey ?? "AKIA" + RandomNumberGenerator.GetString(AccessAlphabet, 16),
             wanted.SecretKey ?? RandomNumberGenerator.GetString(SecretAlphabet, 40),
             IsEnabled: true,
             time.GetUtcNow(),
             wanted.Note)
         {
             UserId = wanted.UserId,
+            IamUserId = wanted.IamUserId,
         };
         (CredentialRecord? stored, string? fault) = await seal.CloseAsync(record, settings, token);
         if (stored is null)
@@ -46,6 +47,12 @@ internal sealed class CredentialService(ISystemSettings settings, SecretSeal sea
             ? (record, ServiceResult.Done)
             : (null, ServiceResult.Of(kept.Error, $"there is an access key {record.AccessKey} already"));
     }
+
+    /// <exception cref="IOException">The settings cannot be read just now.</exception>
+    public async ValueTask<CredentialRecord?> FindAsync(string accessKey, CancellationToken token) =>
+        await settings.FindAsync(CredentialRecord.Prefix + accessKey, token) is { } setting
+            ? CredentialRecord.TryParse(setting.Name, setting.Value)
+            : null;
 
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask<IReadOnlyList<CredentialRecord>> ListAsync(CancellationToken token)

@@ -21,6 +21,9 @@ internal sealed record NewCredential(string? AccessKey, string? SecretKey)
     /// <summary>The id of the user whose key it will be; null for the root owner.</summary>
     public string? UserId { get; init; }
 
+    /// <summary>The unique id of an IAM user in that account; null for a key of the account itself.</summary>
+    public string? IamUserId { get; init; }
+
     public string Note { get; init; } = "";
 
     /// <summary>A one-line validation error; null when the request is valid.</summary>

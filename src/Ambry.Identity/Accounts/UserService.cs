@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Ambry.Gateway;
+using Ambry.Identity.Iam.Storage;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 
@@ -64,8 +65,8 @@ internal sealed class UserService(
     }
 
     /// <summary>
-    /// Removes a user: its access keys first, then its other holdings, and its record last, so that an interrupted
-    /// removal can be repeated.
+    /// Removes a user: its access keys first, then its buckets and IAM entities, and its record last, so that an
+    /// interrupted removal can be repeated.
     /// </summary>
     /// <param name="heir">The new owner of its buckets; if null, a user with buckets is not removed.</param>
     /// <exception cref="IOException">The metadata store is temporarily unavailable.</exception>
@@ -101,6 +102,7 @@ internal sealed class UserService(
             return refusal;
         }
 
+        await new AccountLog(settings, Account.Of(leaving.User)).PurgeAsync(token);
         SettingResult gone = await settings.DeleteAsync(leaving.User.SettingName, null, token);
         if (gone.Error == MetadataError.None)
         {

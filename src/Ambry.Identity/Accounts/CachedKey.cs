@@ -1,0 +1,44 @@
+using System.Text;
+using Ambry.Access;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+using Ambry.S3.Auth;
+
+namespace Ambry.Identity.Accounts;
+
+/// <summary>
+/// A stored access key in memory. Its credential is rebuilt on first use after its account changed, so a change to a
+/// group or policy costs nothing per key. Thread safe.
+/// </summary>
+/// <param name="secret">Null if this process cannot unseal it.</param>
+internal sealed class CachedKey(CredentialRecord record, string? secret)
+{
+    private volatile Resolution? _last;
+
+    public CredentialRecord Record => record;
+
+    /// <summary>Null if the key is disabled, or its IAM user is gone or does not list it.</summary>
+    public S3Credential? Resolve(IamAccount account)
+    {
+        Resolution? last = _last;
+        if (last?.Stamp != account.Stamp)
+        {
+            _last = last = new Resolution(account.Stamp, Open(account, last?.Credential));
+        }
+
+        return last.Credential;
+    }
+
+    private S3Credential? Open(IamAccount account, S3Credential? previous)
+    {
+        Principal? principal = record.IamUserId is null ? account.Owner.Principal
+            : account.FindById<IamUser>(record.IamUserId) is { } user && user.AccessKeys.Contains(record.AccessKey)
+                ? account.PrincipalOf(user)
+            : null;
+        return principal is null || secret is null || !record.IsEnabled ? null
+            : ReferenceEquals(previous?.Principal, principal) ? previous
+            : new S3Credential(record.AccessKey, Encoding.UTF8.GetBytes(secret), principal);
+    }
+
+    private sealed record Resolution(object Stamp, S3Credential? Credential);
+}

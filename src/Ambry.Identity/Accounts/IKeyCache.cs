@@ -1,0 +1,21 @@
+using Ambry.Identity.Iam;
+using Ambry.Metadata;
+
+namespace Ambry.Identity.Accounts;
+
+/// <summary>A gateway's copy of the accounts, their IAM entities and all access keys. Thread safe.</summary>
+internal interface IKeyCache
+{
+    IamDirectory Iam { get; }
+
+    /// <summary>The root account's keys that come from this process's configuration and are not stored.</summary>
+    IReadOnlyCollection<string> ConfiguredKeys { get; }
+
+    /// <summary>The stored keys of an account itself, disabled ones too, without those of its IAM users.</summary>
+    IReadOnlyList<CredentialRecord> ListOwnKeys(string accountId);
+
+    /// <summary>Reloads keys and accounts from the settings.</summary>
+    /// <param name="names">The setting names of keys and accounts; null for all.</param>
+    /// <exception cref="IOException">The settings cannot be read just now.</exception>
+    ValueTask RefreshAsync(ISystemSettings settings, IReadOnlyCollection<string>? names, CancellationToken token);
+}

@@ -1,0 +1,17 @@
+namespace Ambry.Identity.Iam.Entities;
+
+/// <summary>A user, group or role: an entity with identity policies.</summary>
+internal abstract record PolicyHolder : IamEntity
+{
+    public IReadOnlyList<InlinePolicy> InlinePolicies { get; init; } = [];
+
+    public IReadOnlyList<string> AttachedPolicyIds { get; init; } = [];
+
+    /// <summary>The managed policy that is the permissions boundary. A group has none.</summary>
+    public string? BoundaryId { get; init; }
+
+    internal override IEnumerable<string> References =>
+        BoundaryId is null ? AttachedPolicyIds : AttachedPolicyIds.Append(BoundaryId);
+}
+
+internal sealed record InlinePolicy(string Name, PolicyDocument Document);

@@ -1,0 +1,122 @@
+using System.Collections.Concurrent;
+using Ambry.Access;
+using Ambry.Access.Policies;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Iam.Storage;
+using Ambry.Metadata;
+
+namespace Ambry.Identity.Iam;
+
+/// <summary>
+/// All accounts with their IAM entities, in memory. It follows the settings, and a refresh costs only what changed.
+/// Thread safe; accounts are set and removed by one caller at a time.
+/// </summary>
+internal sealed class IamDirectory : IPrincipalDirectory
+{
+    /// <summary>The prefix of the settings to follow.</summary>
+    public const string Prefix = IamCodec.HeadPrefix;
+
+    private readonly ConcurrentDictionary<string, AccountCache> _byId = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, AccountCache> _byNumber = new(StringComparer.Ordinal);
+
+    public IamDirectory(Account root)
+    {
+        Root = root;
+        SetAccount(root);
+    }
+
+    public Account Root { get; }
+
+    public IEnumerable<IamAccount> Accounts => _byId.Select(pair => pair.Value.Current);
+
+    /// <param name="id">The canonical id, as in <see cref="Principal.Account"/>.</param>
+    public IamAccount? FindAccount(string id) => FindCache(id)?.Current;
+
+    public IamAccount? FindAccountByNumber(string number) => _byNumber.GetValueOrDefault(number)?.Current;
+
+    /// <summary>Finds an account as an operator names it: by "root", its number, its id or its unique name.</summary>
+    public IamAccount? FindNamedAccount(string name) =>
+        FindAccountByNumber(name)
+        ?? FindAccount(name == UserService.RootName ? Root.Id : name)
+        ?? (Accounts.Where(account => account.Owner.Name == name).Take(2).ToArray() is [var only] ? only : null);
+
+    /// <summary>Finds an entity by its ARN in any account.</summary>
+    public (IamAccount Account, T Entity)? FindByArn<T>(string arn)
+        where T : IamEntity =>
+        IamArn.TryParse(arn) is { } parsed && FindAccountByNumber(parsed.Account) is { } account
+        && account.FindByArn<T>(arn) is { } entity
+            ? (account, entity)
+            : null;
+
+    /// <summary>Finds accounts, users and roles; the cache of access keys adds the keys.</summary>
+    public Principal? FindPrincipal(string name)
+    {
+        if (name.Split(':') is ["arn", _, "iam", "", var number, "root"])
+        {
+            return FindAccountByNumber(number)?.Owner.Principal;
+        }
+
+        if (name.StartsWith("arn:", StringComparison.Ordinal))
+        {
+            return FindByArn<PolicyHolder>(name) is ({ } owner, { } holder and not IamGroup)
+                ? owner.PrincipalOf(holder)
+                : null;
+        }
+
+        string[] parts = name.Split('/', 2);
+        IamAccount? account = FindNamedAccount(parts[0]);
+        return parts.Length == 1 ? account?.Owner.Principal
+            : account?.Find<IamUser>(parts[1]) is { } user ? account.PrincipalOf(user)
+            : null;
+    }
+
+    public Policy? FindTrustPolicy(string roleArn) => FindByArn<IamRole>(roleArn)?.Entity.TrustPolicy;
+
+    /// <summary>Adds an account, or replaces an earlier one with its id. Its entities come with a refresh.</summary>
+    public void SetAccount(Account account)
+    {
+        if (FindAccount(account.Id)?.Owner.Scope != account.Scope)
+        {
+            RemoveAccount(account.Id);
+            var cache = new AccountCache(account);
+            _byId[account.Id] = cache;
+            _byNumber.TryAdd(account.Number, cache);
+        }
+    }
+
+    public void RemoveAccount(string id)
+    {
+        if (_byId.TryRemove(id, out AccountCache? cache))
+        {
+            _byNumber.TryRemove(KeyValuePair.Create(cache.Current.Owner.Number, cache));
+        }
+    }
+
+    /// <summary>Reads the transactions that this process has not seen.</summary>
+    /// <param name="names">The changed settings below <see cref="Prefix"/>; null for all.</param>
+    /// <exception cref="IOException">The settings cannot be read just now.</exception>
+    public async ValueTask RefreshAsync(
+        ISystemSettings settings, IReadOnlyCollection<string>? names, CancellationToken token)
+    {
+        IEnumerable<AccountCache?> changed = names is null
+            ? await FindChangedAsync(settings, token)
+            : names.Select(name => name[Prefix.Length..].Split('/')[0])
+                .Select(id => FindCache(id == UserService.RootName ? Root.Id : id));
+        foreach (AccountCache cache in changed.OfType<AccountCache>())
+        {
+            await cache.ReadAsync(settings, token);
+        }
+    }
+
+    internal AccountCache? FindCache(string id) => _byId.GetValueOrDefault(id);
+
+    private async ValueTask<IEnumerable<AccountCache>> FindChangedAsync(
+        ISystemSettings settings, CancellationToken token)
+    {
+        Dictionary<string, ulong> versions = (await settings.ListAsync(Prefix, token))
+            .ToDictionary(setting => setting.Name, setting => setting.Version, StringComparer.Ordinal);
+        return _byId.Values.Where(
+            cache => cache.Version != versions.GetValueOrDefault(IamCodec.HeadOf(cache.Current.Owner)));
+    }
+}

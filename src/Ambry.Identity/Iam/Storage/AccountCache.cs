@@ -1,0 +1,100 @@
+using System.Security.Cryptography;
+using Ambry.Identity.Accounts;
+using Ambry.Metadata;
+
+namespace Ambry.Identity.Iam.Storage;
+
+/// <summary>This process's copy of one account's entities, and its queue of changes to them. Thread safe.</summary>
+internal sealed class AccountCache(Account owner)
+{
+    /// <summary>Each failed attempt means that another gateway has committed.</summary>
+    private const int AttemptsMax = 24;
+
+    private const int BackoffStepMilliseconds = 4;
+
+    // Serialises changes, so that the requests of one gateway do not compete for the head. Taken before _turn.
+    private readonly SemaphoreSlim _changing = new(1);
+
+    // Serialises reads and commits, so that an older state never replaces a newer one.
+    private readonly SemaphoreSlim _turn = new(1);
+
+    private volatile AccountState _state = new(new IamAccount(owner), IamHead.None, 0);
+
+    public IamAccount Current => _state.Account;
+
+    /// <summary>The version of the head's setting that <see cref="Current"/> reflects.</summary>
+    public ulong Version => _state.Version;
+
+    /// <exception cref="IOException">The settings cannot be read just now.</exception>
+    public async ValueTask<IamAccount> ReadAsync(ISystemSettings settings, CancellationToken token)
+    {
+        await _turn.WaitAsync(token);
+        try
+        {
+            _state = await new AccountLog(settings, owner).ReadAsync(_state, token);
+            return Current;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>Runs a transaction; see <see cref="IamStore"/>.</summary>
+    public async ValueTask<T> ChangeAsync<T>(
+        ISystemSettings settings, string? source, Func<IamEdit, ValueTask<T>> change, CancellationToken token)
+    {
+        await _changing.WaitAsync(token);
+        try
+        {
+            return await RetryAsync(settings, source, change, token);
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    private async ValueTask<T> RetryAsync<T>(
+        ISystemSettings settings, string? source, Func<IamEdit, ValueTask<T>> change, CancellationToken token)
+    {
+        var log = new AccountLog(settings, owner);
+        for (int attempt = 1; attempt <= AttemptsMax; attempt++)
+        {
+            var edit = new IamEdit(await ReadAsync(settings, token), source);
+            T result = await change(edit);
+            if (edit.Changes.Count == 0 || await TryCommitAsync(log, edit, token))
+            {
+                return result;
+            }
+
+            int pause = RandomNumberGenerator.GetInt32(attempt * BackoffStepMilliseconds);
+            await Task.Delay(TimeSpan.FromMilliseconds(pause), TimeProvider.System, token);
+        }
+
+        throw IamErrors.Concurrent("Too many concurrent changes to the account's IAM entities. Try again.");
+    }
+
+    private async ValueTask<bool> TryCommitAsync(AccountLog log, IamEdit edit, CancellationToken token)
+    {
+        AccountState? next;
+        await _turn.WaitAsync(token);
+        try
+        {
+            next = _state.Account == edit.Before ? await log.TryCommitAsync(_state, edit, token) : null;
+            _state = next ?? _state;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+
+        if (next is not null)
+        {
+            // The change is durable. If this fails, the next transaction applies the writes.
+            await log.ApplyAsync(next.Head!, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return next is not null;
+    }
+}
