@@ -1,5 +1,6 @@
 using Ambry.Gateway;
 using Ambry.Host.Connections;
+using Ambry.Identity.Iam.Actions;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
 
@@ -15,6 +16,7 @@ internal static class QueryComponent
     {
         var actions = new QueryActions();
         CallerIdentity.Register(actions);
+        IamActions.Register(actions, setup.Iam!);
         return new QueryEndpoint(gateway, actions, setup.Options, setup.Time);
     }
 }

@@ -1,0 +1,97 @@
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Query;
+
+namespace Ambry.Identity.Iam.Actions;
+
+/// <summary>The uses of managed policies: attachments and permissions boundaries.</summary>
+internal static class AttachmentActions
+{
+    private const string PolicyKey = "iam:PolicyARN";
+
+    public static void Register(IamActionTable table)
+    {
+        foreach (EntityKind kind in EntityKind.Holders)
+        {
+            table.AddChange($"Attach{kind.Title}Policy", call => Attach(call, kind));
+            table.AddChange($"Detach{kind.Title}Policy", call => Detach(call, kind));
+            table.Add($"ListAttached{kind.Title}Policies", call => List(call, kind));
+        }
+
+        foreach (EntityKind kind in (EntityKind[])[EntityKind.User, EntityKind.Role])
+        {
+            table.AddChange($"Put{kind.Title}PermissionsBoundary", call => PutBoundary(call, kind));
+            table.AddChange($"Delete{kind.Title}PermissionsBoundary", call => DeleteBoundary(call, kind));
+        }
+
+        table.Add("ListEntitiesForPolicy", ListEntities);
+    }
+
+    public static IEnumerable<ManagedPolicy> PoliciesOf(IamAccount account, PolicyHolder holder) =>
+        holder.AttachedPolicyIds.Select(account.FindById<ManagedPolicy>).OfType<ManagedPolicy>();
+
+    private static void Attach(IamCall call, EntityKind kind)
+    {
+        PolicyReference policy = call.Refer("PolicyArn");
+        PolicyHolder holder = call.Target(kind, policy.AsKey(PolicyKey));
+        call.Edit.Put(holder with { AttachedPolicyIds = [.. holder.AttachedPolicyIds.Union([policy.Require().Id])] });
+    }
+
+    private static void Detach(IamCall call, EntityKind kind)
+    {
+        PolicyReference policy = call.Refer("PolicyArn");
+        PolicyHolder holder = call.Target(kind, policy.AsKey(PolicyKey));
+        string id = policy.Require().Id;
+        call.Edit.Put(holder.AttachedPolicyIds.Contains(id)
+            ? holder with { AttachedPolicyIds = [.. holder.AttachedPolicyIds.Except([id])] }
+            : throw IamErrors.NoSuchEntity($"Policy {policy.Arn} was not found."));
+    }
+
+    private static QueryResult List(IamCall call, EntityKind kind) => Paging.Of(
+        call,
+        "AttachedPolicies",
+        PoliciesOf(call.Account, call.Target(kind)).Where<ManagedPolicy>(call.PathFilter()),
+        PolicyActions.KeyOf,
+        policy => EntityResults.Attached(call, policy));
+
+    private static void PutBoundary(IamCall call, EntityKind kind)
+    {
+        PolicyReference policy = call.Refer("PermissionsBoundary");
+        PolicyHolder holder = call.Target(kind, policy.AsKey(IamCall.BoundaryKey));
+        call.Edit.Put(holder with { BoundaryId = policy.Require().Id });
+    }
+
+    private static void DeleteBoundary(IamCall call, EntityKind kind)
+    {
+        PolicyHolder holder = call.Target(kind);
+        call.Edit.Put(holder.BoundaryId is not null
+            ? holder with { BoundaryId = null }
+            : throw IamErrors.NoSuchEntity($"The {kind.Word} {holder.Name} has no permissions boundary."));
+    }
+
+    private static QueryResult ListEntities(IamCall call)
+    {
+        string id = call.TargetPolicy().Id;
+        string? title = call.Parameters["EntityFilter"];
+        if (title is not null && EntityKind.Holders.All(kind => kind.Title != title))
+        {
+            throw IamErrors.Validation("The entity filter must be User, Group or Role.");
+        }
+
+        Func<PolicyHolder, bool> uses = PolicyActions.ReadUsage(call, id);
+        Func<IamEntity, bool> isInPath = call.PathFilter();
+        var result = new QueryResult();
+        List<PolicyHolder> page = Paging.Take(
+            call,
+            result,
+            from => call.Account.ListReferrers(id, from)
+                .Where(holder => (title ?? holder.Kind.Title) == holder.Kind.Title && uses(holder) && isInPath(holder)),
+            IamAccount.KeyOf);
+        foreach (EntityKind kind in EntityKind.Holders)
+        {
+            result.Add($"Policy{kind.Plural}", page.Where(holder => holder.Kind == kind).Select(holder =>
+                new QueryResult { { $"{kind.Title}Name", holder.Name }, { $"{kind.Title}Id", holder.Id } }));
+        }
+
+        return result;
+    }
+}

@@ -1,0 +1,107 @@
+using Ambry.Access;
+using Ambry.Access.Policies;
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Query;
+
+namespace Ambry.Identity.Iam.Actions;
+
+/// <summary>
+/// Decides imagined requests within the caller's account. As at AWS, a bucket's policy takes part only if the request
+/// includes it.
+/// </summary>
+internal static class SimulationActions
+{
+    private const int ListLengthMax = 100;
+    private const int PoliciesMax = 10;
+    private const int ResourceLengthMax = 2048;
+
+    public static void Register(IamActionTable table)
+    {
+        table.Add("SimulatePrincipalPolicy", call => Simulate(call, FindSource(call)));
+        table.Add("SimulateCustomPolicy", call =>
+        {
+            call.Authorize("*");
+            var caller = new Principal(PrincipalKind.User, call.Account.Owner.Id, "simulated-user")
+            {
+                AccountNumber = call.Account.Owner.Number,
+                Arn = call.Parameters["CallerArn"],
+            };
+            return Simulate(call, caller);
+        });
+    }
+
+    private static Principal FindSource(IamCall call)
+    {
+        string arn = call.Arn("PolicySourceArn");
+        if (call.Account.FindByArn<PolicyHolder>(arn) is not { } holder)
+        {
+            call.Authorize(arn);
+            throw IamErrors.NoSuchEntity($"The entity {IamErrors.Quote(arn)} cannot be found.");
+        }
+
+        call.Authorize(holder);
+        Principal principal = call.Account.PrincipalOf(holder);
+        return principal with { Arn = call.Parameters["CallerArn"] ?? principal.Arn };
+    }
+
+    private static QueryResult Simulate(IamCall call, Principal source)
+    {
+        Principal who = source with
+        {
+            Policies = [.. source.Policies, .. ReadPolicies(call, "PolicyInputList", PoliciesMax)],
+            Boundary = ReadPolicies(call, "PermissionsBoundaryPolicyInputList", 1).FirstOrDefault() ?? source.Boundary,
+        };
+        var facts = new Facts(who.Account)
+        {
+            Context = call.Parameters.Members("ContextEntries", ListLengthMax).Aggregate(
+                ConditionValues.Empty,
+                (keys, entry) => keys.With(
+                    entry.Required("ContextKeyName", 1, 256), [.. entry.List("ContextKeyValues", ListLengthMax)])),
+            Policy = call.Parameters["ResourcePolicy"] is { } text ? Compile(text, PolicyKind.Resource) : null,
+        };
+        string[] resources = [.. call.Parameters.List("ResourceArns", ListLengthMax).DefaultIfEmpty("*")];
+        IReadOnlyList<string> actions = call.Parameters.List("ActionNames", ListLengthMax);
+        if (actions.Count == 0 || actions.Concat(resources).Any(name => name.Length is 0 or > ResourceLengthMax))
+        {
+            throw IamErrors.InvalidInput(
+                $"Name at least one action. Actions and resources have 1 to {ResourceLengthMax} characters.");
+        }
+
+        return Paging.Of(
+            call,
+            "EvaluationResults",
+            actions.SelectMany(action => resources.Select(resource => (Action: action, Resource: resource))).Index(),
+            ask => $"{ask.Index:D5}",
+            ask => Decide(who, ask.Item.Action, ask.Item.Resource, facts));
+    }
+
+    private static QueryResult Decide(Principal who, string action, string resource, Facts facts)
+    {
+        List<StatementResult> trace = [];
+        Decision decision = AccessRules.Decide(
+            who, new Ask(action, Resource.OfArn(resource)), facts, AccessState.Empty, trace);
+        bool isAllowed = decision.Grant is not null;
+        IEnumerable<QueryResult> matched = trace
+            .Where(statement => statement.Applies && statement.IsDeny != isAllowed)
+            .Select(statement => statement.PolicyName.Length > 0 ? statement.PolicyName : "ResourcePolicy")
+            .Select(name => new QueryResult { { "SourcePolicyId", name } });
+        return new QueryResult
+        {
+            { "EvalActionName", action },
+            { "EvalResourceName", resource },
+            { "EvalDecision", isAllowed ? "allowed" : decision.IsExplicitDeny ? "explicitDeny" : "implicitDeny" },
+            { "MatchedStatements", matched },
+        };
+    }
+
+    private static IEnumerable<NamedPolicy> ReadPolicies(IamCall call, string list, int countMax) =>
+        call.Parameters.List(list, countMax)
+            .Select((text, index) => new NamedPolicy($"{list}.{index + 1}", Compile(text, PolicyKind.Identity)));
+
+    /// <summary>The size limit bounds the work of one request.</summary>
+    private static Policy Compile(string text, PolicyKind kind) =>
+        Policy.SizeOf(text) > EntityKind.Role.InlineSizeMax
+            ? throw IamErrors.InvalidInput($"A policy has at most {EntityKind.Role.InlineSizeMax} characters.")
+            : Policy.TryParse(text, kind, out Policy? policy, out string? error) ? policy
+            : throw IamErrors.InvalidInput(error);
+}

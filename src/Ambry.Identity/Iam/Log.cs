@@ -1,0 +1,13 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Identity.Iam;
+
+internal static partial class Log
+{
+    [LoggerMessage(7550, LogLevel.Information, "{Caller} with key {AccessKey}: {Action} {Targets} ({RequestId})")]
+    public static partial void IamChanged(
+        ILogger logger, string caller, string accessKey, string action, string targets, string requestId);
+
+    [LoggerMessage(7551, LogLevel.Information, "The access file '{Name}' changed account {Account}: {Change}")]
+    public static partial void FileChanged(ILogger logger, string name, string account, string change);
+}

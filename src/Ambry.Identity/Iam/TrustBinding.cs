@@ -1,0 +1,34 @@
+using Ambry.Access.Policies;
+using Ambry.Identity.Iam.Entities;
+
+namespace Ambry.Identity.Iam;
+
+/// <summary>Ties the principals of a trust policy to unique ids, so that a re-created name is not trusted.</summary>
+internal static class TrustBinding
+{
+    /// <param name="findId">Returns the unique id of the user or role with exactly this ARN, or null.</param>
+    /// <exception cref="Query.QueryException">A named account, user or role does not exist.</exception>
+    public static SortedDictionary<string, string> Bind(
+        PolicyDocument trust, IamDirectory directory, Func<string, string?> findId)
+    {
+        var ids = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (string name in trust.Compile(PolicyKind.Trust).NamedPrincipals)
+        {
+            if (directory.FindAccountByNumber(name) is null)
+            {
+                ids[name] = findId(name)
+                    ?? throw IamErrors.Malformed($"Invalid principal in policy: {IamErrors.Quote(name)}");
+            }
+        }
+
+        return ids;
+    }
+
+    /// <param name="own">The role's account, which may be newer than the directory's copy.</param>
+    public static string? FindId(string arn, IamAccount own, IamDirectory directory)
+    {
+        string number = IamArn.TryParse(arn)?.Account ?? "";
+        IamAccount? account = number == own.Owner.Number ? own : directory.FindAccountByNumber(number);
+        return account?.FindByArn<PolicyHolder>(arn) is { } found && account.ArnOf(found) == arn ? found.Id : null;
+    }
+}
