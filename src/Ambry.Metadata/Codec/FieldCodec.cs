@@ -72,13 +72,9 @@ internal static class FieldCodec
         int last = 0;
         while (fields.Count < count && !reader.Failed)
         {
-            int number = reader.Byte();
-            if (number == 0 && reader.Byte() == VersionFields.Encryption)
-            {
-                number = VersionFields.Encryption;
-            }
-
-            if (number <= last)
+            int first = reader.Byte();
+            int number = first == 0 ? reader.Byte() : first;
+            if (number <= last || (first == 0) != (number == VersionFields.Encryption))
             {
                 reader.Fail();
             }
