@@ -24,7 +24,7 @@ public sealed class ListenerCertificateTests : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-tls-").FullName;
     private readonly PemPair _authority = CertificateMaker.MakeAuthority("Ours", Now, 9 * Day);
-    private readonly FakeTimeProvider _clock = new();
+    private readonly FakeTimeProvider _clock = new(Now);
 
     private TlsFiles Files => new(Path.Combine(_folder, "tls.crt"), Path.Combine(_folder, "tls.key"));
 
