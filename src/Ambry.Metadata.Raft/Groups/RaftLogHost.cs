@@ -55,12 +55,12 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupSetup setup, MemberA
             : new SnapshotReference(setup.Shard, log.BaseIndex, log.BaseTerm, setup.Self, group.Members);
     }
 
-    public async ValueTask<InstalledSnapshot?> TryInstallAsync(
-        ReadOnlyMemory<byte> reference, CancellationToken token)
+    public async ValueTask<bool> TryInstallAsync(
+        ReadOnlyMemory<byte> reference, Func<InstalledSnapshot, ValueTask> adopt, CancellationToken token)
     {
         if (setup.Snapshots is not { } snapshots)
         {
-            return null;
+            return false;
         }
 
         var wanted = SnapshotReferenceCodec.Decode(reference.Span);
@@ -71,13 +71,13 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupSetup setup, MemberA
         if (group.LacksState)
         {
             // A repair is fetching a state, and the log will continue after it.
-            return null;
+            return false;
         }
 
         long before = setup.State.AppliedIndex;
         if (await snapshots.TryInstallAsync(wanted, token).ConfigureAwait(false) is not { } installed)
         {
-            return null;
+            return false;
         }
 
         Invariant.Check(installed.Index <= wanted.Index && installed.Index >= before);
@@ -87,8 +87,9 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupSetup setup, MemberA
                 .ConfigureAwait(false);
         }
 
+        await adopt(installed).ConfigureAwait(false);
         Log.Installed(logger, setup.Shard, installed.Index, wanted.Source.ToString());
-        return installed;
+        return true;
     }
 
     public void OnFollowerBehind()

@@ -230,13 +230,21 @@ internal sealed partial class RaftLogState
             return _lastIndex;
         }
 
-        var installed = await _host.TryInstallAsync(reference, token).ConfigureAwait(false)
-            ?? throw new SnapshotNotStagedException();
+        if (!await _host.TryInstallAsync(reference, AdoptAsync, token).ConfigureAwait(false))
+        {
+            throw new SnapshotNotStagedException();
+        }
+
+        _isInstallUnheard = true;
+        return _lastIndex;
+    }
+
+    /// <summary>The apply loop is paused. It would read entries that the snapshot has replaced.</summary>
+    private async ValueTask AdoptAsync(InstalledSnapshot installed)
+    {
         await BeginBehindAsync(installed).ConfigureAwait(false);
         _committed.Advance(installed.Index);
         _applied.Advance(installed.Index);
-        _isInstallUnheard = true;
-        return installed.Index;
     }
 
     private async ValueTask BeginBehindAsync(InstalledSnapshot installed)

@@ -302,8 +302,10 @@ internal interface IRaftLogHost
     /// </summary>
     SnapshotReference MakeReference();
 
-    /// <summary>Installs the referenced snapshot; null if it is not staged yet.</summary>
-    ValueTask<InstalledSnapshot?> TryInstallAsync(ReadOnlyMemory<byte> reference, CancellationToken token);
+    /// <summary>Installs the referenced snapshot; false if it is not staged yet.</summary>
+    /// <param name="adopt">Moves the log and its indexes to the snapshot. Nothing is applied until it returns.</param>
+    ValueTask<bool> TryInstallAsync(
+        ReadOnlyMemory<byte> reference, Func<InstalledSnapshot, ValueTask> adopt, CancellationToken token);
 
     /// <summary>
     /// Reports that a follower has more entries to receive and should not wait for the next heartbeat.

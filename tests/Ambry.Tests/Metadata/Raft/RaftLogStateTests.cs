@@ -253,6 +253,21 @@ public sealed class RaftLogStateTests
     }
 
     [Fact]
+    public async Task The_log_and_both_indexes_are_at_an_installed_snapshot_before_applying_resumes()
+    {
+        var state = await OpenAsync(term: 3);
+        (long Base, long Committed, long Applied) seen = default;
+        _host.Staged = new InstalledSnapshot(8, 3);
+        var applied = ((RaftLogState)state).Applied;
+        _host.OnApplyResumed = () => seen = (_log.BaseIndex, state.LastCommittedEntryIndex, applied.Value);
+
+        await state.AppendAsync(
+            new RaftLogItem(3, 0, isSnapshot: true, SnapshotReferenceCodec.Encode(_host.Reference)), 9);
+
+        seen.ShouldBe((8, 8, 8));
+    }
+
+    [Fact]
     public async Task A_leader_that_did_not_hear_of_an_installed_state_is_told_the_next_time()
     {
         var state = await OpenAsync(term: 3);
@@ -398,6 +413,8 @@ public sealed class RaftLogStateTests
 
         public InstalledSnapshot? Staged { get; set; }
 
+        public Action OnApplyResumed { get; set; } = () => { };
+
         public MemberSet? Members { get; private set; }
 
         public MemberSet? SeenMembers { get; set; }
@@ -431,11 +448,18 @@ public sealed class RaftLogStateTests
 
         public SnapshotReference MakeReference() => Reference;
 
-        public ValueTask<InstalledSnapshot?> TryInstallAsync(
-            ReadOnlyMemory<byte> reference, CancellationToken token)
+        public async ValueTask<bool> TryInstallAsync(
+            ReadOnlyMemory<byte> reference, Func<InstalledSnapshot, ValueTask> adopt, CancellationToken token)
         {
             SnapshotReferenceCodec.Decode(reference.Span).Index.ShouldBe(Reference.Index);
-            return ValueTask.FromResult(Staged);
+            if (Staged is not { } staged)
+            {
+                return false;
+            }
+
+            await adopt(staged);
+            OnApplyResumed();
+            return true;
         }
 
         public void OnConfirmed(Heartbeat heartbeat) => Confirmed.Add(heartbeat);
