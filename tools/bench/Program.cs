@@ -12,7 +12,7 @@ var root = new RootCommand(
     "Loads an S3 endpoint, a cluster, or the storage engine or the metadata store alone, and prints the figures.")
 {
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
-    CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(),
+    CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
     ChildCommand.Create(), MetadataChildCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();

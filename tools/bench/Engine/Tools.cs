@@ -5,6 +5,9 @@ namespace Ambry.Bench.Engine;
 /// <summary>Operating system utilities for measurements.</summary>
 internal static class Tools
 {
+    public static bool IsInstalled(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
+        .Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, program)));
+
     /// <summary>Writes back the dirty pages of all disks.</summary>
     public static async Task SyncAsync(CancellationToken token)
     {

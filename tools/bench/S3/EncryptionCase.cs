@@ -29,7 +29,7 @@ internal sealed class EncryptionCase : IS3Case
                 token,
                 context.Measured(plain),
                 context.Measured(encrypted) with { Name = "ambry, SSE-S3" });
-            var ratios = rows[1].Samples.Zip(rows[0].Samples, (a, b) => a.Result.PerSecond / b.Result.PerSecond);
+            var ratios = Comparison.Ratios(rows[1], rows[0]);
             context.Report.Add(Name, $"{method} 1 MiB, with SSE-S3 / without", "×", ratios, Target.Above(0.85));
         }
     }

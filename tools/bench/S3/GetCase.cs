@@ -32,21 +32,11 @@ internal sealed class GetCase : IS3Case
             byte[] content = S3Loads.Content(size.Bytes);
             string[] paths = [.. Enumerable.Range(0, size.Objects).Select(number => Names.Of(size.Folder, number))];
             await Filling.PutAsync(node.Target, paths, content, token);
-            await WriteAsync(nginx, paths, content, token);
+            await (nginx?.WriteAsync(paths, content, token) ?? Task.CompletedTask);
             foreach (int connections in size.Connections)
             {
                 await MeasureAsync(context, size, connections, node, nginx, token);
             }
-        }
-    }
-
-    private static async Task WriteAsync(Nginx? nginx, string[] paths, byte[] content, CancellationToken token)
-    {
-        foreach (string path in nginx is null ? [] : paths)
-        {
-            string file = nginx!.Root + path;
-            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-            await File.WriteAllBytesAsync(file, content, token);
         }
     }
 
@@ -55,11 +45,11 @@ internal sealed class GetCase : IS3Case
     {
         var load = new LoadShape($"GET {size.Name}", connections);
         var asks = Names.Ask("GET", size.Folder, size.Objects);
-        Subject[] floor = nginx is null ? [] : [new Subject("nginx", nginx.Endpoint, nginx.ProcessId, null)];
+        Subject[] floor = nginx is null ? [] : [nginx.Subject];
         var rows = await S3Loads.RunAsync(context, load, asks, token, [context.Measured(node), .. floor]);
         if (nginx is not null)
         {
-            var ratios = rows[0].Samples.Zip(rows[1].Samples, (a, b) => a.Result.PerSecond / b.Result.PerSecond);
+            var ratios = Comparison.Ratios(rows[0], rows[1]);
             Target? target = size.Target is { } least && connections > 1 && connections < 256
                 ? Target.Above(least)
                 : null;

@@ -13,20 +13,16 @@ internal sealed class Nginx : IAsyncDisposable
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(10);
 
     private readonly Process _process;
+    private readonly string _root;
 
     private Nginx(Process process, string root, Uri endpoint)
     {
         _process = process;
-        Root = root;
-        Endpoint = endpoint;
+        _root = root;
+        Subject = new Subject("nginx", endpoint, process.Id, Signer: null);
     }
 
-    /// <summary>Files here are served under their path.</summary>
-    public string Root { get; }
-
-    public Uri Endpoint { get; }
-
-    public int ProcessId => _process.Id;
+    public Subject Subject { get; }
 
     /// <summary>Null where it is not installed.</summary>
     public static async Task<Nginx?> TryStartAsync(string folder, CancellationToken token)
@@ -53,6 +49,16 @@ internal sealed class Nginx : IAsyncDisposable
         {
             await nginx.DisposeAsync();
             throw;
+        }
+    }
+
+    /// <summary>Writes the files that it serves under these paths.</summary>
+    public async Task WriteAsync(IEnumerable<string> paths, byte[] content, CancellationToken token)
+    {
+        foreach (string path in paths)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(_root + path)!);
+            await File.WriteAllBytesAsync(_root + path, content, token);
         }
     }
 

@@ -1,16 +1,17 @@
 using System.CommandLine;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Engine;
+using Ambry.Bench.Peers;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>`bench s3`: measures `ambry dev` under load against its budget.</summary>
+/// <summary>`bench s3` and `bench peers`: measure `ambry dev` against its budget and against other servers.</summary>
 internal static class S3Command
 {
     private static readonly IS3Case[] Cases =
     [
         new StartCase(), new GetCase(), new PutCase(), new NamesCase(), new TlsCase(), new ManyCase(), new SteadyCase(),
-        new SpaceCase(), new EncryptionCase(), new PolicyCase(),
+        new SpaceCase(), new EncryptionCase(), new PolicyCase(), new BaselineCase(),
     ];
 
     private static readonly TimeSpan LongLength = TimeSpan.FromMinutes(10);
@@ -24,6 +25,11 @@ internal static class S3Command
     private static readonly Option<int> Rounds = BenchOptions.Rounds(3);
 
     private static readonly Option<string?> Binary = BenchOptions.Binary();
+
+    private static readonly Option<string?> Baseline = new("--baseline")
+    {
+        Description = "Another ambry, such as an earlier commit's, for the case 'baseline'.",
+    };
 
     private static readonly Option<double> Seconds = new("--seconds")
     {
@@ -46,27 +52,45 @@ internal static class S3Command
     {
         var command = new Command("s3", "The S3 endpoint of one process: loads, budget, met or not. Needs wrk.")
         {
-            Dir, Binary, Quick, Only, Rounds, Seconds, Keys, Json,
+            Dir, Binary, Baseline, Quick, Only, Rounds, Seconds, Keys, Json,
         };
-        command.SetAction(async (parsed, token) =>
+        command.SetAction((parsed, token) =>
         {
             string[] only = parsed.GetValue(Only) ?? [];
-            bool quick = parsed.GetValue(Quick);
-            var length = TimeSpan.FromSeconds(quick ? 1 : parsed.GetValue(Seconds));
-            string folder = Path.GetFullPath(Path.Combine(parsed.GetValue(Dir)!, $"bench-s3-{Environment.ProcessId}"));
-            var context = new S3Context(
-                Path.GetFullPath(parsed.GetValue(Binary) ?? SingleNode.BinaryOf(".")),
-                folder,
-                quick ? 1 : parsed.GetValue(Rounds),
-                length,
-                quick || parsed.GetResult(Seconds) is { Implicit: false } ? Longer(length, LongLengthMin) : LongLength,
-                quick ? 2_000 : parsed.GetValue(Keys),
-                new Report());
-            await RunAsync(
+            var context = ContextOf(parsed) with
+            {
+                Keys = parsed.GetValue(Quick) ? 2_000 : parsed.GetValue(Keys),
+                Baseline = parsed.GetValue(Baseline) is { } baseline ? Path.GetFullPath(baseline) : null,
+            };
+            return RunAsync(
                 Cases.Where(one => only.Length == 0 || only.Contains(one.Name)), context, parsed.GetValue(Json), token);
-            return 0;
         });
         return command;
+    }
+
+    public static Command CreatePeers()
+    {
+        var command = new Command("peers", "One process beside MinIO, SeaweedFS, Garage and nginx. Needs wrk.")
+        {
+            Dir, Binary, Quick, Rounds, Seconds, Json,
+        };
+        command.SetAction(
+            (parsed, token) => RunAsync([new PeersCase()], ContextOf(parsed), parsed.GetValue(Json), token));
+        return command;
+    }
+
+    private static S3Context ContextOf(ParseResult parsed)
+    {
+        bool quick = parsed.GetValue(Quick);
+        var length = TimeSpan.FromSeconds(quick ? 1 : parsed.GetValue(Seconds));
+        return new S3Context(
+            Path.GetFullPath(parsed.GetValue(Binary) ?? SingleNode.BinaryOf(".")),
+            Path.GetFullPath(Path.Combine(parsed.GetValue(Dir)!, $"bench-s3-{Environment.ProcessId}")),
+            quick ? 1 : parsed.GetValue(Rounds),
+            length,
+            quick || parsed.GetResult(Seconds) is { Implicit: false } ? Longer(length, LongLengthMin) : LongLength,
+            Keys: 0,
+            new Report());
     }
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
@@ -74,7 +98,7 @@ internal static class S3Command
     private static async Task RunAsync(
         IEnumerable<IS3Case> cases, S3Context context, string? json, CancellationToken token)
     {
-        if (!Wrk.IsInstalled)
+        if (!Tools.IsInstalled("wrk"))
         {
             throw new InvalidOperationException("wrk is not installed; Debian has it as the package wrk.");
         }

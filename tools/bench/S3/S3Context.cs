@@ -15,7 +15,10 @@ internal sealed record S3Context(
     public const string Bucket = "bench";
 
     /// <summary>All loads so far.</summary>
-    public List<LoadRow> Loads { get; } = [];
+    public List<LoadRow> Loads { get; init; } = [];
+
+    /// <summary>Another `ambry` to compare with.</summary>
+    public string? Baseline { get; init; }
 
     public string NewFolder(string name) => Directory.CreateDirectory(Path.Combine(Folder, name)).FullName;
 

@@ -1,3 +1,5 @@
+using Ambry.Bench.Engine;
+
 namespace Ambry.Bench.S3;
 
 /// <summary>Puts servers under the same load, each in turn, round after round.</summary>
@@ -18,6 +20,8 @@ internal static class S3Loads
         {
             for (int i = 0; i < subjects.Length; i++)
             {
+                // A server that does not sync would leave its writes to the next one's round.
+                await (load.BodyBytes > 0 && subjects.Length > 1 ? Tools.SyncAsync(token) : Task.CompletedTask);
                 rows[i].Samples.Add(await RunAsync(context, subjects[i], load.Connections, asks, folder, token));
             }
         }

@@ -7,7 +7,7 @@ namespace Ambry.Bench.S3;
 internal static class Wrk
 {
     // A single request is built once. With many, each is built when it is sent, because keeping a body for each would
-    // exhaust memory.
+    // exhaust memory. Each body begins with its own number, because some servers store equal content only once.
     private const string Script = """
         local heads, index = {}, 0
 
@@ -30,10 +30,12 @@ internal static class Wrk
           end
 
           if #heads > 1 then
+            local rest, sent = body:sub(17), os.time() % 100000 * 100000000
             request = function()
               index = index % #heads + 1
               local one = heads[index]
-              return one[2] and one[1] .. body or one[1]
+              sent = sent + 1
+              return one[2] and one[1] .. string.format("%016.0f", sent):sub(1, #body) .. rest or one[1]
             end
           end
         end
@@ -45,9 +47,6 @@ internal static class Wrk
             latency:percentile(50), latency:percentile(99), latency:percentile(99.9)))
         end
         """;
-
-    public static bool IsInstalled => (Environment.GetEnvironmentVariable("PATH") ?? "")
-        .Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, "wrk")));
 
     /// <summary>Sends the requests of a file in turn, again from the first after the last.</summary>
     /// <param name="targets">A line each: method, path and query.</param>

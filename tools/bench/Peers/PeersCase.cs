@@ -1,0 +1,112 @@
+using Ambry.Bench.Engine;
+using Ambry.Bench.S3;
+
+namespace Ambry.Bench.Peers;
+
+/// <summary>
+/// Compares `ambry dev` with the other S3 servers in PATH, and with nginx. Each server takes the writes twice: as it
+/// starts by default, and with its syncs turned on.
+/// </summary>
+internal sealed class PeersCase : IS3Case
+{
+    private static readonly IPeer[] Peers = [new Minio(), new SeaweedFs(), new Garage()];
+
+    public string Name => "peers";
+
+    public async Task RunAsync(S3Context context, CancellationToken token)
+    {
+        await using var node = await context.StartAsync("ambry", token);
+        await using var nginx = await Nginx.TryStartAsync(context.NewFolder("nginx"), token);
+        var servers = new List<PeerProcess>();
+        try
+        {
+            var peers = await FindAsync(context.Report, token);
+            Subject[] usual = [context.Measured(node), .. await StartAsync(context, peers, false, servers, token)];
+            foreach (var target in servers.Select(server => server.Target).Append(node.Target))
+            {
+                await Comparison.FillAsync(target, token);
+            }
+
+            Subject[] files = nginx is null ? [] : [await FillAsync(nginx, token)];
+            foreach (var load in Comparison.Gets)
+            {
+                await CompareAsync(context, load, usual, files, token);
+            }
+
+            await CompareAsync(context, Comparison.List, usual, [], token);
+            Subject[] writers = [.. usual, .. await StartAsync(context, peers, true, servers, token)];
+            foreach (var load in Comparison.Puts)
+            {
+                await CompareAsync(context, load, writers, [], token);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(servers.Select(server => server.DisposeAsync().AsTask()));
+        }
+    }
+
+    private static async Task<List<IPeer>> FindAsync(Report report, CancellationToken token)
+    {
+        var found = new List<IPeer>();
+        foreach (var peer in Peers)
+        {
+            if (!Tools.IsInstalled(peer.Program))
+            {
+                report.Note($"{peer.Name} is left out: `{peer.Program}` is not in PATH.");
+                continue;
+            }
+
+            string version = await PeerProcess.RunAsync([peer.Program, peer.VersionArgument], token);
+            report.Note($"{peer.Name} (`{version.Split('\n', '(', '[')[0].Trim()}`). {peer.Durability}");
+            found.Add(peer);
+        }
+
+        return found;
+    }
+
+    /// <param name="servers">Receives each process as it starts, so that a failure leaves none running.</param>
+    private static async Task<List<Subject>> StartAsync(
+        S3Context context, List<IPeer> peers, bool isSynced, List<PeerProcess> servers, CancellationToken token)
+    {
+        var subjects = new List<Subject>();
+        foreach (var peer in peers)
+        {
+            string folder = context.NewFolder(isSynced ? $"{peer.Program}-synced" : peer.Program);
+            var server = await peer.StartAsync(folder, isSynced, token);
+            servers.Add(server);
+            await peer.PrepareAsync(server, folder, isSynced, token);
+            subjects.Add(new Subject(
+                isSynced ? $"{peer.Name} with syncs" : peer.Name,
+                server.Target.Endpoint,
+                server.ProcessId,
+                new UrlSigner(server.Target, TimeProvider.System.GetUtcNow())));
+        }
+
+        return subjects;
+    }
+
+    private static async Task<Subject> FillAsync(Nginx nginx, CancellationToken token)
+    {
+        foreach (var set in Comparison.Stored)
+        {
+            await nginx.WriteAsync(set.Paths, S3Loads.Content(set.Bytes), token);
+        }
+
+        return nginx.Subject;
+    }
+
+    /// <param name="stores">`ambry dev` first, then the other S3 servers.</param>
+    /// <param name="files">nginx, where it can serve the load.</param>
+    private async Task CompareAsync(
+        S3Context context, ComparedLoad load, Subject[] stores, Subject[] files, CancellationToken token)
+    {
+        var rows = await Comparison.RunAsync(context, load, [.. stores, .. files], token);
+        var best = rows.Take(stores.Length).Skip(1).MaxBy(row => row.PerSecond);
+        foreach (var other in rows.Skip(stores.Length).Prepend(best).OfType<LoadRow>())
+        {
+            string name = other == best ? $"the fastest peer, {other.Server}" : other.Server;
+            context.Report.Add(Name, $"{load.Shape.Name} / {name}", "×", Comparison.Ratios(rows[0], other));
+        }
+    }
+}
