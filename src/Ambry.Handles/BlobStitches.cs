@@ -16,7 +16,7 @@ internal sealed class BlobStitches(
     {
         if (call.Fields.Flag(HandleHeaders.ChunkUpload))
         {
-            throw new HandleException(HandleFault.InvalidArguments, "What was stitched is no chunk.");
+            throw new HandleException(HandleFault.InvalidArguments, "A blob to stitch is not a chunk.");
         }
 
         var head = heads.Read(call.Fields);

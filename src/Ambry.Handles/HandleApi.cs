@@ -121,7 +121,7 @@ internal sealed class HandleApi
                 _signedUrls.Handle(call);
                 return Task.CompletedTask;
             default:
-                throw new System.Diagnostics.UnreachableException($"Nobody does {call.Route.Operation}.");
+                throw new System.Diagnostics.UnreachableException($"No handler for {call.Route.Operation}.");
         }
     }
 

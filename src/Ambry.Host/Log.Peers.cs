@@ -15,7 +15,7 @@ internal static partial class Log
     [LoggerMessage(8061, LogLevel.Information, "{File} was reloaded.")]
     public static partial void FileTaken(ILogger logger, string file);
 
-    [LoggerMessage(8062, LogLevel.Warning, "What was read before stays in force: {Fault}")]
+    [LoggerMessage(8062, LogLevel.Warning, "The previous content stays in force: {Fault}")]
     public static partial void FileKept(ILogger logger, string fault);
 
     [LoggerMessage(8063, LogLevel.Warning, "{File} can be read by every user of this machine: chmod 600.")]

@@ -32,7 +32,7 @@ internal static class RestoreCommand
 
     private static readonly Option<string> BackupFile = new("--file")
     {
-        Description = "What 'ambryctl mapping backup' wrote.",
+        Description = "A file from 'ambryctl mapping backup'.",
         HelpName = "FILE",
         Required = true,
     };

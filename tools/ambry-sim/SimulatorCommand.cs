@@ -16,8 +16,8 @@ internal static class SimulatorCommand
         };
         var scenario = new Option<string>("--scenario")
         {
-            Description = "What is simulated: a cluster of nodes and gateways, the same while its map changes, "
-                + "or the object store of one process.",
+            Description = "The scenario: a cluster of nodes and gateways, the same while its map changes, or the "
+                + "object store of one process.",
             DefaultValueFactory = _ => Scenario.Cluster,
         };
         scenario.AcceptOnlyFromAmong(Scenario.Cluster, Scenario.Maps, Scenario.Objects);

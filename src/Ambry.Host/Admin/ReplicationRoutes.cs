@@ -25,7 +25,7 @@ internal static class ReplicationRoutes
     {
         if (node.Replication is not { } engine)
         {
-            return call.NotFoundAsync("this node replicates with nobody");
+            return call.NotFoundAsync("this node has no replication peers");
         }
 
         if (!call.TryNumber("dc", -1, out long id) || id > byte.MaxValue)

@@ -16,24 +16,23 @@ internal static class ServerSettings
 {
     public static readonly SettingsKey<IReadOnlyList<NodeRole>> Roles = SettingsKeys.ChoiceList<NodeRole>(
         "roles",
-        "What this process does: `data` holds replicas, `gateway` answers clients, `metadata` holds the metadata "
-        + "store from keys to blobs. A gateway with an S3 listener needs `metadata` beside it, or "
-        + "`metadata.members`.");
+        "The roles of this process: `data` stores replicas, `gateway` serves clients, and `metadata` holds the "
+        + "metadata store. A gateway with an S3 listener needs `metadata` beside it, or `metadata.members`.");
 
     public static readonly SettingsKey<string> NodeHost = SettingsKeys.Text(
         "node.host",
         null,
         "as in the cluster map",
-        "Host that names this node: in the cluster map, and among the members of the metadata store. Required for "
-        + "`data`, and for `metadata` with `metadata.members`.");
+        "Host that names this node: in the cluster map, and among the metadata replicas. Required for `data`, and for "
+        + "`metadata` with `metadata.members`.");
 
     public static readonly SettingsKey<int> NodePort = SettingsKeys.Number(
         "node.port", null, 1, 65535, "Port that names this node, as `node.host` does. Required with it.");
 
     public static readonly SettingsKey<ListenAddress> NodeListen = SettingsKeys.Address(
         "node.listen",
-        "Where peers connect, when that is not `node.host` and `node.port`: a host that is a name is listened for at "
-        + "every address.");
+        "The peer listener, if it differs from `node.host` and `node.port`. With a host name it listens on every "
+        + "address.");
 
     public static readonly SettingsKey<int> DataCenter = SettingsKeys.Number(
         "dataCenter", null, 0, 255, "Id of the data centre that this process is in. Required.");
@@ -42,13 +41,13 @@ internal static class ServerSettings
         "dataDir",
         null,
         "a folder; made when missing",
-        "Holds the kept cluster map, the metadata store, and disks whose mount path is relative. Required.");
+        "The folder for the stored cluster map, the metadata store, and disks whose mount path is relative. Required.");
 
     public static readonly SettingsKey<string> ClusterMap = SettingsKeys.Text(
         "clusterMap",
         null,
         "a file",
-        "The first cluster map. Later the copy in `dataDir` counts when it is newer. Required at the first start.");
+        "The first cluster map. A newer copy in `dataDir` takes precedence. Required at the first start.");
 
     public static readonly SettingsKey<ListenAddress> Admin = SettingsKeys.Address(
         "admin",
@@ -59,8 +58,8 @@ internal static class ServerSettings
         "adminToken",
         null,
         "16 characters or more",
-        "What operators send as `Authorization: Bearer …`. It may do everything. The environment variable "
-        + "`AMBRY_ADMIN_TOKEN` comes first.");
+        "The token that operators send as `Authorization: Bearer …`. It has all rights. The environment variable "
+        + "`AMBRY_ADMIN_TOKEN` takes precedence.");
 
     public static readonly SettingsKey<IReadOnlyList<AdminTokenSetting>> AdminTokens = new()
     {
@@ -68,9 +67,9 @@ internal static class ServerSettings
         Type = "list of tokens",
         Default = "[]",
         Range = $"`{AdminTokensReader.Form}` each",
-        Meaning = "More tokens, each with what it may do: `metrics` reads `/metrics`, `read` all that holds no "
-            + "secrets, `operate` does everything. A `file` has one a line, all of which are taken, and is read again "
-            + "when it changes. The log calls their users by `name`.",
+        Meaning = "More tokens, each with a right: `metrics` reads `/metrics`, `read` reads everything but secrets, "
+            + "and `operate` has all rights. A `file` has one token per line and is reloaded when it changes. The log "
+            + "identifies a token by its `name`.",
         Absent = [],
         Parse = AdminTokensReader.TryRead,
     };
@@ -79,8 +78,8 @@ internal static class ServerSettings
         "adminTls.certificate",
         null,
         "a PEM file",
-        "Certificate of the operators' listener, with the chain to its authority behind it. With it operators and "
-        + "probes connect with TLS. A replaced file is taken over within seconds.");
+        "Certificate of the operators' listener, followed by its chain. With it operators and probes connect with "
+        + "TLS. A replaced file is reloaded within seconds.");
 
     public static readonly SettingsKey<string> AdminKey = SettingsKeys.Text(
         "adminTls.key", null, "a PEM file", "Private key of that certificate.");
@@ -89,13 +88,13 @@ internal static class ServerSettings
         "keyRing",
         null,
         "a file",
-        "Keys that seal access keys and master keys in the metadata store, the same for every process of a cluster: 64 "
-        + "hexadecimal digits each, as `openssl rand -hex 32` makes; the first one seals, all open. A changed file is "
-        + "taken over within seconds. The environment variable `AMBRY_KEY_RING` comes first, `keys` in `dataDir` "
-        + "last.");
+        "Keys that seal access keys and master keys in the metadata store, the same for every process of a cluster: "
+        + "64 hexadecimal digits each, as `openssl rand -hex 32` prints them. The first key encrypts, and all keys "
+        + "decrypt. A changed file is reloaded within seconds. The environment variable `AMBRY_KEY_RING` takes "
+        + "precedence; the default is `keys` in `dataDir`.");
 
     public static readonly SettingsKey<ListenAddress> S3Listen = SettingsKeys.Address(
-        "s3.listen", "Where S3 clients connect. For `gateway`.");
+        "s3.listen", "The address of the S3 listener. For `gateway`.");
 
     public static readonly SettingsKey<string> S3Region = SettingsKeys.Text(
         "s3.region", "us-east-1", "a name", "Region that signatures must name.");
@@ -115,21 +114,20 @@ internal static class ServerSettings
         "366d",
         "0s",
         "3650d",
-        "How far ahead the end of a URL may lie that was signed with version 2, as boto3 signs by default; "
-        + "`0s` takes no signature of version 2. URLs of version 4 live for 7 days at most.");
+        "The longest life of a URL with signature version 2, which is boto3's default; `0s` disables version 2. URLs "
+        + "of version 4 live for 7 days at most.");
 
     public static readonly SettingsKey<bool> S3RequestLog = SettingsKeys.Switch(
         "s3.requestLog",
         false,
-        "Whether every request leaves a line in the log, without the names of buckets and keys. With `logLevel` at "
-        + "`debug` each does, with them.");
+        "Logs every request, without its bucket and key. The `logLevel` `debug` logs requests with both.");
 
     public static readonly SettingsKey<string> S3Certificate = SettingsKeys.Text(
         "s3Tls.certificate",
         null,
         "a PEM file",
-        "Certificate of the S3 listener, with the chain to its authority behind it. With it clients connect with TLS, "
-        + "over HTTP/1.1 or HTTP/2. A replaced file is taken over within seconds.");
+        "Certificate of the S3 listener, followed by its chain. With it clients connect with TLS, over HTTP/1.1 or "
+        + "HTTP/2. A replaced file is reloaded within seconds.");
 
     public static readonly SettingsKey<string> S3Key = SettingsKeys.Text(
         "s3Tls.key", null, "a PEM file", "Private key of that certificate.");
@@ -146,11 +144,11 @@ internal static class ServerSettings
         "0s",
         "0s",
         "3650d",
-        "After how long without a new part a multipart upload is aborted, and its parts give their space back; `0s` "
-        + "for never, as AWS does without a lifecycle rule.");
+        "A multipart upload without a new part for this long is aborted; `0s` for never, as AWS does without a "
+        + "lifecycle rule.");
 
     public static readonly SettingsKey<ListenAddress> HandleListen = SettingsKeys.Address(
-        "handle.listen", "Where clients of the handle API connect. For `gateway`.");
+        "handle.listen", "The address of the handle API's listener. For `gateway`.");
 
     public static readonly SettingsKey<IReadOnlyList<HandleAccount>> HandleAccounts = new()
     {
@@ -167,20 +165,20 @@ internal static class ServerSettings
         "handle.key",
         null,
         "32 to 1,024 visible ASCII characters",
-        "What clients of the handle API show, and what its URLs are signed with: the same in every process that serves "
-        + "it. Without one it answers only requests that name `localhost` or a loopback address as their host.");
+        "The key that authenticates clients of the handle API and signs its URLs. All gateways need the same one. "
+        + "Without one it answers only requests that name `localhost` or a loopback address as their host.");
 
     public static readonly SettingsKey<IReadOnlyList<string>> HandleKeys = SettingsKeys.TextList(
         "handle.keys",
         "as `handle.key`",
-        "More keys. All are taken; the first of `handle.key`, `handle.keys` and `handle.keyFile` signs. So a new key "
-        + "is made known everywhere before it signs.");
+        "More accepted keys. The first of `handle.key`, `handle.keys` and `handle.keyFile` signs, so distribute a new "
+        + "key before you put it first.");
 
     public static readonly SettingsKey<string> HandleKeyFile = SettingsKeys.Text(
         "handle.keyFile",
         null,
         "a file with keys as `handle.key`, one a line",
-        "More keys; read again when it changes.");
+        "A file with more keys, reloaded when it changes.");
 
     public static readonly SettingsKey<string> HandleCertificate = SettingsKeys.Text(
         "handleTls.certificate",
@@ -207,28 +205,28 @@ internal static class ServerSettings
         "handle.signedUrlTtl", "5m", "1s", "1h", "How long a signed URL is valid by default.");
 
     public static readonly SettingsKey<TimeSpan> HandleChunkTtl = SettingsKeys.Duration(
-        "handle.chunkTtl", "28d", "1h", "3650d", "How long a chunk waits for being stitched.");
+        "handle.chunkTtl", "28d", "1h", "3650d", "How long a chunk is kept until it is stitched.");
 
     public static readonly SettingsKey<string> ClusterSecretFile = SettingsKeys.Text(
         "clusterSecret.file",
         null,
         "a file, for `ambry` alone to read",
-        "The secret that processes of the cluster prove to each other that they belong; `ambryctl cluster init` and "
-        + "`cluster secret` make one. Of several lines the first one proves and each is taken. A changed file is taken "
-        + "over within seconds. The environment variable `AMBRY_CLUSTER_SECRET` comes first.");
+        "The secret by which the processes of a cluster authenticate each other; `ambryctl cluster init` and `cluster "
+        + "secret` create one. A process uses the first line and accepts every line. A changed file is reloaded "
+        + "within seconds. The environment variable `AMBRY_CLUSTER_SECRET` takes precedence.");
 
     public static readonly SettingsKey<bool> ClusterSecretRequired = SettingsKeys.Switch(
         "clusterSecret.required",
         true,
-        "Whether this process speaks with nobody who does not prove to have the secret. `false` is for the time in "
-        + "which the processes of a running cluster get it.");
+        "Whether this process refuses peers without the secret. Use `false` while you add the secret to a running "
+        + "cluster.");
 
     public static readonly SettingsKey<string> PeerCertificate = SettingsKeys.Text(
         "peerTls.certificate",
         null,
         "a PEM file",
         "Certificate of this process towards other nodes. With it all connections between nodes use mutual TLS. "
-        + "Replaced files of `peerTls` are taken over within seconds.");
+        + "Replaced files of `peerTls` are reloaded within seconds.");
 
     public static readonly SettingsKey<string> PeerKey = SettingsKeys.Text(
         "peerTls.key", null, "a PEM file", "Private key of that certificate.");
@@ -237,13 +235,13 @@ internal static class ServerSettings
         "peerTls.authority",
         null,
         "a PEM file",
-        "Authority that the certificates of other nodes must come from; both while one is exchanged.");
+        "Authority that the certificates of other nodes must come from. List both while you replace one.");
 
     public static readonly SettingsKey<string> PeerRefused = SettingsKeys.Text(
         "peerTls.refused",
         null,
         "a file",
-        "Serial numbers of certificates that are refused, one a line. A changed file is taken over within seconds, and "
+        "Serial numbers of certificates that are refused, one a line. A changed file is reloaded within seconds, and "
         + "ends their connections.");
 
     public static readonly SettingsKey<IReadOnlyList<PeerRoute>> Routes = new()
@@ -264,16 +262,16 @@ internal static class ServerSettings
     public static readonly SettingsKey<DurabilityMode> Durability = SettingsKeys.Choice(
         "durability",
         DurabilityMode.Group,
-        "When a replica answers a write: `group` after an fdatasync that concurrent writes share, `each` after one of "
-        + "its own, `interval` from the page cache.");
+        "When a replica acknowledges a write: `group` after an fdatasync that concurrent writes share, `each` after "
+        + "one of its own, `interval` from the page cache.");
 
     public static readonly SettingsKey<long> SegmentSize = SettingsKeys.Bytes(
-        "segmentSize", "128MiB", "8MiB", "1GiB", "Space that each partition takes, and gives back, at a time.");
+        "segmentSize", "128MiB", "8MiB", "1GiB", "The unit in which a partition allocates and frees space.");
 
     public static readonly SettingsKey<bool> ReserveSpace = SettingsKeys.Switch(
         "reserveSpace",
         false,
-        "Whether every replica takes the space of its whole capacity when it is made, and never fails for want of it.");
+        "Whether a new replica allocates its whole capacity, so that a full disk cannot stop it.");
 
     public static readonly SettingsKey<TimeSpan> DeletedRetention = SettingsKeys.Duration(
         "deletedRetention", "7d", "0s", "3650d", "How long the space of deleted blobs is kept.");
@@ -293,10 +291,10 @@ internal static class ServerSettings
         "Which replicas pull between data centres: `allToAll` all, `leaderBased` the leader of each data centre.");
 
     public static readonly SettingsKey<int> WorkersWithin = SettingsKeys.Number(
-        "replication.workersWithin", 4, 1, 64, "Rounds at once with peers of the same data centre.");
+        "replication.workersWithin", 4, 1, 64, "Concurrent rounds with peers of the same data centre.");
 
     public static readonly SettingsKey<int> WorkersBetween = SettingsKeys.Number(
-        "replication.workersBetween", 2, 1, 64, "Rounds at once with peers of other data centres.");
+        "replication.workersBetween", 2, 1, 64, "Concurrent rounds with peers of other data centres.");
 
     public static readonly SettingsKey<long> RateWithin = SettingsKeys.Bytes(
         "replication.rateWithin", "0", "0", null, "Bytes a second pulled within the data centre; 0 for no limit.");
@@ -309,8 +307,8 @@ internal static class ServerSettings
         16,
         1,
         1024,
-        "Shards of the metadata store; fixed when the metadata store is made, the same in all its first members. More "
-        + "hold more objects, each costs a thread and some 13 MB of memory beside `metadata.cache`, once it was "
+        "Shards of the metadata store; fixed at its creation, and the same in all its first replicas. More shards "
+        + "hold more objects. Each costs a thread and some 13 MB of memory beside `metadata.cache`, once it was "
         + "written to.");
 
     public static readonly SettingsKey<int> MetadataBucketShards = SettingsKeys.Number(
@@ -351,9 +349,8 @@ internal static class ServerSettings
         "1s",
         "1s",
         "30s",
-        "How long members of the metadata store wait for a heartbeat before they elect another one; the same in "
-        + "all of them and in gateways. Fail-over takes up to three times as long. More suits slow networks and busy "
-        + "machines.");
+        "How long metadata replicas wait for a heartbeat before they elect a new leader; the same in all of them and "
+        + "in gateways. Fail-over takes up to three times as long. More suits slow networks and busy machines.");
 
     public static readonly SettingsKey<IReadOnlyList<DataNodeId>> MetadataMembers = new()
     {
@@ -361,11 +358,11 @@ internal static class ServerSettings
         Type = "list of nodes",
         Range = "`HOST:PORT` each, as `node.host` and `node.port` there",
         Meaning =
-            "Members of the replicated metadata store. For a member that is new (`metadata` with `node`) these are the "
-            + "ones it begins with, itself among them, and an empty list makes it wait for `ambryctl mapping "
-            + "add-member`; a member that has begun remembers. For other processes these are the members to ask first, "
-            + "which name the others: a gateway without `metadata` needs some, a data node learns new cluster maps "
-            + "sooner. Left out beside `gateway` and `metadata`, the metadata store has this process only.",
+            "The metadata replicas. A new replica (`metadata` with `node`) starts with this list, which must include "
+            + "it; with an empty list it waits for `ambryctl mapping add-member`. After its first start it uses the "
+            + "stored list. Other processes contact these replicas first: a gateway without `metadata` needs the "
+            + "list, and a data node learns new cluster maps sooner. Without the key, a process with `gateway` and "
+            + "`metadata` is the only replica.",
         Parse = (JsonElement element, out IReadOnlyList<DataNodeId>? value, out string fault) =>
         {
             fault = "must be a list of different \"HOST:PORT\"";
@@ -375,10 +372,10 @@ internal static class ServerSettings
     };
 
     public static readonly SettingsKey<long> RouterMemory = SettingsKeys.Bytes(
-        "router.memory", "160MiB", "16MiB", null, "Content that all requests of a gateway hold at once.");
+        "router.memory", "160MiB", "16MiB", null, "Memory for the content of all requests of a gateway.");
 
     public static readonly SettingsKey<TimeSpan> DrainLimit = SettingsKeys.Duration(
-        "drainLimit", "30s", "1s", "1h", "How long requests under way may go on after a stop.");
+        "drainLimit", "30s", "1s", "1h", "How long running requests may continue after a stop.");
 
     public static readonly SettingsKey<LogVerbosity> LogLevel = SettingsKeys.Choice(
         "logLevel", LogVerbosity.Information, "The lowest level that is logged; `debug` logs every request.");
@@ -386,10 +383,11 @@ internal static class ServerSettings
     public static readonly IReadOnlyList<SettingsKey> All =
     [
         Roles, NodeHost, NodePort, NodeListen, DataCenter, DataDir, ClusterMap, Admin, AdminToken, AdminTokens,
-        AdminCertificate, AdminKey, KeyRing, .. EncryptionSettings.Keys,
+        AdminCertificate, AdminKey,
         S3Listen, S3Region, S3Domains, S3TrustedProxies,
         S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog,
-        S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key, .. IdentitySettings.Keys,
+        S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key,
+        .. IdentitySettings.Keys, KeyRing, .. EncryptionSettings.Keys,
         HandleListen, HandleKey, HandleKeys, HandleKeyFile, HandleCertificate, HandleCertificateKey, HandleAccounts,
         HandlePublicUrl, HandleCorsOrigins, HandleCacheTtl, HandleSignedUrlTtl, HandleChunkTtl,
         ClusterSecretFile, ClusterSecretRequired, PeerCertificate, PeerKey, PeerAuthority, PeerRefused, Routes,

@@ -24,7 +24,7 @@ internal static class DevCommand
 
     private static readonly Option<string> Listen = new(DevFlags.NameOf(ServerSettings.S3Listen))
     {
-        Description = "Where S3 clients connect.",
+        Description = "The address of the S3 listener.",
         HelpName = "HOST:PORT",
         DefaultValueFactory = _ => "127.0.0.1:9000",
     };

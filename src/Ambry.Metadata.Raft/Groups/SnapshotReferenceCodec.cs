@@ -32,6 +32,6 @@ internal static class SnapshotReferenceCodec
         var members = MemberSet.Read(ref reader);
         return reader.AtEnd && from.Count == 1
             ? new SnapshotReference(shard, index, term, from[0], members)
-            : throw new CorruptRecordException("What a leader sent is not a reference to a snapshot.");
+            : throw new CorruptRecordException("The leader's message is not a snapshot reference.");
     }
 }

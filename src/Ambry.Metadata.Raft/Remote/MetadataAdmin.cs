@@ -97,7 +97,7 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
 
         return overview.LeaderlessShards.Count == 0
             ? new MetadataChange([.. Enumerable.Range(0, overview.ShardCount)], null)
-            : new MetadataChange([], $"Nobody leads shard {overview.LeaderlessShards[0]}.");
+            : new MetadataChange([], $"Shard {overview.LeaderlessShards[0]} has no leader.");
     }
 
     private async ValueTask AwaitLeadersAsync(CancellationToken token)

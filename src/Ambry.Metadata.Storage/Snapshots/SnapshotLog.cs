@@ -30,7 +30,7 @@ internal static partial class SnapshotLog
     [LoggerMessage(
         5315, LogLevel.Error,
         "Shard {Folder}: its copy here is damaged or lost, and the log cannot make up for it; it is fetched from "
-        + "another member. What is there stays until then.")]
+        + "another member. The current copy stays until then.")]
     public static partial void OpenedLost(ILogger logger, string folder, Exception fault);
 
     [LoggerMessage(5320, LogLevel.Information, "Shard {Shard}: a snapshot at index {Index} is being read.")]

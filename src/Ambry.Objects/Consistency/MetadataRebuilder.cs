@@ -48,7 +48,7 @@ public sealed class MetadataRebuilder
         await WalkAsync(run, CountInStatistics, token);
         var error = options.IsDryRun || await _metadata.MarkRebuiltAsync(token) == MetadataError.None
             ? await CreateBucketsAsync(run, token)
-            : RebuildError.MappingUnavailable;
+            : RebuildError.MetadataUnavailable;
         int passes = (int)Math.Max(1, (run.Statistics.Roots + options.KeysPerPass - 1) / options.KeysPerPass);
         for (int pass = 0; pass < passes && error == RebuildError.None; pass++)
         {
@@ -220,7 +220,7 @@ public sealed class MetadataRebuilder
             var created = await _metadata.CreateBucketAsync(seed with { Settings = settings }, token);
             if (created.Error != MetadataError.None || created.Bucket is null)
             {
-                return RebuildError.MappingUnavailable;
+                return RebuildError.MetadataUnavailable;
             }
 
             run.Records[facts.Name] = created.Bucket;
@@ -246,7 +246,7 @@ public sealed class MetadataRebuilder
                     : await CommitAsync(run, blobMetadata, made.Version);
                 if (error is not (MetadataError.None or MetadataError.PreconditionFailed))
                 {
-                    return RebuildError.MappingUnavailable;
+                    return RebuildError.MetadataUnavailable;
                 }
 
                 Count(run, blob, blobMetadata, made, error);

@@ -41,7 +41,7 @@ public enum RebuildError
     NotEmpty,
 
     /// <summary>The metadata store refused a change. It is partly rebuilt and must be emptied before a retry.</summary>
-    MappingUnavailable,
+    MetadataUnavailable,
 }
 
 /// <summary>Why a blob did not become an object.</summary>

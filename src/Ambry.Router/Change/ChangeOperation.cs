@@ -138,7 +138,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
         }
 
         // Some replicas undeleted the blob and others lack it. The blob exists, so a retry may succeed.
-        return tracker.NobodyIsDeleted ? RouterError.None
+        return tracker.NoReplicaIsDeleted ? RouterError.None
             : tracker.Failure is RouterError.NotFound or RouterError.NotDeleted ? RouterError.Unavailable
             : tracker.Failure;
     }

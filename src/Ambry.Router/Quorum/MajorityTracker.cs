@@ -38,7 +38,7 @@ internal sealed class MajorityTracker : IAnswerTracker
     public bool MostAreLive => _byDataCenter.Values.All(t => t.MostAreLive);
 
     /// <summary>Whether every replica was asked and none has a delete in effect.</summary>
-    public bool NobodyIsDeleted => _byDataCenter.Values.Sum(t => t.Successes + t.NotDeleteds) == _replicas;
+    public bool NoReplicaIsDeleted => _byDataCenter.Values.Sum(t => t.Successes + t.NotDeleteds) == _replicas;
 
     /// <summary>The combined error of all data centres.</summary>
     public RouterError Failure => _byDataCenter.Values.Aggregate(

@@ -130,7 +130,7 @@ internal sealed partial class BlobIndex
         return replaced;
     }
 
-    internal void LetGo() => _writing.Release();
+    internal void Release() => _writing.Release();
 
     internal void EndReplacement() => Volatile.Write(ref _replacing, 0);
 

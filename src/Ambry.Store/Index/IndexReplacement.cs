@@ -64,7 +64,7 @@ internal sealed class IndexReplacement : IAsyncDisposable
         Invariant.Check(_holdsIndex && !_committed);
         _replaced = _index.Switch(FirstLsn, _lastLsn, Made());
         _committed = true;
-        LetGo();
+        Release();
     }
 
     /// <summary>Deletes the replaced files. Call it after the log has released its sources.</summary>
@@ -92,7 +92,7 @@ internal sealed class IndexReplacement : IAsyncDisposable
             Abandon();
         }
 
-        LetGo();
+        Release();
         _index.EndReplacement();
         return default;
     }
@@ -115,12 +115,12 @@ internal sealed class IndexReplacement : IAsyncDisposable
         }
     }
 
-    private void LetGo()
+    private void Release()
     {
         if (_holdsIndex)
         {
             _holdsIndex = false;
-            _index.LetGo();
+            _index.Release();
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class HeldReadsDisk(IDisk inner) : DelayedDisk(inner)
 
     public int Held => _held.Count;
 
-    public void LetGo(int number)
+    public void Release(int number)
     {
         TaskCompletionSource read = _held[number];
         _held.RemoveAt(number);

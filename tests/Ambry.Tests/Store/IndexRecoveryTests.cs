@@ -155,7 +155,7 @@ public class IndexRecoveryTests
         held.HoldsReads = false;
         while (held.Held > 0)
         {
-            held.LetGo(held.Held / 2);
+            held.Release(held.Held / 2);
         }
 
         IndexEntry?[] found = await Task.WhenAll(finds);

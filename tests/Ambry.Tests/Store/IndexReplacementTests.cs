@@ -173,7 +173,7 @@ public class IndexReplacementTests(ITestOutputHelper output)
         int restarted = 0;
         for (int seed = 0; seed < Runs; seed++)
         {
-            // Away from the runner's synchronisation context: what a read wakes runs before LetGo returns.
+            // Away from the runner's synchronisation context: what a read wakes runs before Release returns.
             int run = seed;
             restarted += await Task.Run(() => RunInterleavedAsync(new Random(run), $"seed {run}"));
         }
@@ -221,7 +221,7 @@ public class IndexReplacementTests(ITestOutputHelper output)
                     scans.Add(AllAsync(index));
                     break;
                 case 2 when held.Held > 0:
-                    held.LetGo(random.Next(held.Held));
+                    held.Release(random.Next(held.Held));
                     break;
                 case 3 when steps.Count > 0 && step.IsCompleted:
                     await step;

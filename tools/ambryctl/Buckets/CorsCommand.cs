@@ -19,7 +19,7 @@ internal static class CorsCommand
 
     private static readonly Option<string[]> Origin = new("--origin")
     {
-        Description = "Where the pages come from, as https://app.example or https://*.app.example; may be repeated.",
+        Description = "The origin of the pages, as https://app.example or https://*.app.example; may be repeated.",
         HelpName = "ORIGIN",
         Required = true,
     };

@@ -23,7 +23,7 @@ internal static class CertificateCommand
 
     private static readonly Argument<DirectoryInfo> Folder = new("DIR")
     {
-        Description = "Where the files are written; made when it is not there.",
+        Description = "The folder for the files; created if missing.",
     };
 
     private static readonly Option<DirectoryInfo> Authority = new("--authority")
@@ -43,7 +43,7 @@ internal static class CertificateCommand
 
     private static readonly Option<string[]> Roles = new("--role")
     {
-        Description = $"What the node is: {string.Join(", ", PeerRoleNames.All)}; may be given more than once. "
+        Description = $"The node's role: {string.Join(", ", PeerRoleNames.All)}; may be given more than once. "
             + "Anybody who has the certificate may ask for what its roles need; without any, for everything.",
         HelpName = "ROLE",
         AllowMultipleArgumentsPerToken = true,
@@ -58,7 +58,7 @@ internal static class CertificateCommand
 
     private static readonly Option<int> Days = new("--days")
     {
-        Description = "How long the certificate is good.",
+        Description = "The certificate's period of validity.",
         HelpName = "DAYS",
     };
 

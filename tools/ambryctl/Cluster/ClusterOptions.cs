@@ -23,7 +23,7 @@ internal static class ClusterOptions
 
     public static readonly Option<string> Token = new("--token")
     {
-        Description = $"What the admin listeners want to be shown: {GivenSecret.Forms}; or in {TokenVariable}.",
+        Description = $"The token of the admin listeners: {GivenSecret.Forms}; or in {TokenVariable}.",
         HelpName = "TOKEN",
     };
 

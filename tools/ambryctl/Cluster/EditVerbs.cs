@@ -35,7 +35,7 @@ internal static class EditVerbs
 
     private static readonly Option<string> EmptyDisk = new("--disk")
     {
-        Description = "Where it is mounted, as the map has it.",
+        Description = "The disk's mount path in the map.",
         HelpName = "MOUNT",
         Required = true,
     };
@@ -134,7 +134,7 @@ internal static class EditVerbs
         EditCommand.Create(
             io,
             "disable",
-            "Take replicas of partitions out of service: nobody asks them, they stay on the disk.",
+            "Take replicas of partitions out of service: they get no requests and stay on the disk.",
             SetInService(false),
             Partitions,
             OnNode),

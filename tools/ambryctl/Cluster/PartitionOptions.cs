@@ -23,7 +23,7 @@ internal static class PartitionOptions
 
     public static readonly Option<string> Capacity = new("--partition-capacity")
     {
-        Description = "What each replica takes from its disk; it never grows.",
+        Description = "The fixed capacity of each replica.",
         HelpName = "SIZE",
         Required = true,
     };

@@ -16,7 +16,7 @@ internal static class CredentialCommand
 
     private static readonly Option<string> Note = new("--note")
     {
-        Description = "What it is for, up to 256 characters.",
+        Description = "The key's purpose, up to 256 characters.",
         HelpName = "TEXT",
     };
 

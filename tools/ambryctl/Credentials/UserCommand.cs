@@ -39,7 +39,7 @@ internal static class UserCommand
 
     private static readonly Option<string> BucketsTo = new("--buckets-to")
     {
-        Description = "Who gets the user's buckets: another user's id, or root.",
+        Description = "The new owner of the user's buckets: another user's id, or root.",
         HelpName = "ID",
     };
 

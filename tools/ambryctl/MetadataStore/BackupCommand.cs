@@ -8,7 +8,7 @@ internal static class BackupCommand
 {
     private static readonly Argument<string> Out = new("FILE")
     {
-        Description = "Where to write it; a file that is there is left alone.",
+        Description = "The file to write; an existing one is left alone.",
     };
 
     public static Command Create(ControlStreams io)

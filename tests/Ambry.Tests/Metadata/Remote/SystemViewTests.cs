@@ -75,7 +75,7 @@ public sealed class SystemViewTests : IAsyncDisposable
         await CreateAsync("new");
         (await view.CatchUpAsync(Token).InTimeAsync()).ShouldBe(MetadataError.None);
         view.Buckets.Names.ShouldBe(["new", "old"]);
-        client.LetGo.SetResult();
+        client.Release.SetResult();
         await client.NextAsked.Task.InTimeAsync();
 
         view.Buckets.Names.ShouldBe(["new", "old"]);
@@ -107,14 +107,14 @@ public sealed class SystemViewTests : IAsyncDisposable
     {
         public TaskCompletionSource LastAnswerHeld { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public TaskCompletionSource LetGo { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Release { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource NextAsked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public async ValueTask<MetadataAnswer> CallMetadataAsync(
             DataNodeId node, ReadOnlyMemory<byte> request, CancellationToken token)
         {
-            if (LetGo.Task.IsCompleted)
+            if (Release.Task.IsCompleted)
             {
                 NextAsked.TrySetResult();
                 await new TaskCompletionSource().Task.WaitAsync(token);
@@ -124,7 +124,7 @@ public sealed class SystemViewTests : IAsyncDisposable
             if (MetadataRequestCodec.TryDecode(request) is WatchRequest { WaitMilliseconds: 0 }
                 && LastAnswerHeld.TrySetResult())
             {
-                await LetGo.Task.WaitAsync(token);
+                await Release.Task.WaitAsync(token);
             }
 
             return answer;
