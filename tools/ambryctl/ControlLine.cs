@@ -37,6 +37,7 @@ internal static class ControlLine
             QuotaCommand.Create(io),
             UsageCommand.Create(io, "usage"),
             CredentialCommand.Create(io, "credential"),
+            SessionCommand.Create(io),
             AccessCommand.Create(io),
             LifecycleCommand.Create(io),
             KmsCommand.Create(io),

@@ -37,6 +37,8 @@ internal static class AdminActions
         ["POST /kms/keys/{}/disable"] = "ambry:UpdateKmsKey",
         ["POST /kms/keys/{}/schedule-deletion"] = "ambry:DeleteKmsKey",
         ["POST /kms/keys/{}/cancel-deletion"] = "ambry:UpdateKmsKey",
+        ["POST /sessions/revoke"] = "ambry:RevokeSessions",
+        ["POST /sessions/revoke-all"] = "ambry:RevokeSessions",
         ["GET /jobs"] = "ambry:ListJobs",
         ["DELETE /jobs/{}"] = "ambry:CancelJob",
         ["GET /credentials"] = "ambry:ListAccessKeys",

@@ -1,8 +1,12 @@
 using Ambry.Gateway;
 using Ambry.Host.Connections;
+using Ambry.Host.Sessions;
+using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Actions;
+using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Components;
 
@@ -12,11 +16,22 @@ internal static class QueryComponent
     /// <summary>The limits of the optional listener, whose clients make few and short requests.</summary>
     public static readonly ConnectionLimits Places = ConnectionLimits.Of("iam", 1_000);
 
-    public static QueryEndpoint Open(S3Gateway gateway, S3ComponentSetup setup)
+    public static QueryEndpoint Open(
+        ComponentLifetime parts, S3Gateway gateway, GatewayOptions options, QuerySetup setup, ILoggerFactory logs)
     {
+        (IamServices iam, SessionKeys keys) = (setup.Iam, setup.SessionKeys);
+        var guard = new IssuerGuard(setup.PrivateOrigins);
+        var documents = parts.Own(new IssuerDocuments(IssuerConnections.CreateHandler(guard), guard, iam.Time));
+        var issuers = new IssuerKeys(documents, iam.Time, logs.CreateLogger("Ambry.Identity.Oidc"));
         var actions = new QueryActions();
+        ProviderActions.Register(IamActions.Register(actions, iam), guard);
         CallerIdentity.Register(actions);
-        IamActions.Register(actions, setup.Iam!);
-        return new QueryEndpoint(gateway, actions, setup.Options, setup.Time);
+        new CallerSessions(iam.Store, keys, iam.Audit).Register(actions);
+        new RoleSessions(iam.Store, keys, iam.Audit).Register(actions);
+        new WebIdentitySessions(iam.Store.Directory, issuers, keys, iam.Audit).Register(actions);
+        return new QueryEndpoint(gateway, actions, options, iam.Time);
     }
 }
+
+/// <summary>The dependencies of IAM and STS. Immutable.</summary>
+internal sealed record QuerySetup(IamServices Iam, SessionKeys SessionKeys, IReadOnlyList<string> PrivateOrigins);

@@ -3,7 +3,6 @@ using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Host.Credentials;
 using Ambry.Host.MetadataStore;
-using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
@@ -69,7 +68,8 @@ internal static class S3Component
         parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
         var lifecycle = LifecycleComponent.Open(parts, setup, metadataStore, metrics);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
-        return new OpenS3(gateway, QueryComponent.Open(gateway, setup), consistency, lifecycle);
+        QueryEndpoint query = QueryComponent.Open(parts, gateway, setup.Options, setup.Query!, logs);
+        return new OpenS3(gateway, query, consistency, lifecycle);
     }
 
     /// <summary>Runs the worker that deletes the blobs of deleted objects.</summary>
@@ -104,7 +104,7 @@ internal sealed record S3ComponentSetup(
     public Func<int, bool>? Leads { get; init; }
 
     /// <summary>Null until the metadata store is available.</summary>
-    public IamServices? Iam { get; init; }
+    public QuerySetup? Query { get; init; }
 
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }

@@ -8,6 +8,7 @@ using Ambry.Host.MetadataStore;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
+using Ambry.Identity.Sts;
 using Ambry.Metadata.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -27,6 +28,7 @@ internal sealed class NodeSecrets
         _ring = ring;
         Root = root;
         Seal = seal;
+        SessionKeys = new SessionKeys(seal);
         Accounts = root is null ? null : S3Component.OpenAccounts(root, seal, node.Logs);
     }
 
@@ -35,6 +37,8 @@ internal sealed class NodeSecrets
 
     /// <summary>Seals the secrets in the metadata store.</summary>
     public SecretSeal Seal { get; }
+
+    public SessionKeys SessionKeys { get; }
 
     /// <summary>Null without an S3 listener.</summary>
     public CredentialCache? Accounts { get; }
@@ -66,6 +70,7 @@ internal sealed class NodeSecrets
             metadata.Follow(UserRecord.Prefix, Accounts.RefreshAsync);
             metadata.Follow(IamDirectory.Prefix, Accounts.Iam.RefreshAsync);
             metadata.Follow(CredentialRecord.Prefix, Accounts.RefreshAsync);
+            metadata.Follow(SessionState.SettingName, (settings, _, stop) => SessionKeys.RefreshAsync(settings, stop));
         }
     }
 

@@ -11,6 +11,7 @@ using Ambry.Host.MetadataStore;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
+using Ambry.Identity.Sts;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -227,7 +228,7 @@ internal sealed class ServerNode : IAsyncDisposable
         };
         var setup = new S3ComponentSetup(
             options,
-            Secrets.Accounts!,
+            new SessionCredentials(Secrets.Accounts!, Secrets.Accounts!.Iam, Secrets.SessionKeys),
             Router,
             new ClusterBlobListing(Maps.Live, ReplicationClient()),
             _node.Ids,
@@ -245,8 +246,9 @@ internal sealed class ServerNode : IAsyncDisposable
             {
                 Kms = new NodeKms(_node, metadataStore, Seal, vault);
                 lifetime.Drive("master keys", Kms.RunOnceAsync, NodeKms.Interval, _node.Time, _node.WorkerLog);
-                return S3Component.Open(
-                    lifetime, setup with { Options = options with { Keys = Kms.Service }, Iam = Iam }, metadataStore);
+                var query = new QuerySetup(Iam!, Secrets.SessionKeys, _options.Identity.PrivateOrigins);
+                var late = setup with { Options = options with { Keys = Kms.Service }, Query = query };
+                return S3Component.Open(lifetime, late, metadataStore);
             },
             _node.Logs.CreateLogger("Ambry.Host.Gateway")));
     }

@@ -22,6 +22,7 @@ internal static class ServerRoutes
             BucketRoutes.Create(() => node()?.MetadataStore.Store),
             .. UserRoutes.Create(() => node()?.MetadataStore.Store, () => node()!.Seal, TimeProvider.System),
             ExplainRoute.Create(() => node()?.Gateway?.S3?.Gateway.Explainer),
+            .. SessionRoutes.Create(() => node()?.Iam),
             StatusRoute.Create(node),
             .. QuotaRoutes.Create(() => node()?.MetadataStore.Store, TimeProvider.System),
             CompactRoute.Create(async token =>

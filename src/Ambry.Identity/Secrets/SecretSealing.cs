@@ -1,5 +1,6 @@
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Kms;
+using Ambry.Identity.Sts;
 using Ambry.Metadata;
 
 namespace Ambry.Identity.Secrets;
@@ -41,6 +42,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
         }
 
         await new KmsKeyStore(settings, seal, TimeProvider.System).ResealAsync(ring, token);
+        await new SessionStore(settings, seal).ResealAsync(ring, token);
         int done = 0;
         for (int round = 0; round < RoundsMax; round++)
         {

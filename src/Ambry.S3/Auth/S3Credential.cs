@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Ambry.Access;
 
 namespace Ambry.S3.Auth;
@@ -41,6 +42,9 @@ public sealed class S3Credential
 
     /// <summary>The secret in UTF-8. Only signing reads it.</summary>
     internal ReadOnlySpan<byte> Secret => _secret;
+
+    /// <summary>A keyed hash of the secret, which tells whether the secret has changed.</summary>
+    public byte[] HashSecret(ReadOnlySpan<byte> key) => HMACSHA256.HashData(key, _secret);
 
     public override string ToString() => $"{nameof(S3Credential)} {AccessKey}";
 }

@@ -87,7 +87,10 @@ public sealed partial class SignatureVerifier
             : throw AuthErrors.Anonymous();
 
     private async ValueTask<S3Credential> FindAsync(string accessKey, string? session, CancellationToken token) =>
-        await _credentials.FindAsync(accessKey, session, token) ?? throw AuthErrors.UnknownAccessKey(accessKey);
+        await _credentials.FindAsync(accessKey, session, token)
+        ?? throw (!string.IsNullOrEmpty(session) && accessKey.StartsWith("ASIA", StringComparison.Ordinal)
+            ? AuthErrors.InvalidToken(session)
+            : AuthErrors.UnknownAccessKey(accessKey));
 
     /// <summary>
     /// Finds the payload kind of a request without a seed signature for chunks; null for any other kind. A missing

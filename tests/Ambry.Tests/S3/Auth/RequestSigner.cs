@@ -16,11 +16,13 @@ internal sealed class RequestSigner(string accessKey, string secret, string regi
 
     public string Host { get; init; } = "examplebucket.s3.amazonaws.com";
 
+    public string Service { get; init; } = "s3";
+
     public string Timestamp => time.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
 
     public string Date => Timestamp[..8];
 
-    public string Scope => $"{Date}/{region}/s3/aws4_request";
+    public string Scope => $"{Date}/{region}/{Service}/aws4_request";
 
     /// <summary>
     /// Signs all headers given, host, date and payload hash; returns the request with its Authorization.
@@ -78,7 +80,7 @@ internal sealed class RequestSigner(string accessKey, string secret, string regi
     public string SignText(string stringToSign)
     {
         var key = Hmac(Encoding.UTF8.GetBytes("AWS4" + secret), Date);
-        key = Hmac(Hmac(Hmac(key, region), "s3"), "aws4_request");
+        key = Hmac(Hmac(Hmac(key, region), Service), "aws4_request");
         return Convert.ToHexStringLower(Hmac(key, stringToSign));
     }
 

@@ -1,0 +1,72 @@
+using System.Net;
+using System.Text.Json;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Ambry.Identity.Oidc;
+
+/// <summary>Fetches an issuer's discovery document and the signing keys that it points to. Thread safe.</summary>
+/// <param name="handler">Must apply the guard to addresses, and follow no redirect.</param>
+internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard guard, TimeProvider time) : IDisposable
+{
+    /// <summary>Microsoft Entra ID, with the largest known key set, sends about 20 KB.</summary>
+    public const int BytesMax = 256 * 1024;
+
+    public const int KeysMax = 100;
+
+    /// <summary>For both documents together.</summary>
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
+
+    private readonly HttpClient _http = new(handler) { MaxResponseContentBufferSize = BytesMax };
+
+    /// <exception cref="IOException">The keys are unavailable; the message is for the operator.</exception>
+    public async Task<IReadOnlyList<JsonWebKey>> FetchKeysAsync(string issuer)
+    {
+        using var limit = new CancellationTokenSource(TimeLimit, time);
+        try
+        {
+            string discovery = await GetAsync($"{issuer.TrimEnd('/')}/.well-known/openid-configuration", limit.Token);
+            var keys = new JsonWebKeySet(await GetAsync(KeysUrlOf(discovery, issuer), limit.Token)).Keys;
+            return keys.Count is > 0 and <= KeysMax
+                ? [.. keys]
+                : throw new IOException($"the key set must have 1 to {KeysMax} keys");
+        }
+        catch (OperationCanceledException late)
+        {
+            throw new IOException($"the provider did not respond within {TimeLimit.TotalSeconds} seconds", late);
+        }
+        catch (HttpRequestException fault)
+        {
+            throw new IOException(fault.GetBaseException().Message, fault);
+        }
+        catch (Exception fault) when (
+            fault is JsonException or ArgumentException or InvalidOperationException or KeyNotFoundException)
+        {
+            throw new IOException("the discovery document or the key set is malformed", fault);
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>OpenID Connect Discovery 1.0, section 4.3, requires the issuers to be identical.</summary>
+    private static string KeysUrlOf(string discovery, string issuer)
+    {
+        using var json = JsonDocument.Parse(discovery);
+        string? stated = json.RootElement.GetProperty("issuer").GetString();
+        return stated == issuer
+            ? json.RootElement.GetProperty("jwks_uri").GetString() ?? ""
+            : throw new IOException("the discovery document names another issuer");
+    }
+
+    private async Task<string> GetAsync(string address, CancellationToken token)
+    {
+        if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? url) || !guard.Allows(url))
+        {
+            throw new IOException("a URL of the provider is not HTTPS, and oidc.privateOrigins does not list it");
+        }
+
+        using HttpResponseMessage response = await _http.GetAsync(url, token);
+        return response.StatusCode == HttpStatusCode.OK
+            ? await response.Content.ReadAsStringAsync(token)
+            : throw new IOException($"{url.GetLeftPart(UriPartial.Path)} returned status {(int)response.StatusCode}");
+    }
+}

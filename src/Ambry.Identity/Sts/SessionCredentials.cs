@@ -1,0 +1,114 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Ambry.Access;
+using Ambry.Access.Policies;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+using Ambry.S3.Auth;
+
+namespace Ambry.Identity.Sts;
+
+/// <summary>
+/// Adds temporary credentials to a store of long-lived keys. A token is decrypted once; later requests only check that
+/// the objects its rights came from are still the current ones. The cache is cleared when it is full. Thread safe.
+/// </summary>
+internal sealed class SessionCredentials(ICredentialStore keys, IamDirectory directory, SessionKeys sessionKeys)
+    : ICredentialStore
+{
+    public const int CachedMax = 4_096;
+
+    private readonly ConcurrentDictionary<string, Cached> _cache = new(StringComparer.Ordinal);
+
+    internal int CachedCount => _cache.Count;
+
+    /// <summary>Returns an expired session too, so that the verifier can report ExpiredToken.</summary>
+    public ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token) =>
+        string.IsNullOrEmpty(sessionToken) || !SessionTokens.IsAccessKey(accessKey)
+            ? keys.FindAsync(accessKey, sessionToken, token)
+            : FindSessionAsync(accessKey, sessionToken, token);
+
+    public S3Owner? FindOwner(string id) => keys.FindOwner(id);
+
+    public Principal? FindPrincipal(string name) => keys.FindPrincipal(name);
+
+    public Policy? FindTrustPolicy(string roleArn) => keys.FindTrustPolicy(roleArn);
+
+    private async ValueTask<S3Credential?> FindSessionAsync(string accessKey, string text, CancellationToken token)
+    {
+        if (_cache.TryGetValue(accessKey, out Cached? known) && known.Credential.SessionToken == text
+            && IsCurrent(known, await FindParentAsync(known.ParentKey, token)))
+        {
+            return known.Credential;
+        }
+
+        if (await OpenAsync(accessKey, text, token) is not { } opened)
+        {
+            return null;
+        }
+
+        if (known is null && _cache.Count >= CachedMax)
+        {
+            _cache.Clear();
+        }
+
+        _cache[accessKey] = opened;
+        return opened.Credential;
+    }
+
+    private ValueTask<S3Credential?> FindParentAsync(string? parentKey, CancellationToken token) =>
+        parentKey is null ? default : keys.FindAsync(parentKey, sessionToken: null, token);
+
+    private bool IsCurrent(Cached known, S3Credential? parent) =>
+        ReferenceEquals(known.Parent, parent) && known.StateStamp == sessionKeys.State?.Stamp
+        && IsCurrent(known.Account) && (known.ProviderAccount is not { } other || IsCurrent(other));
+
+    private bool IsCurrent(AccountStamp account) => directory.FindAccount(account.Id)?.Stamp == account.Stamp;
+
+    private async ValueTask<Cached?> OpenAsync(string accessKey, string text, CancellationToken token)
+    {
+        // Another gateway may have created the key a moment ago.
+        if (SessionTokens.GenerationOf(text) > (sessionKeys.State?.Generation ?? 0))
+        {
+            await sessionKeys.ReadAsync(token);
+        }
+
+        if (sessionKeys.State is not { } state || sessionKeys.TryOpenKey(state) is not { } key
+            || SessionTokens.TryOpen(text, accessKey, key) is not { } session || state.HasRevoked(session))
+        {
+            return null;
+        }
+
+        S3Credential? parent = await FindParentAsync(session.ParentKey, token);
+        var provider = session.ProviderArn is { } arn ? directory.FindByArn<OidcProvider>(arn) : null;
+        if (session.ParentProof != (parent is null ? null : SessionTokens.ProofOf(parent, key))
+            || session.ProviderId != provider?.Entity.Id
+            || directory.FindAccount(session.Account) is not { } account
+            || SessionPrincipals.Create(session, account, parent?.Principal) is not { } who)
+        {
+            return null;
+        }
+
+        byte[] secret = Encoding.UTF8.GetBytes(SessionTokens.SecretOf(text, key));
+        return new Cached(
+            new S3Credential(accessKey, secret, who) { SessionToken = text },
+            session.ParentKey,
+            parent,
+            state.Stamp,
+            AccountStamp.Of(account),
+            provider is { Account: var owner } ? AccountStamp.Of(owner) : null);
+    }
+
+    /// <summary>A credential with everything that it was derived from.</summary>
+    private sealed record Cached(
+        S3Credential Credential,
+        string? ParentKey,
+        S3Credential? Parent,
+        object StateStamp,
+        AccountStamp Account,
+        AccountStamp? ProviderAccount);
+
+    private sealed record AccountStamp(string Id, object Stamp)
+    {
+        public static AccountStamp Of(IamAccount account) => new(account.Owner.Id, account.Stamp);
+    }
+}

@@ -1,0 +1,56 @@
+using Ambry.Access;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Oidc;
+using Ambry.Identity.Query;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Identity.Sts;
+
+/// <summary>
+/// AssumeRoleWithWebIdentity. The request is unsigned, so it reaches the metadata store only after the token and the
+/// trust policy have been checked, and the network only for a provider of the role's account. Thread safe.
+/// </summary>
+internal sealed class WebIdentitySessions(IamDirectory directory, IssuerKeys issuers, SessionKeys keys, ILogger logger)
+{
+    private const int TokenLengthMax = 20_000;
+
+    public void Register(QueryActions actions) =>
+        actions.Add(QueryService.Sts, "AssumeRoleWithWebIdentity", AssumeAsync, isSigned: false);
+
+    private async ValueTask<QueryResult?> AssumeAsync(QueryCall call)
+    {
+        var wanted = new RoleRequest(call);
+        var token = WebToken.Parse(call.Parameters.Required("WebIdentityToken", 4, TokenLengthMax));
+        (IamAccount account, OidcProvider provider) = FindProvider(wanted, token);
+        string clientId = await token.VerifyAsync(issuers, provider.ClientIds, call.Now, call.Aborted);
+        var request = new SessionRequest(call.Parameters, WebClaims.TagParameters(token.Claims));
+        Dictionary<string, string[]> claims = WebClaims.Flatten(token.Claims, clientId);
+        var who = new Principal(PrincipalKind.WebIdentity, "", token.Subject)
+        {
+            Arn = account.ArnOf(provider),
+            Keys = ConditionValues.Empty.WithClaims(provider.Name, claims),
+        };
+        IamRole role = wanted.Authorize(
+            who, account, request.Keys, request.HasTags ? [call.Action, "sts:TagSession"] : [call.Action]);
+        Session session = wanted.Start(request, account, role, earlier: null) with
+        {
+            ProviderArn = who.Arn,
+            ProviderId = provider.Id,
+            Claims = claims,
+        };
+        SessionIssuer issuer = await SessionIssuer.BeginAsync(call, keys, logger);
+        QueryResult result = issuer.Issue(session, account, $"{token.Subject} of {provider.Url}");
+        result.Add("SubjectFromWebIdentityToken", token.Subject);
+        result.Add("Provider", who.Arn);
+        result.Add("Audience", clientId);
+        return result;
+    }
+
+    /// <summary>The issuer must equal the provider's URL in every character, a trailing slash included.</summary>
+    private (IamAccount Account, OidcProvider Provider) FindProvider(RoleRequest wanted, WebToken token) =>
+        wanted.FindAccount(directory) is { } account
+        && account.Find<OidcProvider>(OidcProvider.NameOf(token.Issuer)) is { } provider && provider.Url == token.Issuer
+            ? (account, provider)
+            : throw WebToken.Invalid($"No OpenIDConnect provider found in your account for {token.Issuer}");
+}

@@ -1,0 +1,50 @@
+using System.CommandLine;
+using System.Text;
+using Ambry.Control.Cluster;
+
+namespace Ambry.Control.Credentials;
+
+/// <summary>`ambryctl session revoke`: ends temporary credentials before they expire.</summary>
+internal static class SessionCommand
+{
+    private static readonly Argument<string?> Name = new("name")
+    {
+        Description = "An account, ACCOUNT/USER, the ARN of a user or role, or an access key, also a session's.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private static readonly Option<bool> All = new("--all")
+    {
+        Description = "Every session of the store, by replacing the key of session tokens.",
+    };
+
+    public static Command Create(ControlStreams io)
+    {
+        var revoke = new Command("revoke", "End the sessions that stem from an identity or key; new ones can start.")
+        {
+            Name, All, AdminTarget.Admin, ClusterOptions.Token,
+        };
+        revoke.Validators.Add(result =>
+        {
+            if (result.GetValue(All) == (result.GetValue(Name) is not null))
+            {
+                result.AddError("Give either a name or --all.");
+            }
+        });
+        revoke.SetAction(async (parsed, token) =>
+        {
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            string path = parsed.GetValue(Name) is { } name
+                ? $"/sessions/revoke?of={Uri.EscapeDataString(name)}"
+                : "/sessions/revoke-all";
+            if (await target.TrySendAsync(HttpMethod.Post, path, token) is not { } reply)
+            {
+                return ControlLine.Failed;
+            }
+
+            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(reply).TrimEnd());
+            return 0;
+        });
+        return new Command("session", "Temporary credentials from STS.") { revoke };
+    }
+}
