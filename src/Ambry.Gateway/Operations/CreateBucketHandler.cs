@@ -91,7 +91,8 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
 
     private void CheckLocation(string? location)
     {
-        if (location is null || location == options.Region || (location == OldEurope && options.Region == Ireland))
+        if (location is null || location == options.Region || (location == OldEurope && options.Region == Ireland)
+            || options.Signatures.AcceptsAnyRegion)
         {
             return;
         }

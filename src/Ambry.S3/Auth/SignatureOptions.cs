@@ -15,6 +15,9 @@ public sealed record SignatureOptions
     /// </summary>
     public TimeSpan OldUrlLifeMax { get; init; } = TimeSpan.FromDays(366);
 
+    /// <summary>Whether a signature may name any region, as at a MinIO server that has none configured.</summary>
+    public bool AcceptsAnyRegion { get; init; }
+
     /// <summary>The number of cached signing keys; an access key needs one per day.</summary>
     public int SigningKeyCacheSize { get; init; } = 4_096;
 }

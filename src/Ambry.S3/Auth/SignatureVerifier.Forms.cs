@@ -51,7 +51,7 @@ public sealed partial class SignatureVerifier
 
         var scope = ReadFormScope(text);
         var credential = await FindAsync(scope.AccessKey, session, token);
-        return SigningKeys.AreEqual(SigningKeys.Sign(_keys.Get(credential, scope.Date), policy), provided)
+        return SigningKeys.AreEqual(SigningKeys.Sign(_keys.Get(credential, scope), policy), provided)
             ? credential
             : throw AuthErrors.SignatureMismatch(scope.AccessKey, provided, policy);
     }

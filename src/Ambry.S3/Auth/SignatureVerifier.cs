@@ -116,7 +116,7 @@ public sealed partial class SignatureVerifier
         var kind = ReadPayloadKind(signed.PayloadHash, signed.IsPresigned);
         CheckSignedHeaders(request, signed);
         var credential = await FindAsync(signed.Scope.AccessKey, signed.SessionToken, token);
-        var key = _keys.Get(credential, signed.Scope.Date);
+        var key = _keys.Get(credential, signed.Scope);
         CheckSignature(request, signed, key);
         CheckSession(signed.SessionToken, credential);
         return new S3Authentication(credential, signed, kind, key);
@@ -163,7 +163,7 @@ public sealed partial class SignatureVerifier
         _ when !timestamp.StartsWith(scope.Date, StringComparison.Ordinal) => new ScopeFault(
             $"Invalid credential date \"{scope.Date}\". This date is not the same as X-Amz-Date: "
                 + $"\"{timestamp.AsSpan(0, 8)}\"."),
-        _ when scope.Region != _region => new ScopeFault(
+        _ when scope.Region != _region && !_options.AcceptsAnyRegion => new ScopeFault(
             $"the region '{scope.Region}' is wrong; expecting '{_region}'",
             new KeyValuePair<string, string>("Region", _region)),
         { Service: not CredentialScope.S3Service } => new ScopeFault(

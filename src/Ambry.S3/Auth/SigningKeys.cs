@@ -12,6 +12,10 @@ internal sealed class SigningKeys(string region, int capacity)
     private readonly Lock _gate = new();
     private readonly Dictionary<(string AccessKey, string Date), (S3Credential Credential, byte[] Key)> _keys = [];
 
+    /// <summary>Caches only the endpoint's own region: clients could fill the cache with other names.</summary>
+    public byte[] Get(S3Credential credential, CredentialScope scope) =>
+        scope.Region == region ? Get(credential, scope.Date) : Derive(credential.Secret, scope.Date, scope.Region);
+
     public byte[] Get(S3Credential credential, string date)
     {
         lock (_gate)
