@@ -38,6 +38,13 @@ public sealed record GatewayOptions
     public SignatureOptions Signatures { get; init; } = new();
 
     /// <summary>
+    /// Whether ListBuckets, GetBucketLocation and CreateBucket may be signed for any region. MinIO's clients send them
+    /// before they know the region. GetBucketLocation and HeadBucket then report <see cref="Region"/> also for a bucket
+    /// that was created under another, because clients sign for the reported region.
+    /// </summary>
+    public bool AllowsRegionDiscovery { get; init; }
+
+    /// <summary>
     /// Whether every request is logged at Information, without bucket and key. At Debug every request is logged with
     /// both.
     /// </summary>

@@ -30,6 +30,7 @@ public sealed class S3Gateway : IDisposable
     private readonly Cors _cors;
     private readonly LifecycleSchedules _lifecycle;
     private readonly SignatureVerifier _verifier;
+    private readonly SignatureVerifier _discoveryVerifier;
     private readonly RefusedProofs _refusals;
     private readonly Owners _owners;
     private readonly Permissions _permissions;
@@ -54,6 +55,9 @@ public sealed class S3Gateway : IDisposable
         _cors = new Cors(store, options.Cors);
         _lifecycle = new LifecycleSchedules(store, options.LifecycleDay);
         _verifier = new SignatureVerifier(credentials, time, options.Region, options.Signatures);
+        _discoveryVerifier = options.AllowsRegionDiscovery
+            ? new(credentials, time, options.Region, options.Signatures with { AcceptsAnyRegion = true })
+            : _verifier;
         _refusals = new RefusedProofs(time, _metrics, _logger);
         _forms = new FormAuthentication(_verifier, _refusals, time);
         _owners = new Owners(options, credentials);
@@ -207,9 +211,11 @@ public sealed class S3Gateway : IDisposable
             return;
         }
 
+        var isDiscovery = call.Operation.Kind
+            is S3OperationKind.ListBuckets or S3OperationKind.GetBucketLocation or S3OperationKind.CreateBucket;
         try
         {
-            call.Authentication = await _verifier.AuthenticateAsync(
+            call.Authentication = await (isDiscovery ? _discoveryVerifier : _verifier).AuthenticateAsync(
                 received, call.Target.IsVirtualHost ? call.Target.Bucket : null, call.Aborted);
         }
         catch (S3Exception refusal)

@@ -12,18 +12,25 @@ internal static class CommandLine
 
     private static readonly string[] RootArguments = ["dev", "server", "--help", "-h", "-?", "/?", "--version"];
 
-    public static async Task<int> InvokeAsync(string[] args)
+    /// <summary>The error is null when the command may run.</summary>
+    public static (ParseResult Parsed, string? Error) Parse(string[] args)
     {
         var root = new RootCommand("Ambry.S3: an S3-compatible object store.")
         {
-            DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(),
+            DevCommand.Verb, ServerCommand.Create(), RestoreCommand.Create(),
         };
         bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));
 
         // Disable response files: an argument that begins with @, such as a path, is literal.
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
         var parsed = root.Parse(implied ? ["dev", .. args] : args, configuration);
-        if (UsageErrors.Find(parsed) is { } error)
+        return (parsed, UsageErrors.Find(parsed));
+    }
+
+    public static async Task<int> InvokeAsync(string[] args)
+    {
+        (ParseResult parsed, string? error) = Parse(args);
+        if (error is not null)
         {
             await ProcessLife.PrintErrorAsync($"{error} Try 'ambry --help'.");
             return UsageError;

@@ -4,6 +4,7 @@ using Ambry.Host.Components;
 using Ambry.Host.Dev;
 using Ambry.Host.Encryption;
 using Ambry.Host.Handles;
+using Ambry.Host.Minio;
 using Ambry.Host.Sessions;
 using Ambry.Log;
 using Ambry.Network;
@@ -20,6 +21,12 @@ internal sealed record ServerOptions
     /// the data folder.
     /// </summary>
     public bool IsDev { get; init; }
+
+    /// <summary>Null unless this is `ambry server DIR`, which is `ambry dev` with MinIO's settings.</summary>
+    public MinioOptions? Minio { get; init; }
+
+    /// <summary>Looks up the variables that hold the root keys and the key ring.</summary>
+    public Func<string, string?> Variables { get; init; } = Environment.GetEnvironmentVariable;
 
     public required IReadOnlyList<NodeRole> Roles { get; init; }
 
@@ -89,7 +96,8 @@ internal sealed record ServerOptions
     public bool Has(NodeRole role) => Roles.Contains(role);
 
     /// <summary>The key or its flag, whichever the operator of this process uses.</summary>
-    public string NameOf(SettingsKey key) => IsDev ? DevFlags.NameOf(key) : key.Name;
+    public string NameOf(SettingsKey key) =>
+        Minio is not null ? MinioFlags.NameOf(key) : IsDev ? DevFlags.NameOf(key) : key.Name;
 
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => nameof(ServerOptions);
@@ -114,6 +122,12 @@ internal sealed record S3Options(
     public TimeSpan LifecycleDay { get; init; } = ServerSettings.S3LifecycleDay.Absent;
 
     public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
+
+    /// <summary>Whether signatures may also name other regions than <see cref="Region"/>.</summary>
+    public bool AcceptsAnyRegion { get; init; }
+
+    /// <summary>The buckets that are created before the listener opens, unless they exist.</summary>
+    public IReadOnlyList<StartupBucket> Buckets { get; init; } = [];
 
     /// <summary>The maximum lifetime of version 2 URLs; zero rejects them all.</summary>
     public required TimeSpan OldUrlLifeMax { get; init; }

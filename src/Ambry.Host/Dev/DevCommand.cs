@@ -159,7 +159,23 @@ internal static class DevCommand
         Description = "Log every request.",
     };
 
-    public static Command Create()
+    /// <summary>Built once, because building adds validators to the static options.</summary>
+    private static readonly Lazy<Command> Built = new(Create);
+
+    public static Command Verb => Built.Value;
+
+    /// <summary>Gives another verb the flags that name neither the folder nor a listener.</summary>
+    public static void ShareTuning(Command other)
+    {
+        Option[] own =
+        [
+            Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain, CorsOrigin,
+        ];
+        Verb.Options.Except(own).ToList().ForEach(other.Add);
+        other.Validators.AddRange(Verb.Validators);
+    }
+
+    private static Command Create()
     {
         var command = new Command("dev", "Run everything in one process on one disk (the default verb).")
         {
@@ -183,7 +199,7 @@ internal static class DevCommand
         AddBytesCheck(NameCache, 0, long.MaxValue);
         AddDurationCheck(DeletedRetention);
         AddDurationCheck(AbandonedUploadsAfter);
-        command.SetAction((parsed, token) => RunAsync(Read(parsed), token));
+        command.SetAction((parsed, token) => RunAsync(Read(parsed, parsed.GetValue(Data)!), token));
         return command;
     }
 
@@ -281,10 +297,11 @@ internal static class DevCommand
             ? new TlsFiles(Path.GetFullPath(file), Path.GetFullPath(parsed.GetValue(key)!))
             : null;
 
-    private static ServerOptions Read(ParseResult parsed)
+    /// <summary>Reads the flags of this verb, or those that <see cref="ShareTuning"/> gave to another.</summary>
+    public static ServerOptions Read(ParseResult parsed, string folder)
     {
-        ServerOptions defaults = DevDefaults.For(Path.GetFullPath(parsed.GetValue(Data)!));
-        ListenAddress.TryParse(parsed.GetValue(Admin)!, out var admin, out _);
+        ServerOptions defaults = DevDefaults.For(Path.GetFullPath(folder));
+        ListenAddress.TryParse(parsed.GetValue(Admin) ?? "", out var admin, out _);
         Quantity.TryParseDuration(parsed.GetValue(DeletedRetention)!, out TimeSpan retention);
         TlsFiles? adminTls = ReadTls(parsed, AdminTlsCertificate, AdminTlsKey);
         string? token = AdminToken.Read(Environment.GetEnvironmentVariable);
@@ -293,7 +310,7 @@ internal static class DevCommand
         {
             S3 = ReadS3(parsed, defaults.S3!),
             Identity = IdentityFlags.Read(parsed, ReadTls(parsed, TlsCertificate, TlsKey)),
-            Admin = admin! with { IsSecure = adminTls is not null },
+            Admin = (admin ?? defaults.Admin) with { IsSecure = adminTls is not null },
             AdminTls = adminTls,
             AdminTokens = token is null ? [] : [AdminTokenSetting.First(token)],
             Durability = parsed.GetValue(Durability),
@@ -316,14 +333,14 @@ internal static class DevCommand
 
     private static S3Options ReadS3(ParseResult parsed, S3Options defaults)
     {
-        ListenAddress.TryParse(parsed.GetValue(Listen)!, out var listen, out _);
+        ListenAddress.TryParse(parsed.GetValue(Listen) ?? "", out var listen, out _);
         Quantity.TryParseDuration(parsed.GetValue(AbandonedUploadsAfter)!, out TimeSpan abandoned);
         TlsFiles? tls = ReadTls(parsed, TlsCertificate, TlsKey);
         return defaults with
         {
-            Listen = listen! with { IsSecure = tls is not null },
+            Listen = (listen ?? defaults.Listen) with { IsSecure = tls is not null },
             Tls = tls,
-            Region = parsed.GetValue(Region)!,
+            Region = parsed.GetValue(Region) ?? defaults.Region,
             Domains = parsed.GetValue(Domain) ?? [],
             TrustedProxies = parsed.GetValue(TrustedProxy) ?? [],
             CorsOrigins = parsed.GetValue(CorsOrigin) ?? [],

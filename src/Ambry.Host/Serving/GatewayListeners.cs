@@ -1,6 +1,7 @@
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Connections;
+using Ambry.Host.Dev;
 using Ambry.Host.Handles;
 using Ambry.Host.Sessions;
 using Microsoft.AspNetCore.Builder;
@@ -15,15 +16,21 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
 {
     private readonly List<Listener> _listeners = [];
 
+    /// <summary>Runs before the S3 gateway and may answer in its place; null for none.</summary>
+    public Func<HttpContext, RequestDelegate, Task>? Middleware { get; init; }
+
     /// <summary>Starts the configured listeners on the node's components.</summary>
     /// <param name="fault">Returns why the process is not ready; null when it is.</param>
-    /// <exception cref="StartupException">An address is in use.</exception>
+    /// <exception cref="StartupException">An address is in use, or a bucket cannot be created.</exception>
     public async Task StartAsync(
         ServerOptions options, ServerNode node, ILoggerFactory logs, Func<string?> fault, CancellationToken token)
     {
         if (options.S3 is { } s3)
         {
-            WebApplication app = Add(s3.Listen, certificate, S3Component.Places, node.Gateway!.InvokeAsync);
+            await StartupBuckets.CreateAsync(s3, node, logs, token);
+            RequestDelegate gateway = node.Gateway!.InvokeAsync;
+            RequestDelegate answer = Middleware is { } first ? context => first(context, gateway) : gateway;
+            WebApplication app = Add(s3.Listen, certificate, S3Component.Places, answer);
             await HttpServers.StartAsync(app, s3.Listen, options.NameOf(ServerSettings.S3Listen), token);
         }
 

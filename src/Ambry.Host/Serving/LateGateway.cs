@@ -37,6 +37,9 @@ internal sealed class LateGateway : IAsyncDisposable
     /// <summary>Whether requests are served.</summary>
     public bool IsOpen => _s3 is not null;
 
+    /// <summary>Completes when the gateway has opened, has failed to open, or is disposed.</summary>
+    public Task Opening => _opening;
+
     /// <summary>Null until the metadata store is available.</summary>
     public OpenS3? S3 => _s3;
 

@@ -48,10 +48,10 @@ internal sealed class NodeSecrets
     {
         RootCredentials? root = node.Options.S3 is null
             ? null
-            : await RootCredentials.LoadAsync(disk, Environment.GetEnvironmentVariable, token);
+            : await RootCredentials.LoadAsync(disk, node.Options.Variables, token);
         bool isAlone = node.Options.MetadataStore.Place == MetadataPlace.Local;
         var environment = await KeyRingCommand.ExtendEnvironmentAsync(
-            node.Options.Encryption.RingCommand, Environment.GetEnvironmentVariable, token);
+            node.Options.Encryption.RingCommand, node.Options.Variables, token);
         var ring = new KeyRingFile(disk, node.Options.KeyRing, environment);
         var seal = new SecretSeal(isAlone ? await ring.ReadOrMakeAsync(token) : await ring.ReadAsync(token), isAlone);
         return new NodeSecrets(node, disk, root, ring, seal);

@@ -1,10 +1,13 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Ambry.Disks;
 using Ambry.Host.Configuration;
+using Ambry.Host.Dev;
+using Ambry.Host.Minio;
 
 namespace Ambry.Host.Serving;
 
-/// <summary>The command line of `ambry server`.</summary>
+/// <summary>The command line of `ambry server`: with a configuration file, or with a folder as at MinIO.</summary>
 internal static class ServerCommand
 {
     /// <summary>A page of keys, with room for long lists.</summary>
@@ -16,7 +19,6 @@ internal static class ServerCommand
     {
         Description = "The configuration of this process; docs/configuration.md lists its keys.",
         HelpName = "FILE",
-        Required = true,
     };
 
     private static readonly Option<bool> Check = new("--check")
@@ -28,11 +30,34 @@ internal static class ServerCommand
     /// the disk.</param>
     public static Command Create(Func<FileDisk, IDisk>? layer = null)
     {
-        var command = new Command("server", "Run the roles of one process of a cluster.") { Config, Check };
-        command.SetAction((parsed, token) =>
-            RunAsync(
-                Path.GetFullPath(parsed.GetValue(Config)!), parsed.GetValue(Check), layer ?? (disk => disk), token));
+        var command = new Command(
+            "server", "With --config, run one process of a cluster. With DIR, run everything in MinIO's place.")
+        {
+            Config, Check,
+        };
+        MinioFlags.AddTo(command);
+        DevCommand.ShareTuning(command);
+        command.Validators.Add(RequireOneForm);
+        command.SetAction((parsed, token) => parsed.GetValue(Config) is { } file
+            ? RunAsync(Path.GetFullPath(file), parsed.GetValue(Check), layer ?? (disk => disk), token)
+            : MinioCommand.RunAsync(parsed, parsed.GetValue(Check), token));
         return command;
+    }
+
+    private static void RequireOneForm(CommandResult result)
+    {
+        string[] folders = [.. result.GetResult(MinioFlags.Folders)?.Tokens.Select(token => token.Value) ?? []];
+        string? flag = result.Children.OfType<OptionResult>()
+            .FirstOrDefault(given => !given.Implicit && given.Option != Config && given.Option != Check)?.Option.Name;
+        if (result.GetResult(Config) is not null && (flag ?? folders.FirstOrDefault()) is { } extra)
+        {
+            result.AddError($"'{extra}' does not go with --config: the file holds all settings.");
+        }
+        else if (folders.Any(folder => folder.StartsWith('-')))
+        {
+            // The parser takes an unknown option for a folder. UsageErrors names it once there is an error.
+            result.AddError("A folder cannot begin with '-'.");
+        }
     }
 
     private static async Task<int> RunAsync(

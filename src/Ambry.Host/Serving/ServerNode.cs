@@ -15,7 +15,6 @@ using Ambry.Identity.Sts;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Router;
-using Ambry.S3.Auth;
 using Ambry.Server;
 using Microsoft.Extensions.Logging;
 
@@ -224,7 +223,8 @@ internal sealed class ServerNode : IAsyncDisposable
             LogsRequests = s3.LogsRequests,
             LifecycleDay = s3.LifecycleDay,
             AllowsCustomerKeysWithoutTls = _options.Encryption.AllowsCustomerKeysWithoutTls,
-            Signatures = new SignatureOptions { OldUrlLifeMax = s3.OldUrlLifeMax },
+            Signatures = new() { OldUrlLifeMax = s3.OldUrlLifeMax, AcceptsAnyRegion = s3.AcceptsAnyRegion },
+            AllowsRegionDiscovery = _options.Minio is not null,
         };
         var setup = new S3ComponentSetup(
             options,

@@ -4,6 +4,7 @@ using Ambry.Host.Admin;
 using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Metrics;
+using Ambry.Host.Minio;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -70,7 +71,7 @@ internal sealed class ServerProcess(ServerOptions options)
         var readiness = new ReadinessState();
         ServerNode? node = null;
         using var metrics = new MetricsText();
-        AdminAccess access = await AdminAccess.OpenAsync(options.Admin, options.AdminTokens, stop);
+        AdminAccess access = await OpenAccessAsync(stop);
         AdminServer.Serve(admin, ServerRoutes.Create(readiness, () => node, metrics), access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
@@ -88,11 +89,16 @@ internal sealed class ServerProcess(ServerOptions options)
                 access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
             }
 
-            await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate);
+            await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
+            {
+                Middleware = options.Minio is null
+                    ? null
+                    : new MinioRoutes(options, node, readiness, metrics).InvokeAsync,
+            };
             await listeners.StartAsync(options, node, logs, () => readiness.Reason, stop);
             readiness.SetReady();
             await AnnounceAsync(node, TimeProvider.System.GetElapsedTime(started), logger);
-            await ProcessLife.WaitAsync(stop);
+            await ServiceManager.ReportUntilStopAsync(options.Variables, node.Gateway, logger, stop);
             readiness.SetUnready("draining");
             Log.Draining(logger);
             drained = await listeners.DrainAsync(options.DrainLimit);
@@ -103,6 +109,11 @@ internal sealed class ServerProcess(ServerOptions options)
         await HttpServers.DrainAsync(admin, AdminDrainLimit);
         return drained;
     }
+
+    /// <summary>MinIO gives the other users of its machine no rights, so `ambry server DIR` gives none.</summary>
+    private Task<AdminAccess> OpenAccessAsync(CancellationToken stop) => options is { Minio: not null, AdminTokens: [] }
+        ? Task.FromResult(new AdminAccess(opensToThisMachine: false))
+        : AdminAccess.OpenAsync(options.Admin, options.AdminTokens, stop);
 
     private Task AnnounceAsync(ServerNode node, TimeSpan startup, ILogger logger)
     {

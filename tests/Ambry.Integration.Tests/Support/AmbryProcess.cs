@@ -43,6 +43,9 @@ public sealed class AmbryProcess : IAsyncDisposable
     /// <summary>Variables of the environment that the process gets besides its own.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
+    /// <summary>Replaces the command line of `ambry dev` and its root keys; null keeps them.</summary>
+    public string[]? CommandLine { get; set; }
+
     /// <summary>Everything the process said on both streams so far.</summary>
     public OutputLog Output { get; } = new();
 
@@ -114,22 +117,22 @@ public sealed class AmbryProcess : IAsyncDisposable
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        string[] words =
+        string[] dev =
         [
-            Path.Combine(AppContext.BaseDirectory, "ambry.dll"), "dev",
+            "dev",
             "--data", DataFolder,
             "--listen", string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{Port}"),
             "--admin", string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{AdminPort}"),
             "--domain", Domain,
-            .. moreWords,
         ];
+        string[] words = [Path.Combine(AppContext.BaseDirectory, "ambry.dll"), .. CommandLine ?? dev, .. moreWords];
         foreach (string word in words)
         {
             start.ArgumentList.Add(word);
         }
 
-        start.Environment["AMBRY_ACCESS_KEY"] = AccessKey;
-        start.Environment["AMBRY_SECRET_KEY"] = SecretKey;
+        start.Environment["AMBRY_ACCESS_KEY"] = CommandLine is null ? AccessKey : null;
+        start.Environment["AMBRY_SECRET_KEY"] = CommandLine is null ? SecretKey : null;
         foreach ((string name, string value) in Variables)
         {
             start.Environment[name] = value;

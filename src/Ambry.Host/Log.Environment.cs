@@ -1,0 +1,10 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host;
+
+/// <content>Messages about the programs around this process, ids 8700 to 8749.</content>
+internal static partial class Log
+{
+    [LoggerMessage(8700, LogLevel.Warning, "{State} was not sent to NOTIFY_SOCKET: {Fault}")]
+    public static partial void ServiceManagerUnreached(ILogger logger, string state, string fault);
+}

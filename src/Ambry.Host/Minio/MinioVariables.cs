@@ -1,0 +1,119 @@
+using Ambry.ClusterMap;
+using Ambry.Host.Configuration;
+
+namespace Ambry.Host.Minio;
+
+/// <summary>
+/// The MINIO_ variables of the environment and of MINIO_CONFIG_ENV_FILE. Records the names that were looked up, so
+/// that all others can be reported. An empty variable counts as unset. Not thread safe.
+/// </summary>
+internal sealed class MinioVariables
+{
+    private const string Prefix = "MINIO_";
+    private const string FileVariable = "MINIO_CONFIG_ENV_FILE";
+    private const string Export = "export ";
+    private const int FileBytesMax = 64 * 1024;
+
+    /// <summary>Docker mounts secrets here, and MinIO finds them by their bare names.</summary>
+    private const string SecretsFolder = "/run/secrets";
+
+    private readonly SortedDictionary<string, string> _values = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _known = [];
+
+    /// <summary>The names that were looked up, set or not.</summary>
+    public IReadOnlySet<string> Known => _known;
+
+    /// <summary>The variables that are set and were never looked up.</summary>
+    public IEnumerable<KeyValuePair<string, string>> Unread => _values.Where(pair => !_known.Contains(pair.Key));
+
+    /// <exception cref="StartupException">The file of variables is unreadable or malformed.</exception>
+    public static async Task<MinioVariables> LoadAsync(
+        IReadOnlyDictionary<string, string> environment, CancellationToken token)
+    {
+        var variables = new MinioVariables();
+        foreach ((string name, string value) in environment)
+        {
+            variables.Set(name, value);
+        }
+
+        if (variables.Find(FileVariable) is { } file)
+        {
+            variables.Override(await ReadAsync(FileVariable, file, token));
+        }
+
+        return variables;
+    }
+
+    /// <summary>The value of the first name that is set.</summary>
+    public string? Find(params string[] names)
+    {
+        _known.UnionWith(names);
+        return names.Select(name => _values.GetValueOrDefault(name)).FirstOrDefault(value => value is not null);
+    }
+
+    /// <summary>The entries of a list that commas, semicolons or white space separate.</summary>
+    public string[] FindList(string name) =>
+        Find(name)?.Split([',', ';', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>The content of the file that NAME_FILE names, else the value of NAME.</summary>
+    /// <exception cref="StartupException">The file is unreadable, or does not hold one line.</exception>
+    public async Task<string?> FindSecretAsync(string name, CancellationToken token)
+    {
+        string? plain = Find(name);
+        string variable = name + "_FILE";
+        if (Find(variable) is not { } file)
+        {
+            return plain;
+        }
+
+        string mounted = Path.Combine(SecretsFolder, file);
+        string secret = (await ReadAsync(variable, Path.Exists(mounted) ? mounted : file, token)).Trim();
+        return secret.Length > 0 && !secret.Contains('\n', StringComparison.Ordinal)
+            ? secret
+            : throw new StartupException($"{variable}: {file} must hold one line.");
+    }
+
+    private static async Task<string> ReadAsync(string variable, string file, CancellationToken token)
+    {
+        try
+        {
+            return TextFile.Decode(await ConfigurationFile.ReadAsync(file, FileBytesMax, token));
+        }
+        catch (StartupException fault)
+        {
+            throw new StartupException($"{variable}: {fault.Message}", fault);
+        }
+    }
+
+    private static string Unquote(string value) =>
+        value is ['"', .., '"'] or ['\'', .., '\''] ? value[1..^1] : value;
+
+    /// <summary>Applies lines of NAME=VALUE. An error never quotes its line, which may hold a secret.</summary>
+    private void Override(string text)
+    {
+        string[] lines = text.Split('\n', StringSplitOptions.TrimEntries);
+        foreach ((int index, string line) in lines.Index().Where(line => line.Item is not ("" or ['#', ..])))
+        {
+            string assignment = line.StartsWith(Export, StringComparison.Ordinal) ? line[Export.Length..] : line;
+            if (assignment.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var value])
+            {
+                throw new StartupException($"{FileVariable}: line {index + 1} is not NAME=VALUE.");
+            }
+
+            Set(name, Unquote(value));
+        }
+    }
+
+    /// <summary>Keeps names in other case too, so that they are reported.</summary>
+    private void Set(string name, string value)
+    {
+        if (string.IsNullOrWhiteSpace(value))
+        {
+            _values.Remove(name);
+        }
+        else if (name.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
+        {
+            _values[name] = value.Trim();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+using Ambry.Protocol;
+
+namespace Ambry.Host.Minio;
+
+/// <summary>Explains the MINIO_ variables that have no effect. Never prints their values. Pure.</summary>
+internal static partial class UnsupportedVariables
+{
+    /// <summary>By the beginning of the name; the first match applies.</summary>
+    private static readonly (string Prefix, string Reason)[] Reasons =
+    [
+        ("MINIO_BROWSER", "there is no web console"),
+        ("MINIO_CONSOLE_", "there is no web console"),
+        ("MINIO_PROMETHEUS_", "there is no web console"),
+        ("MINIO_NOTIFY_", "there are no event notifications"),
+        ("MINIO_IDENTITY_", "identity providers are not read from variables"),
+        ("MINIO_KMS_", "encryption uses the key ring of docs/encryption.md"),
+        ("MINIO_COMPRESSION_", "objects are stored uncompressed"),
+        ("MINIO_STORAGE_CLASS_", "one folder holds one copy; a cluster replicates"),
+        ("MINIO_AUDIT_", "the log goes to standard output"),
+        ("MINIO_LOGGER_", "the log goes to standard output"),
+        ("MINIO_OPTS", "only the flags on the command line count"),
+    ];
+
+    /// <summary>Call after all supported variables were looked up.</summary>
+    /// <exception cref="StartupException">A variable asks for a protection that would be missing.</exception>
+    public static IReadOnlyList<string> Explain(MinioVariables variables)
+    {
+        if (variables.Find("MINIO_KMS_AUTO_ENCRYPTION") is { } encrypts && !IsOff(encrypts))
+        {
+            throw new StartupException(
+                "MINIO_KMS_AUTO_ENCRYPTION is not supported, so objects would be stored unencrypted. Remove it and "
+                + "run 'mc encrypt set sse-s3' on each bucket.");
+        }
+
+        if (variables.Find("MINIO_API_ROOT_ACCESS") is { } root && IsOff(root))
+        {
+            throw new StartupException(
+                "MINIO_API_ROOT_ACCESS=off is not supported, so the root keys would work. Remove it and give the root "
+                + "user a long random password.");
+        }
+
+        return
+        [
+            .. variables.Unread
+                .Where(pair => !(IsOff(pair.Value) && AbsentFeature().IsMatch(pair.Key)))
+                .Where(pair => !ServiceLink().IsMatch(pair.Key))
+                .Where(pair => !pair.Value.StartsWith("tcp://", StringComparison.Ordinal))
+                .Select(pair => $"{pair.Key} has no effect: {ReasonFor(pair.Key, variables.Known)}."),
+        ];
+    }
+
+    private static bool IsOff(string value) =>
+        value.ToLowerInvariant() is "off" or "false" or "no" or "0" or "disabled";
+
+    private static string ReasonFor(string name, IReadOnlySet<string> known) =>
+        Array.Find(Reasons, row => name.StartsWith(row.Prefix, StringComparison.Ordinal)).Reason
+        ?? (Spelling.FindNearest(WithoutPrefix(name), known.Select(WithoutPrefix)) is { } nearest
+            ? $"it is not supported; the nearest name is MINIO_{nearest}"
+            : "it is not supported");
+
+    /// <summary>The common prefix would make all names look alike.</summary>
+    private static string WithoutPrefix(string name) => name["MINIO_".Length..];
+
+    /// <summary>Switches of features that do not exist here: "off" is already true.</summary>
+    [GeneratedRegex("^MINIO_(BROWSER|UPDATE|(NOTIFY|AUDIT|LOGGER|COMPRESSION|CALLHOME)_(.*_)?ENABLE(_.*)?)$")]
+    private static partial Regex AbsentFeature();
+
+    /// <summary>Kubernetes sets these in every pod of a namespace that has a service named minio.</summary>
+    [GeneratedRegex("_(SERVICE_(HOST|PORT(_.*)?)|PORT_[0-9]+_TCP(_.*)?)$")]
+    private static partial Regex ServiceLink();
+}

@@ -1,0 +1,54 @@
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.Serving;
+
+/// <summary>Reports the life cycle to systemd, as sd_notify(3) does, when NOTIFY_SOCKET is set. Stateless.</summary>
+internal static class ServiceManager
+{
+    private const string Variable = "NOTIFY_SOCKET";
+
+    /// <summary>A manager that does not read its socket must not delay the drain.</summary>
+    private static readonly TimeSpan SendLimit = TimeSpan.FromSeconds(1);
+
+    /// <summary>Reports READY once S3 is served, waits for the stop, and reports STOPPING.</summary>
+    /// <param name="gateway">Null when this process serves no S3 clients.</param>
+    public static async Task ReportUntilStopAsync(
+        Func<string, string?> variables, LateGateway? gateway, ILogger logger, CancellationToken stop)
+    {
+        string? socket = variables(Variable);
+        Task stopped = ProcessLife.WaitAsync(stop);
+
+        // In a cluster the listener answers 503 until the metadata store has a majority.
+        await Task.WhenAny(gateway?.Opening ?? Task.CompletedTask, stopped);
+        if (gateway is not { IsOpen: false })
+        {
+            await SendAsync(socket, "READY=1", logger);
+        }
+
+        await stopped;
+        await SendAsync(socket, "STOPPING=1", logger);
+    }
+
+    private static async Task SendAsync(string? address, string state, ILogger logger)
+    {
+        if (string.IsNullOrEmpty(address))
+        {
+            return;
+        }
+
+        try
+        {
+            // A leading @ stands for the zero byte of an abstract socket's name.
+            var manager = new UnixDomainSocketEndPoint(address[0] == '@' ? $"\0{address[1..]}" : address);
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+            using var limit = new CancellationTokenSource(SendLimit, TimeProvider.System);
+            await socket.SendToAsync(Encoding.ASCII.GetBytes(state), manager, limit.Token);
+        }
+        catch (Exception fault) when (fault is SocketException or ArgumentException or OperationCanceledException)
+        {
+            Log.ServiceManagerUnreached(logger, state, fault.Message);
+        }
+    }
+}

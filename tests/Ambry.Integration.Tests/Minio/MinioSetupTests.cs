@@ -1,0 +1,203 @@
+using System.CommandLine;
+using System.Text;
+using Ambry.Host;
+using Ambry.Host.Configuration;
+using Ambry.Host.Minio;
+using Ambry.Log;
+
+namespace Ambry.Integration.Tests.Minio;
+
+public sealed class MinioSetupTests : IDisposable
+{
+    private const string Password = "a-long-enough-password";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("ambry-minio-").FullName;
+    private readonly Dictionary<string, string> _environment = new()
+    {
+        ["MINIO_ROOT_USER"] = "admin",
+        ["MINIO_ROOT_PASSWORD"] = Password,
+    };
+
+    private IReadOnlyList<string> _warnings = [];
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task A_folder_alone_serves_every_address_and_keeps_the_admin_api_on_the_loopback()
+    {
+        ServerOptions options = await ReadAsync(_folder);
+
+        options.S3!.Listen.Url.ShouldBe("http://*:9000");
+        options.Admin.Url.ShouldBe("http://127.0.0.1:9001");
+        options.Minio!.HasPublicMetrics.ShouldBeFalse();
+        options.Variables(RootCredentials.SecretKeyVariable).ShouldBe(Password);
+        _warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Flags_override_variables_and_the_tuning_flags_of_dev_apply()
+    {
+        _environment["MINIO_ADDRESS"] = ":1";
+        _environment["MINIO_CONSOLE_ADDRESS"] = ":7001";
+        _environment["MINIO_VOLUMES"] = _folder;
+        _environment["MINIO_REGION"] = "older";
+        _environment["MINIO_SITE_REGION"] = "newer";
+
+        ServerOptions options = await ReadAsync("--address=:7000", "--durability", "each");
+
+        (options.S3!.Listen.Url, options.Admin.Url).ShouldBe(("http://*:7000", "http://*:7001"));
+        (options.S3.Region, options.S3.AcceptsAnyRegion).ShouldBe(("newer", false));
+        (options.DataFolder, options.Durability).ShouldBe((_folder, DurabilityMode.Each));
+        options.NameOf(ServerSettings.S3Listen).ShouldBe("--address");
+    }
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    public async Task Files_may_have_a_byte_order_mark_and_crlf(string encoding)
+    {
+        string secret = Write("secret", "from-the-secret-file\r\n", encoding);
+        _environment["MINIO_CONFIG_ENV_FILE"] = Write(
+            "env",
+            $"# keys\r\n\r\nexport MINIO_ROOT_USER=\"a=b\"\r\nMINIO_ROOT_PASSWORD_FILE = '{secret}'\r\n",
+            encoding);
+
+        ServerOptions options = await ReadAsync(_folder);
+
+        options.Variables(RootCredentials.AccessKeyVariable).ShouldBe("a=b");
+        options.Variables(RootCredentials.SecretKeyVariable).ShouldBe("from-the-secret-file");
+    }
+
+    [Fact]
+    public async Task Buckets_are_separated_by_commas_semicolons_or_blanks()
+    {
+        _environment["MINIO_DEFAULT_BUCKETS"] = " one, two:Public;three:none one,";
+
+        (await ReadAsync(_folder)).S3!.Buckets.Select(bucket => (bucket.Name, bucket.Policy is not null))
+            .ShouldBe([("one", false), ("two", true), ("three", false)]);
+    }
+
+    [Theory]
+    [InlineData("MINIO_ROOT_PASSWORD", "short", "at least 8")]
+    [InlineData("MINIO_ROOT_USER", "", "set both")]
+    [InlineData("MINIO_ROOT_USER_FILE", "missing-file", "MINIO_ROOT_USER_FILE: missing-file cannot be read")]
+    [InlineData("AMBRY_SECRET_KEY", "another-password", "differ")]
+    [InlineData("MINIO_DEFAULT_BUCKETS", "good,Bad_Name", "'Bad_Name' is not a bucket name")]
+    [InlineData("MINIO_DEFAULT_BUCKETS", "one:open", "not 'open'")]
+    [InlineData("MINIO_DEFAULT_BUCKETS", "one,one:public", "two kinds of access")]
+    [InlineData("MINIO_DOMAIN", "https://s3.example.com", "not a host name")]
+    [InlineData("MINIO_SERVER_URL", "https://example.com/s3", "without a path")]
+    [InlineData("MINIO_REGION", "eu/west", "only letters")]
+    [InlineData("MINIO_ADDRESS", "9000", "MINIO_ADDRESS: '9000' is not HOST:PORT")]
+    [InlineData("MINIO_PROMETHEUS_AUTH_TYPE", "none", "jwt or public")]
+    [InlineData("MINIO_KMS_AUTO_ENCRYPTION", "on", "stored unencrypted")]
+    [InlineData("MINIO_API_ROOT_ACCESS", "OFF", "the root keys would work")]
+    public async Task An_unusable_variable_stops_the_start(string name, string value, string cause)
+    {
+        _environment[name] = value;
+
+        (await RefusalAsync(_folder)).ShouldContain(cause);
+    }
+
+    [Theory]
+    [InlineData("MINIO_KMS_SECRET_KEY", "key:c2VjcmV0", "MINIO_KMS_SECRET_KEY has no effect: encryption uses")]
+    [InlineData("MINIO_DEFAULT_BUCKET", "media", "the nearest name is MINIO_DEFAULT_BUCKETS")]
+    [InlineData("minio_domain", "example.com", "the nearest name is MINIO_DOMAIN")]
+    [InlineData("MINIO_BROWSER", "true", "there is no web console")]
+    [InlineData("MINIO_API_ODIRECT", "off", "MINIO_API_ODIRECT has no effect")]
+    public async Task A_variable_without_effect_is_named_without_its_value(string name, string value, string warning)
+    {
+        _environment[name] = value;
+
+        await ReadAsync(_folder);
+
+        _warnings.ShouldHaveSingleItem().ShouldContain(warning);
+        _warnings[0].ShouldNotContain(value);
+    }
+
+    [Fact]
+    public async Task Switches_that_are_off_and_kubernetes_service_links_are_not_named()
+    {
+        _environment["MINIO_BROWSER"] = "off";
+        _environment["MINIO_NOTIFY_KAFKA_ENABLE_ONE"] = "off";
+        _environment["MINIO_SERVICE_PORT_HTTP"] = "9000";
+        _environment["MINIO_PORT_9000_TCP_PROTO"] = "tcp";
+        _environment["MINIO_PORT"] = "tcp://192.0.2.1:9000";
+
+        await ReadAsync(_folder, "--anonymous");
+
+        _warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Flags_without_effect_and_folders_that_minio_would_show_as_buckets_are_named()
+    {
+        Directory.CreateDirectory(Path.Combine(_folder, "media"));
+        Directory.CreateDirectory(Path.Combine(_folder, "lost+found"));
+
+        await ReadAsync(_folder, "--ftp=address=:8021", "--json");
+
+        _warnings.Count.ShouldBe(3);
+        _warnings[0].ShouldEndWith("set MINIO_DEFAULT_BUCKETS=media.");
+        _warnings[2].ShouldBe("--ftp has no effect: there is no FTP server.");
+    }
+
+    [Fact]
+    public async Task Certificates_are_found_where_minio_looks_and_half_a_pair_is_refused()
+    {
+        string certs = Directory.CreateDirectory(Path.Combine(_folder, ".minio", "certs")).FullName;
+        (await ReadAsync(_folder, "-S", certs)).S3!.Tls.ShouldBeNull();
+        _warnings.ShouldHaveSingleItem().ShouldStartWith("TLS is off");
+
+        _environment["HOME"] = _folder;
+        Write(".minio/certs/public.crt", "");
+        (await RefusalAsync(_folder)).ShouldContain("both public.crt and private.key");
+
+        Write(".minio/certs/private.key", "");
+        (await ReadAsync(_folder)).S3!.Listen.Url.ShouldBe("https://*:9000");
+    }
+
+    [Theory]
+    [InlineData("data1 data2")]
+    [InlineData("data{1...4}")]
+    [InlineData("http://minio1/data")]
+    public async Task Several_drives_are_refused_with_the_way_to_move(string drives) =>
+        (await RefusalAsync(drives.Split(' '))).ShouldMatch("^several drives.*mc mirror");
+
+    [Fact]
+    public async Task Minios_own_data_is_refused_and_left_alone()
+    {
+        Directory.CreateDirectory(Path.Combine(_folder, ".minio.sys"));
+
+        (await RefusalAsync(_folder)).ShouldMatch("holds MinIO's data.*mc mirror");
+        Directory.GetFileSystemEntries(_folder).Length.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("--config node.json data", "'data' does not go with --config")]
+    [InlineData("--config node.json --durability each", "'--durability' does not go with --config")]
+    [InlineData("--confg node.json", "Did you mean '--config'?")]
+    [InlineData("data --memlimit=1GiB", "Unknown option '--memlimit'")]
+    [InlineData("data --segment-size 1", "--segment-size: must be between")]
+    public void A_wrong_command_line_is_a_usage_error(string line, string error) =>
+        CommandLine.Parse(["server", .. line.Split(' ')]).Error.ShouldNotBeNull().ShouldContain(error);
+
+    private async Task<ServerOptions> ReadAsync(params string[] arguments)
+    {
+        (ParseResult parsed, string? error) = CommandLine.Parse(["server", .. arguments]);
+        error.ShouldBeNull();
+        var setup = new MinioSetup(parsed, await MinioVariables.LoadAsync(_environment, default), _environment);
+        _warnings = setup.Warnings;
+        return await setup.ReadAsync(default);
+    }
+
+    private async Task<string> RefusalAsync(params string[] arguments) =>
+        (await Should.ThrowAsync<StartupException>(() => ReadAsync(arguments))).Message;
+
+    private string Write(string name, string text, string encoding = "utf-8")
+    {
+        string file = Path.Combine(_folder, name);
+        File.WriteAllText(file, text, Encoding.GetEncoding(encoding));
+        return file;
+    }
+}
