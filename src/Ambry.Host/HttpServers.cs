@@ -27,12 +27,14 @@ internal static class HttpServers
 
     /// <param name="certificate">Null for a listener without TLS.</param>
     /// <param name="places">Null for no limit.</param>
+    /// <param name="logOutput">Null for the console.</param>
     public static WebApplication Create(
         ListenAddress address,
         Action<KestrelServerOptions> configure,
         LogLevel level,
         ListenerCertificate? certificate = null,
-        ConnectionLimits? places = null)
+        ConnectionLimits? places = null,
+        ILoggerProvider? logOutput = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
@@ -55,7 +57,8 @@ internal static class HttpServers
         });
         builder.Services.RemoveAll<ILoggerProvider>();
         builder.Services.AddSingleton<ConsoleLoggerProvider>();
-        builder.Services.AddSingleton<ILoggerProvider, PlainLoggers>();
+        builder.Services.AddSingleton(
+            services => logOutput ?? new PlainLoggers(services.GetRequiredService<ConsoleLoggerProvider>()));
         builder.Logging.SetMinimumLevel(level);
         builder.Logging.AddFilter(AuditLog.Category, AuditLog.Level);
 

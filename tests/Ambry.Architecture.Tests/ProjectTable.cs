@@ -82,6 +82,15 @@ internal static class ProjectTable
         {
             UsesAspNet = true,
         },
+
+        // Its package carries the other assemblies, and so lists their packages; see EmbeddedPackageTests.
+        new(
+            "S3.Embedded",
+            ["Disks", "Log", "S3", "Host"],
+            ["DotNext*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing", "YamlDotNet"])
+        {
+            UsesAspNet = true,
+        },
     ];
 
     /// <summary>

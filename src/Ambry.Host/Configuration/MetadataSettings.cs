@@ -1,3 +1,4 @@
+using Ambry.Host.MetadataStore;
 using Ambry.Metadata;
 using Ambry.Protocol;
 
@@ -18,6 +19,9 @@ internal sealed record MetadataSettings(
 {
     /// <summary>The per-owner limits that this process enforces.</summary>
     public BucketLimits Limits { get; init; } = new();
+
+    /// <summary>The size of new segments of the node log.</summary>
+    public int SegmentBytes { get; init; } = ProcessMetadata.SegmentBytes;
 }
 
 /// <summary>A process's role in the metadata store.</summary>

@@ -1,6 +1,5 @@
 using Ambry.Disks;
 using Ambry.Host.Configuration;
-using Ambry.Host.MetadataStore;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Dev;
@@ -30,11 +29,11 @@ internal static class DevFolder
     }
 
     /// <exception cref="StartupException">The disk is too small for a new store.</exception>
-    public static void Prepare(FileDisk disk, long segmentBytes)
+    public static void Prepare(FileDisk disk, ServerOptions options)
     {
         if (!disk.FileExists(DevLayout.FileName))
         {
-            NewStoreSpace.Require(disk, segmentBytes, ProcessMetadata.SegmentBytes);
+            NewStoreSpace.Require(disk, options.SegmentBytes, options.MetadataStore.SegmentBytes);
         }
 
         // Create it through the data folder's disk: the mount path's own disk would not know the folder's permissions.

@@ -175,7 +175,7 @@ internal sealed class ProcessMetadata
     private MetadataOptions ToOptions() => new()
     {
         Durability = _setup.Durability,
-        LogSegmentBytes = SegmentBytes,
+        LogSegmentBytes = _settings.SegmentBytes,
         ShardCount = _settings.Shards,
         BucketShardCount = _settings.BucketShards,
         CacheBytes = _settings.CacheBytes,

@@ -19,6 +19,13 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     /// <summary>Runs before the S3 gateway and may answer in its place; null for none.</summary>
     public Func<HttpContext, RequestDelegate, Task>? Middleware { get; init; }
 
+    /// <summary>Receives the S3 listener's own log; null for the console.</summary>
+    public ILoggerProvider? LogOutput { get; init; }
+
+    /// <summary>The address that the started S3 listener is bound to, with the port chosen for port 0.</summary>
+    public Uri S3Url =>
+        new(_listeners.Select(listener => listener.Server).OfType<WebApplication>().First().Urls.First());
+
     /// <summary>Starts the configured listeners on the node's components.</summary>
     /// <param name="fault">Returns why the process is not ready; null when it is.</param>
     /// <exception cref="StartupException">An address is in use, or a bucket cannot be created.</exception>
@@ -68,7 +75,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     private WebApplication Add(
         ListenAddress address, ListenerCertificate? tls, ConnectionLimits places, RequestDelegate answer)
     {
-        WebApplication app = HttpServers.Create(address, S3Component.ConfigureKestrel, level, tls, places);
+        WebApplication app = HttpServers.Create(address, S3Component.ConfigureKestrel, level, tls, places, LogOutput);
         _listeners.Add(new Listener(app, limit => HttpServers.DrainAsync(app, limit)));
         app.Run(answer);
         return app;

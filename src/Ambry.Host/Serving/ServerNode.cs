@@ -26,7 +26,7 @@ namespace Ambry.Host.Serving;
 /// </summary>
 internal sealed class ServerNode : IAsyncDisposable
 {
-    private const string LockFile = "lock";
+    public const string LockFile = "lock";
 
     /// <summary>How soon a gateway or a restarted node learns of a map change.</summary>
     private static readonly LoopInterval MapInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
@@ -166,7 +166,7 @@ internal sealed class ServerNode : IAsyncDisposable
             ?? throw new StartupException($"{_options.DataFolder} is held by another ambry process."));
         if (_options.IsDev)
         {
-            DevFolder.Prepare(disk, _options.SegmentBytes);
+            DevFolder.Prepare(disk, _options);
         }
 
         return disk;

@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using Ambry.Host;
+using Ambry.Host.Configuration;
+using Ambry.Host.Dev;
+using Ambry.Log;
+using Ambry.S3.Names;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Ambry.S3.Embedded;
+
+/// <summary>A validated copy of <see cref="AmbryServerOptions"/>, with generated keys. Immutable.</summary>
+internal sealed class EmbeddedSettings
+{
+    /// <summary>Segments are allocated whole. This is the smallest one that takes the largest command.</summary>
+    private const int MetadataSegmentBytes = 10 * 1024 * 1024;
+
+    private readonly int _port;
+    private readonly StartupBucket[] _buckets;
+
+    /// <exception cref="ArgumentException">An option is invalid.</exception>
+    public EmbeddedSettings(AmbryServerOptions options)
+    {
+        if (FindFault(options) is { } fault)
+        {
+            throw new ArgumentException(fault, nameof(options));
+        }
+
+        _port = options.Port;
+        _buckets = [.. options.Buckets.Select(name => new StartupBucket(name, Policy: null))];
+        Folder = options.DataFolder is { } folder ? Path.GetFullPath(folder) : null;
+        Region = options.Region;
+        AccessKey = options.AccessKey ?? $"AMBRY{RandomNumberGenerator.GetHexString(15)}";
+        SecretKey = options.SecretKey ?? RandomNumberGenerator.GetHexString(40, lowercase: true);
+        Logs = options.LoggerFactory ?? NullLoggerFactory.Instance;
+    }
+
+    /// <summary>Null for a temporary folder.</summary>
+    public string? Folder { get; }
+
+    public string Region { get; }
+
+    public string AccessKey { get; }
+
+    public string SecretKey { get; }
+
+    public ILoggerFactory Logs { get; }
+
+    public ServerOptions ToServerOptions(string folder)
+    {
+        ServerOptions dev = DevDefaults.For(folder);
+        return dev with
+        {
+            S3 = dev.S3! with { Listen = dev.S3.Listen with { Port = _port }, Region = Region, Buckets = _buckets },
+            SegmentBytes = DevLayout.SegmentBytesMin,
+            MetadataStore = dev.MetadataStore with { SegmentBytes = MetadataSegmentBytes },
+
+            // A temporary store does not outlive its process, so it neither syncs writes nor retains deleted content.
+            Durability = Folder is null ? DurabilityMode.Interval : dev.Durability,
+            Storage = Folder is null ? dev.Storage with { DeletedRetention = TimeSpan.Zero } : dev.Storage,
+
+            // The variables of the process belong to the program that hosts the server.
+            Variables = name => name switch
+            {
+                RootCredentials.AccessKeyVariable => AccessKey,
+                RootCredentials.SecretKeyVariable => SecretKey,
+                _ => null,
+            },
+        };
+    }
+
+    private static string? FindFault(AmbryServerOptions options) => options switch
+    {
+        { Port: < 0 or > ushort.MaxValue } => "Port must be from 0 to 65535.",
+        { DataFolder: { } folder } when string.IsNullOrWhiteSpace(folder) => "DataFolder must be a path, or null.",
+        _ when !IsWord(options.Region, 1) || options.Region.Contains('/') => "Region must be a name like us-east-1.",
+        { AccessKey: { } key } when !IsWord(key, RootCredentials.AccessKeyLengthMin) =>
+            $"AccessKey needs at least {RootCredentials.AccessKeyLengthMin} characters and no white space.",
+        { SecretKey: { } key } when !IsWord(key, RootCredentials.SecretKeyLengthMin) =>
+            $"SecretKey needs at least {RootCredentials.SecretKeyLengthMin} characters and no white space.",
+        _ => options.Buckets.Where(name => name is null || !BucketName.IsValid(name))
+            .Select(name => $"'{name}' is not a bucket name: 3 to 63 lower-case letters, digits, dots and hyphens.")
+            .FirstOrDefault(),
+    };
+
+    private static bool IsWord(string? text, int lengthMin) =>
+        text?.Length >= lengthMin && !text.Any(char.IsWhiteSpace);
+}
