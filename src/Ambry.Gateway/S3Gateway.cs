@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Lifecycle;
@@ -93,6 +94,7 @@ public sealed class S3Gateway : IDisposable
     public async Task InvokeAsync(HttpContext context)
     {
         var started = _time.GetTimestamp();
+        using var span = RequestSpans.TryStart(context.Request);
         var call = new S3Call(context, RequestIds.Next(_ids), _owners, _permissions) { CorsRules = _cors.Default };
         ApplyStandardHeaders(call);
         ServerTiming.Promise(call, _time, started);
@@ -106,12 +108,13 @@ public sealed class S3Gateway : IDisposable
         }
         catch (Exception exception)
         {
-            await FailAsync(call, exception);
+            await FailAsync(call, span, exception);
         }
 
         var elapsed = _time.GetElapsedTime(started);
         _metrics.Finished(call.OperationName, context.Response.StatusCode, elapsed);
         LogRequest(call, elapsed);
+        RequestSpans.Describe(span, call);
     }
 
     public void Dispose()
@@ -233,13 +236,14 @@ public sealed class S3Gateway : IDisposable
         UnreadBody.CloseIfNeverContinued(call.Http);
     }
 
-    private async Task FailAsync(S3Call call, Exception exception)
+    private async Task FailAsync(S3Call call, Activity? span, Exception exception)
     {
         if (call.Http.Response.HasStarted && !call.IsKeptAlive)
         {
             // The response has started, so aborting the connection is the only way to signal the error.
             Log.ResponseAborted(_logger, exception, call.Ids.RequestId, call.OperationName, call.BytesSent);
             _metrics.Aborted(call.OperationName);
+            RequestSpans.MarkAborted(span);
             call.Http.Abort();
             return;
         }

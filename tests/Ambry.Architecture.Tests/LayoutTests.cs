@@ -128,6 +128,8 @@ public sealed class LayoutTests
         "System.Net.Sockets" => row.Name is "Network" or "Host",
         _ when ProjectTable.Allows(["DotNext*", "Microsoft.IdentityModel.*", "YamlDotNet"], assembly) =>
             ProjectTable.Allows(row.Packages, assembly),
+        _ when assembly.StartsWith("OpenTelemetry", StringComparison.Ordinal) =>
+            ProjectTable.Allows(row.Packages, assembly),
         _ when assembly.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) =>
             row.UsesAspNet || ProjectTable.Allows(row.Packages, assembly),
         _ when assembly.StartsWith("Microsoft.Extensions", StringComparison.Ordinal) =>

@@ -108,6 +108,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
         set => _approved = value;
     }
 
+    /// <summary>The name of the authorized bucket; null when there is none.</summary>
+    public string? ApprovedName => _approved?.Name;
+
     /// <summary>The authorized source; set only for a copy.</summary>
     public NamedSource Source
     {

@@ -6,7 +6,7 @@ namespace Ambry.Host.Metrics;
 internal sealed class MetricSeries(KeyValuePair<string, object?>[] tags, bool hasBuckets)
 {
     /// <summary>Bucket bounds in seconds, from a cached read to a timed-out request.</summary>
-    private static readonly double[] Bounds =
+    public static readonly double[] Bounds =
         [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
     private readonly Lock _gate = new();

@@ -15,7 +15,7 @@ internal sealed class MetricsText : IDisposable
     private const string PlaceholderSuffix = ".None";
 
     /// <summary>Memory, garbage collection, threads and exceptions.</summary>
-    private const string RuntimeMeter = "System.Runtime";
+    public const string RuntimeMeter = "System.Runtime";
 
     private readonly Lock _gate = new();
     private readonly MeterListener _listener = new();
@@ -73,7 +73,7 @@ internal sealed class MetricsText : IDisposable
 
     internal static string Number(double value) => value.ToString("R", CultureInfo.InvariantCulture);
 
-    private static bool IsExported(string meter) => meter == RuntimeMeter
+    internal static bool IsExported(string meter) => meter == RuntimeMeter
         || (meter.StartsWith(OwnPrefix, StringComparison.Ordinal)
             && !meter.EndsWith(PlaceholderSuffix, StringComparison.Ordinal));
 

@@ -5,6 +5,7 @@ using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Metrics;
 using Ambry.Host.Minio;
+using Ambry.Host.Telemetry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -71,6 +72,7 @@ internal sealed class ServerProcess(ServerOptions options)
         var readiness = new ReadinessState();
         ServerNode? node = null;
         using var metrics = new MetricsText();
+        using var telemetry = TelemetryExport.TryStart(options.Variables, logger);
         AdminAccess access = await OpenAccessAsync(stop);
         AdminServer.Serve(admin, ServerRoutes.Create(readiness, () => node, metrics), access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
