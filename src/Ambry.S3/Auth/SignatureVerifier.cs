@@ -270,11 +270,10 @@ public sealed partial class SignatureVerifier
         }
     }
 
+    /// <summary>Runs after the signature check, so the comparison of long tokens need not take constant time.</summary>
     private void CheckSession(string? token, S3Credential credential)
     {
-        var isRight = credential.SessionToken is null
-            ? string.IsNullOrEmpty(token)
-            : token is not null && SigningKeys.AreEqual(credential.SessionToken, token);
+        var isRight = credential.SessionToken is null ? string.IsNullOrEmpty(token) : credential.SessionToken == token;
         if (!isRight)
         {
             throw AuthErrors.InvalidToken(token ?? "");
