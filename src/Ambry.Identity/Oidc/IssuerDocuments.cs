@@ -8,8 +8,8 @@ namespace Ambry.Identity.Oidc;
 /// <param name="handler">Must apply the guard to addresses, and follow no redirect.</param>
 internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard guard, TimeProvider time) : IDisposable
 {
-    /// <summary>Microsoft Entra ID, with the largest known key set, sends about 20 KB.</summary>
-    public const int BytesMax = 256 * 1024;
+    /// <summary>Holds dozens of RSA keys with their certificates.</summary>
+    public const int BytesMax = 128 * 1024;
 
     public const int KeysMax = 100;
 
@@ -24,8 +24,15 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard gu
         using var limit = new CancellationTokenSource(TimeLimit, time);
         try
         {
-            string discovery = await GetAsync($"{issuer.TrimEnd('/')}/.well-known/openid-configuration", limit.Token);
-            var keys = new JsonWebKeySet(await GetAsync(KeysUrlOf(discovery, issuer), limit.Token)).Keys;
+            Uri discovery = Check($"{issuer.TrimEnd('/')}/.well-known/openid-configuration");
+            Uri keySet = Check(KeysUrlOf(await GetAsync(discovery, limit.Token), issuer));
+            if (guard.IsListed(keySet) && !guard.IsListed(discovery))
+            {
+                // Otherwise any account's own provider could choose a path on the operator's server.
+                throw new IOException("oidc.privateOrigins lists the origin of the key set, but not the provider's");
+            }
+
+            var keys = new JsonWebKeySet(await GetAsync(keySet, limit.Token)).Keys;
             return keys.Count is > 0 and <= KeysMax
                 ? [.. keys]
                 : throw new IOException($"the key set must have 1 to {KeysMax} keys");
@@ -57,13 +64,12 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard gu
             : throw new IOException("the discovery document names another issuer");
     }
 
-    private async Task<string> GetAsync(string address, CancellationToken token)
-    {
-        if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? url) || !guard.Allows(url))
-        {
-            throw new IOException("a URL of the provider is not HTTPS, and oidc.privateOrigins does not list it");
-        }
+    private Uri Check(string address) => Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && guard.Allows(url)
+        ? url
+        : throw new IOException("a URL of the provider is not HTTPS, and oidc.privateOrigins does not list it");
 
+    private async Task<string> GetAsync(Uri url, CancellationToken token)
+    {
         using HttpResponseMessage response = await _http.GetAsync(url, token);
         return response.StatusCode == HttpStatusCode.OK
             ? await response.Content.ReadAsStringAsync(token)

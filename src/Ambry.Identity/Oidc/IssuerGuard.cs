@@ -33,10 +33,10 @@ internal sealed class IssuerGuard(IEnumerable<string> privateOrigins)
 
     public bool Allows(Uri url, IPAddress address) => IsListed(url) || IsPublic(AddressRanges.Unmap(address));
 
+    public bool IsListed(Uri url) => _privateOrigins.Contains(OriginOf(url));
+
     private static bool IsPublic(IPAddress address) =>
         Routed.Any(range => range.Contains(address)) && !Special.Any(range => range.Contains(address));
 
     private static string OriginOf(Uri url) => $"{url.Scheme}://{url.IdnHost}:{url.Port}";
-
-    private bool IsListed(Uri url) => _privateOrigins.Contains(OriginOf(url));
 }
