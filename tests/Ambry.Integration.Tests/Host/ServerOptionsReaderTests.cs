@@ -119,6 +119,23 @@ public sealed class ServerOptionsReaderTests
     }
 
     [Fact]
+    public void IAM_and_STS_may_have_a_listener_of_their_own_and_private_providers()
+    {
+        const string Tls = """ "iamTls": {"certificate": "c.pem", "key": "/k.pem"}""";
+        var identity = Good($$"""
+            {{Gateway}}, {{Tls}}, "iam": {"listen": "0.0.0.0:9002"}, "oidc": {"privateOrigins": ["http://dex:5556"]}
+            """).Identity;
+
+        identity.Listen!.Url.ShouldBe("https://0.0.0.0:9002");
+        identity.PrivateOrigins.ShouldBe(["http://dex:5556"]);
+        Faults($"{Gateway}, {Tls}").ShouldHaveSingleItem().ShouldStartWith("iamTls: means nothing");
+        Faults($$"""{{Data}}, "iam": {"listen": "0.0.0.0:9002"}""").ShouldHaveSingleItem()
+            .ShouldStartWith("iam.listen: means nothing");
+        Faults($$"""{{Gateway}}, "oidc": {"privateOrigins": ["http://dex:5556/dex"]}""").ShouldHaveSingleItem()
+            .ShouldStartWith("oidc.privateOrigins: must be origins");
+    }
+
+    [Fact]
     public void Everything_that_is_wrong_is_listed_at_once()
     {
         IReadOnlyList<string> faults = Faults("""

@@ -10,6 +10,7 @@ public sealed class SessionCommandTests(AmbryFixture fixture) : SharedStoreTest(
     [InlineData(0, "root", "the sessions of root are revoked")]
     [InlineData(0, AmbryProcess.AccessKey, "are revoked")]
     [InlineData(0, "ASIAAAAAAAAAAAAAAAAA", "are revoked")]
+    [InlineData(0, "root --json", "\"name\":\"root\"")]
     [InlineData(0, "--all", "all sessions are revoked")]
     [InlineData(1, "root/nobody", "no account, user, role or access key 'root/nobody'")]
     [InlineData(2, "root --all", "either a name or --all")]

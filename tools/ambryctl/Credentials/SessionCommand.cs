@@ -34,12 +34,16 @@ internal static class SessionCommand
         revoke.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            string path = parsed.GetValue(Name) is { } name
-                ? $"/sessions/revoke?of={Uri.EscapeDataString(name)}"
-                : "/sessions/revoke-all";
+            string? name = parsed.GetValue(Name);
+            string path = name is null ? "/sessions/revoke-all" : $"/sessions/revoke?of={Uri.EscapeDataString(name)}";
             if (await target.TrySendAsync(HttpMethod.Post, path, token) is not { } reply)
             {
                 return ControlLine.Failed;
+            }
+
+            if (name is not null)
+            {
+                io.Result.Set("name", name);
             }
 
             await io.Output.WriteLineAsync(Encoding.UTF8.GetString(reply).TrimEnd());
