@@ -1,3 +1,4 @@
+using System.Reflection;
 using Ambry.S3.Embedded;
 using PublicApiGenerator;
 using Shouldly;
@@ -30,6 +31,15 @@ public sealed class EmbeddedPackageTests
 
         PackagesOf(Folder).ShouldBe(needed, ignoreOrder: true);
     }
+
+    /// <summary>A package of the executable can raise the version, but users of the library do not get it.</summary>
+    [Fact]
+    public void The_host_needs_no_newer_platform_assembly_than_the_runtime_has() =>
+        Assembly.Load("ambry").GetReferencedAssemblies()
+            .Where(name => name.Version!.Major > Environment.Version.Major)
+            .Select(name => name.Name)
+            .Where(name => !ProjectTable.Rows.Any(row => ProjectTable.Allows(row.Packages, name!)))
+            .ShouldBeEmpty();
 
     private static IEnumerable<string> PackagesOf(string folder) =>
         ProjectFile.Load(Directory.GetFiles(folder, "*.csproj").Single()).PackageReferences;
