@@ -23,7 +23,7 @@ public sealed class PackageTests(ITestOutputHelper output)
         Console.SetOut(console);
         Console.SetError(console);
         var starts = new List<double>();
-        int threadsAfterFirst = 0;
+        (int Threads, long HeapMiB) afterFirst = default;
         for (int i = 0; i < Servers; i++)
         {
             long begun = Stopwatch.GetTimestamp();
@@ -36,14 +36,16 @@ public sealed class PackageTests(ITestOutputHelper output)
             Assert.DoesNotContain(
                 new IPEndPoint(IPAddress.Loopback, server.Endpoint.Port),
                 IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners());
-            threadsAfterFirst = i == 0 ? CountThreads() : threadsAfterFirst;
+            afterFirst = i == 0 ? Measure() : afterFirst;
         }
 
+        var afterLast = Measure();
         output.WriteLine($"first start {starts[0]:F0} ms, median {starts.Order().ElementAt(Servers / 2):F0} ms");
-        output.WriteLine($"threads {threadsAfterFirst} -> {CountThreads()}, heap {GC.GetTotalMemory(true) >> 20} MiB");
+        output.WriteLine($"threads and MiB of heap: {afterFirst} after the first, {afterLast} after the last");
 
-        // The thread pool may grow a little; a leak costs at least one thread for each server.
-        Assert.InRange(CountThreads(), 0, threadsAfterFirst + (Servers / 2));
+        // The pools of the runtime may grow a little; a leak costs a thread or megabytes for each server.
+        Assert.InRange(afterLast.Threads, 0, afterFirst.Threads + (Servers / 2));
+        Assert.InRange(afterLast.HeapMiB, 0, afterFirst.HeapMiB + (Servers / 2));
         Assert.Empty(console.ToString());
     }
 
@@ -81,7 +83,8 @@ public sealed class PackageTests(ITestOutputHelper output)
         Assert.All(files, file => Assert.NotEmpty(Assembly.Load(Path.GetFileNameWithoutExtension(file)).GetTypes()));
     }
 
-    private static int CountThreads() => Process.GetCurrentProcess().Threads.Count;
+    private static (int Threads, long HeapMiB) Measure() =>
+        (Process.GetCurrentProcess().Threads.Count, GC.GetTotalMemory(forceFullCollection: true) >> 20);
 
     private static async Task UseAsync(AmbryServer server)
     {

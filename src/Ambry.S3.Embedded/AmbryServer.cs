@@ -1,8 +1,10 @@
+using System.Diagnostics.Metrics;
 using System.Globalization;
 using Ambry.Host;
 using Ambry.Host.Configuration;
 using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.S3.Embedded;
@@ -19,6 +21,9 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
     private readonly EmbeddedSettings _settings;
     private readonly TemporaryFolder? _temporary;
     private readonly GatewayListeners _listeners;
+
+    /// <summary>Owns the node's meters. Gauges on the static placeholders would keep a stopped node alive.</summary>
+    private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly Lock _gate = new();
     private ServerNode? _node;
 
@@ -107,7 +112,8 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
         try
         {
             ServerOptions options = _settings.ToServerOptions(DataFolder);
-            _node = await ServerNode.OpenAsync(options, disk => disk, _settings.Logs, meters: null, token);
+            var meters = _services.GetRequiredService<IMeterFactory>();
+            _node = await ServerNode.OpenAsync(options, disk => disk, _settings.Logs, meters, token);
             await _listeners.StartAsync(options, _node, _settings.Logs, () => null, token);
             Endpoint = _listeners.S3Url;
         }
@@ -138,6 +144,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
     private async Task CloseAsync()
     {
         using (_temporary)
+        await using (_services)
         await using (_node)
         await using (_listeners)
         {
