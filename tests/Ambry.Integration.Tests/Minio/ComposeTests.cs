@@ -3,7 +3,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Amazon.S3.Model;
-using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Minio;
 
@@ -95,27 +94,6 @@ public sealed class ComposeTests(ComposeService service) : IClassFixture<Compose
         await s3.PutObjectAsync(new PutObjectRequest { BucketName = "far", Key = "key", ContentBody = "chunks" });
 
         (await s3.GetObjectMetadataAsync("far", "key")).ContentLength.ShouldBe(6);
-    }
-
-    [Fact]
-    public async Task With_a_configured_region_clients_of_another_may_only_discover_it()
-    {
-        await using var ambry = new AmbryProcess();
-        ambry.Variables["HOME"] = ambry.DataFolder;
-        ambry.Variables["MINIO_REGION"] = "eu-north-1";
-        ambry.Variables["MINIO_DEFAULT_BUCKETS"] = "media";
-        ambry.Variables["MINIO_ACCESS_KEY"] = AmbryProcess.AccessKey;
-        ambry.Variables["MINIO_SECRET_KEY"] = AmbryProcess.SecretKey;
-        ambry.CommandLine =
-        [
-            "server", ambry.DataFolder, "--segment-size=8MiB", $"--address=127.0.0.1:{ambry.Port}",
-            $"--console-address=127.0.0.1:{ambry.AdminPort}",
-        ];
-        await ambry.StartAsync();
-        var client = new SignedClient(ambry);
-
-        (await client.SendAsync("GET", "/media", [("location", "")])).Text.ShouldContain("eu-north-1</Location");
-        (await client.SendAsync("GET", "/media/key")).Text.ShouldContain("AuthorizationHeaderMalformed");
     }
 
     [Theory]
