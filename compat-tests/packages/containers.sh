@@ -1,0 +1,72 @@
+# Part of the suite "packages": the image, alone and as the compose file and the chart run it.
+bundle=$dir/bundle
+runc() { command runc --root "$dir/runc" "$@"; }
+
+# run NAME KIND FILE: runs the container that a compose file or rendered chart describes, on a volume of its own.
+run() {
+  mkdir -p "$dir/$1"
+  [ -d "$dir/$1/data" ] || cp -a "$bundle/rootfs/data" "$dir/$1"
+  "$PYTHON" "$COMPAT_HERE/packages/container.py" "$2" "$3" "$bundle" "$dir/$1/data" >"$dir/$1/config.json"
+  runc run --bundle "$dir/$1" "$1" </dev/null
+}
+
+unpack() {
+  mkdir "$dir/image"
+  tar -xf "$(package "ambry-*-linux-$arch.oci.tar")" -C "$dir/image"
+  umoci unpack --image "$dir/image:$(umoci list --layout "$dir/image")" "$bundle"
+}
+
+start() {
+  run "$@" &
+  trap "runc kill $1 KILL 2>/dev/null; wait" EXIT
+  eventually runc exec "$1" mc ready local
+}
+
+stop() {
+  runc kill "$1" TERM
+  trap - EXIT
+  wait $!
+}
+
+compose() {
+  export MINIO_ROOT_PASSWORD=$AWS_SECRET_ACCESS_KEY
+  start composed compose "$COMPAT_PACKAGES/compose.yaml"
+  same "$(runc exec composed id -u)" 10001
+  runc exec composed curl --fail --silent http://localhost:9000/minio/health/live
+  aws s3 cp "$dir/file" s3://first/file
+  stop composed
+  start composed compose "$COMPAT_PACKAGES/compose.yaml"
+  has_file
+  stop composed
+}
+
+render() { helm template store "$(package 'ambry-*.tgz')" --values "$COMPAT_HERE/packages/values.yaml" "$@"; }
+
+values() {
+  helm lint --strict "$(package 'ambry-*.tgz')" --values "$COMPAT_HERE/packages/values.yaml"
+  refuses mode render --set mode=distributed
+  refuses consoleIngress render --set consoleIngress.enabled=true
+  render --set existingSecret=mine >"$dir/existing.yaml"
+  grep -q 'name: "mine", key: rootPassword' "$dir/existing.yaml"
+  test -z "$(grep 'rootPassword: ' "$dir/existing.yaml")"
+}
+
+chart() {
+  local s3=$AWS_ENDPOINT_URL writer=writer:the-secret-of-the-writer reporter=reporter:the-secret-of-the-reporter
+  render >"$dir/chart.yaml"
+  start charted StatefulSet "$dir/chart.yaml"
+  run job Job "$dir/chart.yaml"
+
+  eventually signed --user $writer -T "$dir/file" "$s3/assets/file"
+  curl --fail --silent "$s3/assets/file" | cmp - "$dir/file"
+  signed --user $writer "$s3/backups?object-lock=" | grep -q Enabled
+  signed --user $reporter "$s3/backups?prefix=reports%2Fa"
+  refuses AccessDenied signed --user $reporter "$s3/backups?prefix=other"
+  curl --fail --silent "$s3/minio/v2/metrics/cluster" | grep -q ambry_ready
+  stop charted
+}
+
+check "the image unpacks" unpack
+check "the compose file's container is healthy, not root, and keeps its volume" compose
+check "the chart takes MinIO's values and refuses those it cannot serve" values
+check "the chart's containers create its buckets and users" chart

@@ -1,0 +1,9 @@
+apiVersion: v2
+name: ambry
+description: Ambry.S3, an S3-compatible object store, as one server on one volume
+type: application
+# tools/package sets both versions.
+version: 0.0.0
+appVersion: "0.0.0"
+annotations:
+  artifacthub.io/license: Apache-2.0

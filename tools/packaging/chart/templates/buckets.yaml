@@ -1,0 +1,48 @@
+{{- /* The server creates the buckets. This job turns versioning and object lock on, and never off. */}}
+{{- $buckets := list }}
+{{- range .Values.buckets }}{{ if or .versioning .objectlocking }}{{ $buckets = append $buckets . }}{{ end }}{{ end }}
+{{- if and $buckets .Values.replicas }}
+{{- $variables := .Values.environment }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "ambry.name" . }}-buckets
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  template:
+    spec:
+      restartPolicy: OnFailure
+      automountServiceAccountToken: false
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+      containers:
+        - name: buckets
+          {{- include "ambry.container" . | nindent 10 }}
+          env:
+            {{- include "ambry.rootKeys" . | nindent 12 }}
+            - {name: ENDPOINT, value: "http://{{ include "ambry.name" . }}:{{ .Values.service.port }}"}
+            - name: REGION
+              value: {{ coalesce $variables.MINIO_SITE_REGION $variables.MINIO_REGION $variables.MINIO_REGION_NAME "us-east-1" | quote }}
+          args:
+            - sh
+            - -ec
+            - |
+              send() {
+                curl --silent --show-error --retry 60 --retry-delay 5 --retry-connrefused \
+                  --aws-sigv4 "aws:amz:$REGION:s3" --user "$MINIO_ROOT_USER:$MINIO_ROOT_PASSWORD" \
+                  --header 'x-amz-content-sha256: UNSIGNED-PAYLOAD' "$@"
+              }
+              put() { send --fail-with-body -X PUT -H 'content-type: application/xml' --data "$2" "$ENDPOINT/$1="; }
+              # A second request would remove the bucket's default retention.
+              is_unlocked() { send "$ENDPOINT/$1?object-lock=" | grep -q ObjectLockConfigurationNotFound; }
+              {{- range $buckets }}
+              put '{{ .name }}?versioning' '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+              {{- if .objectlocking }}
+              if is_unlocked '{{ .name }}'; then
+                put '{{ .name }}?object-lock' \
+                  '<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>'
+              fi
+              {{- end }}
+              {{- end }}
+{{- end }}

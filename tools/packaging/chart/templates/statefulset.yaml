@@ -1,0 +1,82 @@
+{{- $name := include "ambry.name" . -}}
+{{- $storage := .Values.persistence -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "ambry.metadata" . | nindent 2 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}
+  selector:
+    matchLabels:
+      {{- include "ambry.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "ambry.selector" . | nindent 8 }}
+      annotations:
+        # Variables are read at the start, so changed keys need a new pod.
+        checksum/keys: {{ list .Values.rootUser .Values.rootPassword .Values.users | toJson | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      # A stop lets running requests finish for 30 s.
+      terminationGracePeriodSeconds: 60
+      securityContext: {fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch}
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      affinity: {{ toJson .Values.affinity }}
+      containers:
+        - name: ambry
+          {{- include "ambry.container" . | nindent 10 }}
+          args: {{ concat (list "server" "/data" "--access-file" "/etc/ambry/access.json") .Values.extraArgs | toJson }}
+          env:
+            {{- include "ambry.rootKeys" . | nindent 12 }}
+            - name: MINIO_DEFAULT_BUCKETS
+              value: "{{ range .Values.buckets }}{{ .name }}:{{ .policy | default "none" }} {{ end }}"
+            {{- if .Values.metrics.serviceMonitor.enabled }}
+            - {name: MINIO_PROMETHEUS_AUTH_TYPE, value: public}
+            {{- end }}
+            {{- range $index, $user := .Values.users }}
+            - name: USER_SECRET_{{ $index }}
+              valueFrom:
+                secretKeyRef:
+                  name: {{ $user.existingSecret | default $name | quote }}
+                  key: {{ $user.existingSecretKey | default (printf "user%d" $index) | quote }}
+            {{- end }}
+            {{- range $variable, $value := .Values.environment }}
+            - {name: {{ quote $variable }}, value: {{ quote $value }}}
+            {{- end }}
+          ports:
+            - {name: s3, containerPort: 9000}
+          # A start after a crash may rebuild an index.
+          startupProbe: {httpGet: {path: /minio/health/live, port: s3}, periodSeconds: 2, failureThreshold: 900}
+          livenessProbe: {httpGet: {path: /minio/health/live, port: s3}, timeoutSeconds: 5, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: /minio/health/ready, port: s3}, timeoutSeconds: 5}
+          resources: {{ toJson .Values.resources }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: access, mountPath: /etc/ambry, readOnly: true}
+      volumes:
+        - name: access
+          secret:
+            secretName: {{ $name }}
+            items: [{key: access.json, path: access.json}]
+        {{- if not $storage.enabled }}
+        - {name: data, emptyDir: {}}
+        {{- else if $storage.existingClaim }}
+        - {name: data, persistentVolumeClaim: {claimName: {{ quote $storage.existingClaim }}}}
+        {{- end }}
+  {{- if and $storage.enabled (not $storage.existingClaim) }}
+  # Kubernetes keeps this claim, and so the data, when the release is uninstalled.
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [{{ $storage.accessMode }}]
+        {{- with $storage.storageClass }}
+        storageClassName: {{ ternary "" . (eq . "-") | quote }}
+        {{- end }}
+        resources: {requests: {storage: {{ quote $storage.size }}}}
+  {{- end }}

@@ -1,0 +1,70 @@
+# The names are those of MinIO's chart. values.schema.json refuses the others, so that none is silently ignored.
+image:
+  repository: ambry
+  tag: ""              # the chart's version by default
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+fullnameOverride: ""
+
+mode: standalone
+replicas: 1
+
+# Without a password the chart generates one and keeps it over upgrades. "helm template" and Argo CD cannot read the
+# kept one, so set existingSecret there: a secret with the keys rootUser and rootPassword.
+rootUser: admin
+rootPassword: ""
+existingSecret: ""
+
+# - name: assets
+#   policy: download   # anonymous access: none, download, upload or public; applies when the bucket is created
+#   versioning: true
+#   objectlocking: false
+buckets: []
+
+# - name: reports
+#   statements:
+#     - resources: ["arn:aws:s3:::reports/*"]
+#       actions: ["s3:GetObject"]
+policies: []
+
+# - accessKey: backup
+#   existingSecret: backup-keys   # or secretKey, of at least 16 characters
+#   existingSecretKey: password
+#   policy: readwrite             # readonly, writeonly, consoleAdmin, or a name from policies
+users: []
+
+environment: {}
+extraArgs: []
+
+persistence:
+  enabled: true
+  existingClaim: ""
+  storageClass: ""
+  accessMode: ReadWriteOnce
+  size: 100Gi
+
+service:
+  type: ClusterIP
+  port: 9000
+
+ingress:
+  enabled: false
+  ingressClassName: ""
+  annotations: {}
+  hosts: []
+  tls: []
+
+metrics:
+  serviceMonitor:
+    # Makes the metrics, with their bucket names and sizes, public on the S3 port.
+    enabled: false
+    interval: 30s
+    additionalLabels: {}
+
+resources:
+  requests:
+    memory: 768Mi
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}

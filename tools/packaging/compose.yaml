@@ -1,0 +1,21 @@
+# MINIO_ROOT_PASSWORD=… docker compose up
+services:
+  s3:
+    image: ambry:@VERSION@
+    command: server /data
+    environment:
+      MINIO_ROOT_USER: ${MINIO_ROOT_USER:-admin}
+      MINIO_ROOT_PASSWORD: ${MINIO_ROOT_PASSWORD:?choose a password of at least 16 characters}
+      MINIO_DEFAULT_BUCKETS: first
+    ports:
+      - 127.0.0.1:9000:9000
+    volumes:
+      - data:/data
+    read_only: true
+    cap_drop: [ALL]
+    # A stop lets running requests finish for 30 s.
+    stop_grace_period: 45s
+    restart: unless-stopped
+
+volumes:
+  data:

@@ -1,0 +1,60 @@
+# Part of tools/package: the container image of $programs, built without a container engine. No program of the image
+# runs during the build, so any machine can build both architectures.
+IMAGE_USER=10001
+
+# The base layer: the libraries that .NET needs, and sh and curl for health checks.
+make_base_layer() {
+  mmdebstrap --quiet --variant=extract --architectures="$debian_arch" --format=tar \
+    --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3,ca-certificates,curl,busybox \
+    --extract-hook="sh $here/image/trim.sh \"\$1\" $IMAGE_USER" \
+    bookworm "$1" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
+}
+
+make_programs_layer() {
+  local tree=$work/layer-$arch
+  mkdir -p "$tree"/usr/{bin,lib}
+  cp -r "$programs" "$tree/usr/lib/ambry"
+  ln -s ../lib/ambry/ambry ../lib/ambry/ambryctl "$tree/usr/bin"
+  ln -s ambry "$tree/usr/bin/minio"
+  install -m 755 "$here"/image/{entrypoint,mc} "$tree/usr/bin"
+  pack -C "$tree" usr >"$1"
+}
+
+digest() { sha256sum "$1" | cut -d' ' -f1; }
+
+# add_blob FILE TYPE: moves a file into $layout and prints the fields of its descriptor.
+add_blob() {
+  local sum
+  sum=$(digest "$1")
+  echo "\"mediaType\": \"application/vnd.oci.image.$2\", \"digest\": \"sha256:$sum\", \"size\": $(stat -c %s "$1")"
+  mv "$1" "$layout/blobs/sha256/$sum"
+}
+
+# The archive is an OCI image layout. manifest.json lets Docker before version 25 load it too.
+make_image() {
+  local layout=$work/image-$arch base=$work/base.tar top=$work/top.tar
+  mkdir -p "$layout/blobs/sha256"
+  make_base_layer "$base"
+  make_programs_layer "$top"
+  sed -e "s/@ARCH@/$debian_arch/; s/@VERSION@/$version/; s/@USER@/$IMAGE_USER/g" \
+    -e "s/@CREATED@/$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)/; s/@BASE@/$(digest "$base")/; s/@TOP@/$(digest "$top")/" \
+    "$here/image/config.json" >"$work/config.json"
+  gzip -n "$base" "$top"
+
+  cat >"$layout/manifest.json" <<JSON
+[{"Config": "blobs/sha256/$(digest "$work/config.json")", "RepoTags": ["ambry:$version"],
+  "Layers": ["blobs/sha256/$(digest "$base.gz")", "blobs/sha256/$(digest "$top.gz")"]}]
+JSON
+  cat >"$work/manifest.json" <<JSON
+{"schemaVersion": 2, "mediaType": "application/vnd.oci.image.manifest.v1+json",
+ "config": {$(add_blob "$work/config.json" config.v1+json)},
+ "layers": [{$(add_blob "$base.gz" layer.v1.tar+gzip)}, {$(add_blob "$top.gz" layer.v1.tar+gzip)}]}
+JSON
+  cat >"$layout/index.json" <<JSON
+{"schemaVersion": 2, "manifests": [{$(add_blob "$work/manifest.json" manifest.v1+json),
+ "platform": {"os": "linux", "architecture": "$debian_arch"},
+ "annotations": {"org.opencontainers.image.ref.name": "ambry:$version"}}]}
+JSON
+  echo '{"imageLayoutVersion": "1.0.0"}' >"$layout/oci-layout"
+  pack -C "$layout" blobs index.json manifest.json oci-layout >"$out/$name.oci.tar"
+}
