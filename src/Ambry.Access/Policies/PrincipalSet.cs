@@ -27,8 +27,9 @@ internal sealed class PrincipalSet
     /// <summary>Whether the set includes callers that no account of this store controls.</summary>
     public bool IsOpen => _isEverybody || _providers.Count > 0;
 
+    /// <summary>Federated users are left out: no stored entity has their names.</summary>
     public IEnumerable<string> Names =>
-        _accountNumbers.Concat(_identities.Where(arn => arn.StartsWith("arn:aws:iam:", StringComparison.Ordinal)));
+        _accountNumbers.Concat(_identities.Where(arn => !arn.Contains(":federated-user/", StringComparison.Ordinal)));
 
     public IEnumerable<string> CanonicalIds => _canonicalIds;
 

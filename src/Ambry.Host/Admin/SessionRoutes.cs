@@ -39,17 +39,25 @@ internal static class SessionRoutes
     private static async Task RevokeAsync(AdminCall call, IamServices iam)
     {
         string name = call.Context.Request.Query["of"].ToString();
-        string? source = await IsKeyAsync(name, iam, call.Token)
-            ? name
-            : iam.Keys.Iam.FindPrincipal(name)?.UniqueId;
-        if (source is null)
+
+        // An imported access key may have an account's name. Both are then revoked.
+        string?[] sources =
+        [
+            await IsKeyAsync(name, iam, call.Token) ? name : null,
+            SessionArn.TryParse(name) is null ? iam.Keys.Iam.FindPrincipal(name)?.UniqueId : null,
+        ];
+        if (sources is [null, null])
         {
             await call.NotFoundAsync($"there is no account, user, role or access key '{name}'");
             return;
         }
 
         call.Note = name;
-        await new SessionStore(iam.Settings, iam.Seal).RevokeAsync(source, iam.Time.GetUtcNow(), call.Token);
+        foreach (string source in sources.OfType<string>())
+        {
+            await new SessionStore(iam.Settings, iam.Seal).RevokeAsync(source, iam.Time.GetUtcNow(), call.Token);
+        }
+
         await call.LineAsync(StatusCodes.Status200OK, $"the sessions of {name} are revoked");
     }
 

@@ -49,12 +49,20 @@ internal sealed class IamDirectory : IPrincipalDirectory
             ? (account, entity)
             : null;
 
-    /// <summary>Finds accounts, users and roles; the cache of access keys adds the keys.</summary>
+    /// <summary>Finds accounts, users, roles and their sessions; the cache of access keys adds the keys.</summary>
     public Principal? FindPrincipal(string name)
     {
         if (name.Split(':') is ["arn", _, "iam", "", var number, "root"])
         {
             return FindAccountByNumber(number)?.Owner.Principal;
+        }
+
+        if (SessionArn.TryParse(name) is { } session)
+        {
+            return FindAccountByNumber(session.Account) is { } found
+                && found.Find<IamRole>(session.Role) is { } role && role.Name == session.Role
+                    ? found.PrincipalOf(role) with { Arn = name, UniqueId = session.IdUnder(role.Id) }
+                    : null;
         }
 
         if (name.StartsWith("arn:", StringComparison.Ordinal))

@@ -16,12 +16,18 @@ internal static class TrustBinding
         {
             if (directory.FindAccountByNumber(name) is null)
             {
-                ids[name] = findId(name)
+                ids[name] = (SessionArn.TryParse(name) is { } session ? FindSessionId(session, name) : findId(name))
                     ?? throw IamErrors.Malformed($"Invalid principal in policy: {IamErrors.Quote(name)}");
             }
         }
 
         return ids;
+
+        // The role may be new in this transaction, or have a path that only the directory knows.
+        string? FindSessionId(SessionArn session, string arn) =>
+            findId($"arn:aws:iam::{session.Account}:role/{session.Role}") is { } roleId
+                ? session.IdUnder(roleId)
+                : directory.FindPrincipal(arn)?.UniqueId;
     }
 
     /// <param name="own">The role's account, which may be newer than the directory's copy.</param>

@@ -43,6 +43,19 @@ public sealed class AssumeRoleTests : SessionWorld
     }
 
     [Fact]
+    public async Task Trust_in_a_session_does_not_pass_to_a_new_role_with_the_same_name()
+    {
+        await CreateRoleAsync("deploy", Trusting(Number));
+        await CreateRoleAsync("inner", Trusting($"arn:aws:sts::{Number}:assumed-role/deploy/work"));
+        (await AssumeAsync((await AssumeAsync(Root, "deploy")).Keys, "inner")).Succeeded();
+
+        await IamAsync("DeleteRole", "RoleName=deploy");
+        await CreateRoleAsync("deploy", Trusting(Number));
+
+        (await AssumeAsync((await AssumeAsync(Root, "deploy")).Keys, "inner")).ShouldFail(Denied);
+    }
+
+    [Fact]
     public async Task Another_account_needs_both_policies_and_the_external_id_and_learns_no_cause()
     {
         Keys eve = await CreateUserAsync("eve", Assuming, Other);

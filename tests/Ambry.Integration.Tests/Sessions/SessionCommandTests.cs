@@ -13,6 +13,7 @@ public sealed class SessionCommandTests(AmbryFixture fixture) : SharedStoreTest(
     [InlineData(0, "root --json", "\"name\":\"root\"")]
     [InlineData(0, "--all", "all sessions are revoked")]
     [InlineData(1, "root/nobody", "no account, user, role or access key 'root/nobody'")]
+    [InlineData(1, "arn:aws:sts::000000000000:assumed-role/r/work", "no account, user, role or access key")]
     [InlineData(2, "root --all", "either a name or --all")]
     public async Task A_revocation_names_its_target(int exit, string words, string expected)
     {
