@@ -34,8 +34,9 @@ internal sealed class QueryCall(QueryAction action, ConditionValues requestKeys,
         Authorize(Caller, otherAction ?? Action, resourceArn, new Facts(Caller.Account) { Context = keys });
 
     /// <summary>Requires a permission on a resource of any account, which may have a trust policy.</summary>
+    /// <param name="askedArn">The caller's spelling, for the error: the stored one reveals the resource.</param>
     /// <exception cref="QueryException">AccessDenied. Only the resource's account learns the cause.</exception>
-    public void Authorize(Principal who, string askedAction, string resourceArn, Facts facts)
+    public void Authorize(Principal who, string askedAction, string resourceArn, Facts facts, string? askedArn = null)
     {
         IsChecked = true;
         var ask = new Ask(askedAction, Resource.OfArn(resourceArn));
@@ -44,7 +45,8 @@ internal sealed class QueryCall(QueryAction action, ConditionValues requestKeys,
         if (decision.Grant is null)
         {
             bool isOwn = who.IsOfAccount && who.Account == facts.Owner;
-            throw Denied(who, askedAction, resourceArn, isOwn ? Denials.Cause(decision.Denial, askedAction) : null);
+            string? cause = isOwn ? Denials.Cause(decision.Denial, askedAction) : null;
+            throw Denied(who, askedAction, askedArn ?? resourceArn, cause);
         }
     }
 

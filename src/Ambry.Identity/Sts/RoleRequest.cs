@@ -48,7 +48,7 @@ internal sealed class RoleRequest(QueryCall call)
         };
         foreach (string action in actions)
         {
-            call.Authorize(who, action, account.ArnOf(role), facts);
+            call.Authorize(who, action, account.ArnOf(role), facts, askedArn: Arn);
         }
 
         return role;

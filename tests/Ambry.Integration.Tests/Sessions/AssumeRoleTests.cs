@@ -65,6 +65,7 @@ public sealed class AssumeRoleTests : SessionWorld
         (await ReadAsync((await AssumeAsync(eve, "r", "ExternalId=s3cret")).Keys)).ShouldBe("200");
         (await AssumeAsync(mal, "r", "ExternalId=s3cret")).ShouldFail(Denied);
         (await AssumeAsync(eve, "r", "ExternalId=guess"))["Message"]!.ShouldEndWith($"on resource: {RoleArn("r")}");
+        (await AssumeAsync(eve, "R"))["Message"]!.ShouldEndWith($"on resource: {RoleArn("R")}");
         (await AssumeAsync(eve, "none"))["Message"]!.ShouldEndWith($"on resource: {RoleArn("none")}");
     }
 
