@@ -32,9 +32,9 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard gu
                 throw new IOException("oidc.privateOrigins lists the origin of the key set, but not the provider's");
             }
 
-            var keys = new JsonWebKeySet(await GetAsync(keySet, limit.Token)).Keys;
-            return keys.Count is > 0 and <= KeysMax
-                ? [.. keys]
+            JsonWebKey[] keys = [.. new JsonWebKeySet(await GetAsync(keySet, limit.Token)).Keys.OfType<JsonWebKey>()];
+            return keys.Length is > 0 and <= KeysMax
+                ? keys
                 : throw new IOException($"the key set must have 1 to {KeysMax} keys");
         }
         catch (OperationCanceledException late)

@@ -5,8 +5,9 @@ using Microsoft.IdentityModel.Tokens;
 namespace Ambry.Identity.Oidc;
 
 /// <summary>
-/// Caches the signing keys of OIDC issuers. Concurrent callers share one fetch, and an issuer is contacted at most once
-/// per <see cref="FetchPause"/>, whatever tokens arrive. Thread safe, guarded by <c>_gate</c>.
+/// Caches the signing keys of OIDC issuers, apart for each account so that none can evict another's. Concurrent callers
+/// share one fetch, and an account's issuer is contacted at most once per <see cref="FetchPause"/>, whatever tokens
+/// arrive. Thread safe, guarded by <c>_gate</c>.
 /// </summary>
 internal sealed class IssuerKeys(IssuerDocuments documents, TimeProvider time, ILogger logger)
 {
@@ -18,20 +19,27 @@ internal sealed class IssuerKeys(IssuerDocuments documents, TimeProvider time, I
     /// <summary>How long the last keys bridge an outage of the issuer.</summary>
     public static readonly TimeSpan UsableFor = TimeSpan.FromHours(6);
 
-    private const int IssuersMax = 256;
+    /// <summary>Per account.</summary>
+    public const int IssuersMax = 32;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Entry> _issuers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Dictionary<string, Entry>> _accounts = new(StringComparer.Ordinal);
 
     /// <summary>Returns the issuer's keys, or null if they are unavailable.</summary>
     /// <param name="keyId">An unknown id causes a new fetch, because the issuer may have rotated its keys.</param>
-    public async ValueTask<IReadOnlyList<JsonWebKey>?> FindAsync(string issuer, string keyId, CancellationToken token)
+    public async ValueTask<IReadOnlyList<JsonWebKey>?> FindAsync(
+        string account, string issuer, string keyId, CancellationToken token)
     {
-        Entry entry;
+        Entry? entry;
         Task fetching;
         lock (_gate)
         {
-            entry = FindLocked(issuer);
+            if ((entry = FindLocked(account, issuer)) is null)
+            {
+                Log.IssuerUnavailable(logger, issuer, $"its account uses more than {IssuersMax} providers at once");
+                return null;
+            }
+
             if (entry.Last is { } known && time.GetElapsedTime(known.At) < FreshFor
                 && (keyId.Length == 0 || known.Keys.Any(key => key.Kid == keyId)))
             {
@@ -55,20 +63,36 @@ internal sealed class IssuerKeys(IssuerDocuments documents, TimeProvider time, I
         }
     }
 
-    /// <summary>A full cache drops issuers that never delivered keys before those that did.</summary>
-    private Entry FindLocked(string issuer)
+    /// <summary>
+    /// A full cache drops issuers that never delivered keys before those that did. Returns null if all are within their
+    /// pause, which dropping one would end.
+    /// </summary>
+    private Entry? FindLocked(string account, string issuer)
     {
-        if (!_issuers.TryGetValue(issuer, out Entry? entry))
+        if (!_accounts.TryGetValue(account, out Dictionary<string, Entry>? issuers))
         {
-            if (_issuers.Count >= IssuersMax)
-            {
-                _issuers.Remove(_issuers.MinBy(pair => (pair.Value.Last is not null, pair.Value.TriedAt)).Key);
-            }
-
-            _issuers[issuer] = entry = new Entry();
+            _accounts[account] = issuers = new(StringComparer.Ordinal);
         }
 
-        return entry;
+        if (issuers.TryGetValue(issuer, out Entry? entry))
+        {
+            return entry;
+        }
+
+        if (issuers.Count >= IssuersMax)
+        {
+            string? idle = issuers.Where(pair => time.GetElapsedTime(pair.Value.TriedAt) >= FetchPause)
+                .OrderBy(pair => (pair.Value.Last is not null, pair.Value.TriedAt))
+                .FirstOrDefault().Key;
+            if (idle is null)
+            {
+                return null;
+            }
+
+            issuers.Remove(idle);
+        }
+
+        return issuers[issuer] = new Entry();
     }
 
     private async Task FetchAsync(string issuer, Entry entry)

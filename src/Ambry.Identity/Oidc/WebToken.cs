@@ -64,9 +64,13 @@ internal sealed class WebToken
     /// <summary>Checks the signature, the lifetime and the audience.</summary>
     /// <returns>The client id that the token is for.</returns>
     public async ValueTask<string> VerifyAsync(
-        IssuerKeys issuers, IReadOnlyList<string> clientIds, DateTimeOffset now, CancellationToken token)
+        IssuerKeys issuers,
+        string account,
+        IReadOnlyList<string> clientIds,
+        DateTimeOffset now,
+        CancellationToken token)
     {
-        IReadOnlyList<JsonWebKey> keys = await issuers.FindAsync(Issuer, _token.Kid, token)
+        IReadOnlyList<JsonWebKey> keys = await issuers.FindAsync(account, Issuer, _token.Kid, token)
             ?? throw new QueryException(
                 QueryErrors.IdpCommunicationError,
                 "Couldn't retrieve verification key from your identity provider; the gateway's log has the cause. "

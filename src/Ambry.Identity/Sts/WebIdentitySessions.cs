@@ -23,7 +23,8 @@ internal sealed class WebIdentitySessions(IamDirectory directory, IssuerKeys iss
         var wanted = new RoleRequest(call);
         var token = WebToken.Parse(call.Parameters.Required("WebIdentityToken", 4, TokenLengthMax));
         (IamAccount account, OidcProvider provider) = FindProvider(wanted, token);
-        string clientId = await token.VerifyAsync(issuers, provider.ClientIds, call.Now, call.Aborted);
+        string clientId = await token.VerifyAsync(
+            issuers, account.Owner.Id, provider.ClientIds, call.Now, call.Aborted);
         var request = new SessionRequest(call.Parameters, WebClaims.TagParameters(token.Claims));
         Dictionary<string, string[]> claims = WebClaims.Flatten(token.Claims, clientId);
         var who = new Principal(PrincipalKind.WebIdentity, "", token.Subject)

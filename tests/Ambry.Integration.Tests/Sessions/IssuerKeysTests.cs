@@ -53,6 +53,24 @@ public sealed class IssuerKeysTests : WebIdentityWorld
     }
 
     [Fact]
+    public async Task Many_providers_cannot_end_each_others_pause()
+    {
+        Issuer.Override = http => http.Response.WriteAsync("<html>");
+        string[] urls = [.. Enumerable.Range(0, IssuerKeys.IssuersMax + 1).Select(n => $"{Issuer.Origin}/{n}")];
+        foreach (string url in urls)
+        {
+            await AddProviderAsync(url);
+        }
+
+        foreach (string url in (string[])[.. urls, .. urls])
+        {
+            (await ExchangeAsync(Issuer.Sign(Claims($"'iss':'{url}'")))).ShouldFail(Unreachable);
+        }
+
+        Logger.Texts.Count(text => text.Contains("malformed")).ShouldBe(IssuerKeys.IssuersMax);
+    }
+
+    [Fact]
     public async Task A_provider_that_never_responds_times_out()
     {
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -81,6 +99,8 @@ public sealed class IssuerKeysTests : WebIdentityWorld
             (http => Discover(http, inner.Url, $"{Issuer.Origin}/keys"), "another issuer"),
             (http => Discover(http, Issuer.Url, $"{Issuer.Origin}/keys"), "1 to 100 keys"),
             (http => http.Response.WriteAsync("<html>"), "malformed"),
+            (http => http.Response.WriteAsJsonAsync(
+                new { issuer = Issuer.Url, jwks_uri = Issuer.Url, keys = new object?[1] }), "key set"),
             (http => http.Response.WriteAsync(new string(' ', IssuerDocuments.BytesMax + 1)), "buffer size"),
         ];
         foreach ((RequestDelegate answer, string logged) in cases)
