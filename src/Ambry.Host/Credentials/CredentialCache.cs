@@ -74,13 +74,20 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         [.. _ownKeys.GetValueOrDefault(accountId, [])
             .Select(accessKey => _keys.GetValueOrDefault(accessKey)?.Record).OfType<CredentialRecord>()];
 
+    /// <summary>The root keys that are valid now.</summary>
+    public RootCredentials RootKeys { get; private set; } = null!;
+
     /// <summary>Replaces all root keys atomically.</summary>
-    public void UseRoot(RootCredentials root) => _roots = root.Former
-        .Where(pair => pair.Key != root.AccessKey)
-        .Append(KeyValuePair.Create(root.AccessKey, root.SecretKey))
-        .Select(pair => new S3Credential(
-            pair.Key, Encoding.UTF8.GetBytes(NoteShort(pair.Key, pair.Value)), Iam.Root.Principal))
-        .ToFrozenDictionary(key => key.AccessKey, StringComparer.Ordinal);
+    public void UseRoot(RootCredentials root)
+    {
+        RootKeys = root;
+        _roots = root.Former
+            .Where(pair => pair.Key != root.AccessKey)
+            .Append(KeyValuePair.Create(root.AccessKey, root.SecretKey))
+            .Select(pair => new S3Credential(
+                pair.Key, Encoding.UTF8.GetBytes(NoteShort(pair.Key, pair.Value)), Iam.Root.Principal))
+            .ToFrozenDictionary(key => key.AccessKey, StringComparer.Ordinal);
+    }
 
     /// <inheritdoc/>
     public async ValueTask RefreshAsync(

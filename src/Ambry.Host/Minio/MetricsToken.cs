@@ -11,8 +11,12 @@ namespace Ambry.Host.Minio;
 /// </summary>
 internal static class MetricsToken
 {
-    /// <summary>Whether the root keys signed the token for Prometheus, and it has not expired.</summary>
-    public static bool IsValid(string token, RootCredentials root, DateTimeOffset now)
+    /// <summary>Whether a root key, also a former one, signed the token for Prometheus, and it is unexpired.</summary>
+    public static bool IsValid(string token, RootCredentials root, DateTimeOffset now) =>
+        IsValid(token, root.AccessKey, root.SecretKey, now)
+        || root.Former.Any(pair => pair.Key != root.AccessKey && IsValid(token, pair.Key, pair.Value, now));
+
+    private static bool IsValid(string token, string accessKey, string secretKey, DateTimeOffset now)
     {
         if (token.Split('.') is not [var header, var claims, var signature])
         {
@@ -21,7 +25,7 @@ internal static class MetricsToken
 
         // The algorithm is fixed, so the header is signed but never interpreted.
         byte[] expected = HMACSHA512.HashData(
-            Encoding.UTF8.GetBytes(root.SecretKey), Encoding.UTF8.GetBytes($"{header}.{claims}"));
+            Encoding.UTF8.GetBytes(secretKey), Encoding.UTF8.GetBytes($"{header}.{claims}"));
         if (!CryptographicOperations.FixedTimeEquals(
             Base64Url.EncodeToUtf8(expected), Encoding.UTF8.GetBytes(signature)))
         {
@@ -31,7 +35,7 @@ internal static class MetricsToken
         try
         {
             var read = JsonSerializer.Deserialize<Claims>(Base64Url.DecodeFromChars(claims), JsonSerializerOptions.Web);
-            return read is { Iss: "prometheus" } && read.Sub == root.AccessKey && read.Exp > now.ToUnixTimeSeconds();
+            return read is { Iss: "prometheus" } && read.Sub == accessKey && read.Exp > now.ToUnixTimeSeconds();
         }
         catch (Exception fault) when (fault is JsonException or FormatException)
         {

@@ -90,7 +90,7 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
     private Task AnswerMetricsAsync(HttpContext context)
     {
         string shown = context.Request.Headers.Authorization.ToString();
-        RootCredentials root = node.Secrets.Root!;
+        RootCredentials root = node.Secrets.Accounts!.RootKeys;
         bool isAllowed = options.Minio!.HasPublicMetrics
             || (shown.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
                 && MetricsToken.IsValid(shown[Bearer.Length..], root, TimeProvider.System.GetUtcNow()));

@@ -1,7 +1,4 @@
-using System.Buffers.Text;
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using Amazon.S3.Model;
 
 namespace Ambry.Integration.Tests.Minio;
@@ -105,11 +102,8 @@ public sealed class ComposeTests(ComposeService service) : IClassFixture<Compose
     public async Task Metrics_need_a_current_token_of_the_root_keys(
         string secret, string user, string issuer, long expiry, bool isAllowed)
     {
-        string text = Encode("""{"alg":"HS512","typ":"JWT"}""") + "."
-            + Encode($$"""{"iss":"{{issuer}}","sub":"{{user}}","exp":{{expiry}}}""");
-        byte[] signature = HMACSHA512.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(text));
         using var request = new HttpRequestMessage(HttpMethod.Get, Metrics);
-        request.Headers.Add("Authorization", $"Bearer {text}.{Base64Url.EncodeToString(signature)}");
+        request.Headers.Add("Authorization", MetricsTokenTests.Bearer(user, secret, issuer, expiry));
 
         using var response = await service.Http.SendAsync(request);
 
@@ -128,8 +122,6 @@ public sealed class ComposeTests(ComposeService service) : IClassFixture<Compose
         (await service.Http.GetAsync(url)).StatusCode.ShouldBe(HttpStatusCode.Unauthorized);
         (await service.Http.SendAsync(request)).StatusCode.ShouldBe(HttpStatusCode.OK);
     }
-
-    private static string Encode(string json) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(json));
 
     private async Task PutAsync(string bucket, string key, string content)
     {
