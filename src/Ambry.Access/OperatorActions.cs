@@ -29,6 +29,7 @@ public static class OperatorActions
         ["ambry:ListRequestSwitches"] = OperatorRight.Read,
         ["ambry:ListUsers"] = OperatorRight.Read,
         ["ambry:AddMappingMember"] = OperatorRight.Operate,
+        ["ambry:ApplyAccessFile"] = OperatorRight.Operate,
 
         // A backup contains the access keys.
         ["ambry:BackUpMapping"] = OperatorRight.Operate,
@@ -48,6 +49,9 @@ public static class OperatorActions
         ["ambry:ExportKmsKeys"] = OperatorRight.Operate,
         ["ambry:FindOrphans"] = OperatorRight.Operate,
         ["ambry:GiveUpBlob"] = OperatorRight.Operate,
+
+        // A plan reveals whether a guessed secret is right.
+        ["ambry:PlanAccessFile"] = OperatorRight.Operate,
         ["ambry:PutClusterMap"] = OperatorRight.Operate,
         ["ambry:PutQuota"] = OperatorRight.Operate,
         ["ambry:PutUploadCors"] = OperatorRight.Operate,

@@ -20,4 +20,7 @@ internal static partial class Log
 
     [LoggerMessage(8063, LogLevel.Warning, "{File} can be read by every user of this machine: chmod 600.")]
     public static partial void SecretReadable(ILogger logger, string file);
+
+    [LoggerMessage(8064, LogLevel.Information, "The access file {File} was applied with {Count} change(s).")]
+    public static partial void AccessFileApplied(ILogger logger, string file, int count);
 }

@@ -78,7 +78,7 @@ internal static class ProjectTable
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
                 "Identity",
             ],
-            ["System.CommandLine", "OpenTelemetry*"])
+            ["System.CommandLine", "OpenTelemetry*", "YamlDotNet"])
         {
             UsesAspNet = true,
         },

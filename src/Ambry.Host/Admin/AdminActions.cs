@@ -52,6 +52,8 @@ internal static class AdminActions
         ["DELETE /users/{}"] = "ambry:DeleteUser",
         ["POST /buckets/{}/cors/uploads"] = "ambry:PutUploadCors",
         ["GET /access/explain"] = "ambry:ExplainAccess",
+        ["POST /access/plan"] = "ambry:PlanAccessFile",
+        ["POST /access/apply"] = "ambry:ApplyAccessFile",
         ["GET /usage"] = "ambry:GetUsage",
         ["POST /usage/count"] = "ambry:CountUsage",
         ["POST /buckets/{}/quota"] = "ambry:PutQuota",

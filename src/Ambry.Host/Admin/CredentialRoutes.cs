@@ -1,4 +1,6 @@
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Microsoft.AspNetCore.Http;
@@ -14,11 +16,15 @@ internal static class CredentialRoutes
 {
     /// <param name="settings">Returns null until the metadata store is available, or if there is none.</param>
     /// <param name="seal">Called only once the metadata store is available.</param>
+    /// <param name="iam">Returns null in a process that serves no S3 clients.</param>
     public static IEnumerable<AdminRoute> Create(
-        Func<ISystemSettings?> settings, Func<SecretSeal> seal, TimeProvider time)
+        Func<ISystemSettings?> settings, Func<SecretSeal> seal, Func<IamServices?> iam, TimeProvider time)
     {
-        yield return new AdminRoute("GET", "/credentials", On(ListAsync));
-        yield return new AdminRoute("POST", "/credentials", On(CreateAsync)) { BodyBytesMax = TextFields.BodyBytesMax };
+        yield return new AdminRoute("GET", "/credentials", On((call, service) => ListAsync(call, service, iam())));
+        yield return new AdminRoute("POST", "/credentials", On((call, service) => CreateAsync(call, service, iam())))
+        {
+            BodyBytesMax = TextFields.BodyBytesMax,
+        };
         yield return new AdminRoute("POST", "/credentials/seal", WithMetadata(
             settings, (call, open) => SealAsync(call, new SecretSealing(open, seal()))));
         yield return new AdminRoute("DELETE", "/credentials/{}", On(async (call, service) => await AnswerAsync(
@@ -57,7 +63,7 @@ internal static class CredentialRoutes
     public static Task RefuseAsync(AdminCall call, ServiceResult answer) => call.LineAsync(
         answer.IsTemporary ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status409Conflict, answer.Fault!);
 
-    private static async Task ListAsync(AdminCall call, CredentialService service)
+    private static async Task ListAsync(AdminCall call, CredentialService service, IamServices? iam)
     {
         IReadOnlyList<CredentialRecord> records = await service.ListAsync(call.Token);
         await call.JsonAsync(StatusCodes.Status200OK, json =>
@@ -68,6 +74,12 @@ internal static class CredentialRoutes
                 json.WriteStartObject();
                 json.WriteString("accessKey", record.AccessKey);
                 json.WriteString("user", record.UserId ?? UserService.RootName);
+                if (record.IamUserId is { } id)
+                {
+                    IamAccount? account = iam?.Keys.Iam.FindAccount(record.UserId ?? iam.Keys.Iam.Root.Id);
+                    json.WriteString("iamUser", account?.FindById<IamUser>(id)?.Name ?? id);
+                }
+
                 json.WriteBoolean("isEnabled", record.IsEnabled);
                 json.WriteString("createdAt", record.CreatedAt);
                 json.WriteString("note", record.Note);
@@ -78,7 +90,7 @@ internal static class CredentialRoutes
         });
     }
 
-    private static async Task CreateAsync(AdminCall call, CredentialService service)
+    private static async Task CreateAsync(AdminCall call, CredentialService service, IamServices? iam)
     {
         if (await TextFields.ReadAsync(call, "note", "user", "accessKey", "secretKey") is not { } fields)
         {
@@ -96,14 +108,19 @@ internal static class CredentialRoutes
             return;
         }
 
-        (CredentialRecord? record, ServiceResult answer) = await service.CreateAsync(wanted, call.Token);
+        (CredentialRecord? record, ServiceResult answer) = fields["user"]?.Split('/', 2) switch
+        {
+            [_, _] when iam is null => (null, new ServiceResult(AccessFileRoutes.NoGateway)),
+            [var account, var user] => await new UserKeys(iam!).CreateNamedAsync(account, user, wanted, call.Token),
+            _ => await service.CreateAsync(wanted, call.Token),
+        };
         if (record is null)
         {
             await RefuseAsync(call, answer);
             return;
         }
 
-        call.Note = $"access key {record.AccessKey} of {record.UserId ?? UserService.RootName}";
+        call.Note = $"access key {record.AccessKey} of {fields["user"] ?? UserService.RootName}";
         await call.JsonAsync(StatusCodes.Status200OK, json =>
         {
             json.WriteString("accessKey", record.AccessKey);

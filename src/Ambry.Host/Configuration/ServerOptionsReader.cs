@@ -66,7 +66,7 @@ internal sealed class ServerOptionsReader
             Encryption = EncryptionSettings.Read(_file, _folder),
             S3 = ReadS3(),
             Identity = IdentitySettings.Read(
-                _file, ReadTls("iamTls", IdentitySettings.CertificateKey, IdentitySettings.PrivateKeyKey)),
+                _file, ReadTls("iamTls", IdentitySettings.CertificateKey, IdentitySettings.PrivateKeyKey), ToPath),
             Handle = ReadHandle(),
             ClusterSecret = ReadClusterSecret(),
             PeerTls = ReadPeerTls(),

@@ -180,7 +180,7 @@ internal static class DevCommand
         var command = new Command("dev", "Run everything in one process on one disk (the default verb).")
         {
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
-            TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin,
+            TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin, IdentityFlags.AccessFile,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
             AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete,
             KeysWithoutTls, Vault, VaultToken, Verbose,

@@ -74,6 +74,19 @@ internal sealed class NodeSecrets
         }
     }
 
+    /// <summary>Starts applying the access file. A standalone process applies it before it serves a request.</summary>
+    /// <exception cref="StartupException">The file is unreadable or invalid.</exception>
+    public async Task WatchAccessFileAsync(ProcessMetadata metadata, CancellationToken token)
+    {
+        if (Accounts is not null && _node.Options.Identity.AccessFile is { } path)
+        {
+            ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Credentials");
+            var watcher = new AccessFileWatcher(path, () => FindIam(metadata), logger);
+            await watcher.OpenAsync(appliesNow: metadata.Place == MetadataPlace.Local, token);
+            _node.Drive("access file", watcher.RunOnceAsync, AccessFileWatcher.Interval);
+        }
+    }
+
     /// <summary>Starts reloading the key files and sealing secrets.</summary>
     public void Drive(ProcessMetadata metadata)
     {

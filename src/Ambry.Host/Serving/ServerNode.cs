@@ -141,6 +141,7 @@ internal sealed class ServerNode : IAsyncDisposable
         await OpenMetadataAsync(layer(disk), token);
         _network?.Listen(Storage, MetadataStore.Member);
         FollowSettings();
+        await Secrets.WatchAccessFileAsync(MetadataStore, token);
         if (_options.Has(NodeRole.Gateway))
         {
             OpenGateway(await NodeKms.OpenVaultAsync(_node, token));

@@ -18,7 +18,9 @@ internal static class ServerRoutes
             .. LifecycleRoutes.Create(() => node()?.Gateway?.S3?.Lifecycle, () => node()?.Jobs),
             .. KmsRoutes.Create(() => node()?.Kms, () => node()?.Jobs),
             .. JobRoutes.Create(() => node()?.Jobs, TimeProvider.System),
-            .. CredentialRoutes.Create(() => node()?.MetadataStore.Settings, () => node()!.Seal, TimeProvider.System),
+            .. CredentialRoutes.Create(
+                () => node()?.MetadataStore.Settings, () => node()!.Seal, () => node()?.Iam, TimeProvider.System),
+            .. AccessFileRoutes.Create(() => node()?.Iam),
             BucketRoutes.Create(() => node()?.MetadataStore.Store),
             .. UserRoutes.Create(() => node()?.MetadataStore.Store, () => node()!.Seal, TimeProvider.System),
             ExplainRoute.Create(() => node()?.Gateway?.S3?.Gateway.Explainer),

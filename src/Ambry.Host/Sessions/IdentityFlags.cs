@@ -40,10 +40,17 @@ internal static class IdentityFlags
         },
     };
 
+    public static readonly Option<FileInfo?> AccessFile = new(DevFlags.NameOf(IdentitySettings.AccessFileKey))
+    {
+        Description = IdentitySettings.AccessFileKey.Meaning,
+        HelpName = "FILE",
+    };
+
     public static IdentitySettings Read(ParseResult parsed, TlsFiles? s3Tls) => new()
     {
         Listen = parsed.GetValue(Listen) is { } listen ? listen with { IsSecure = s3Tls is not null } : null,
         Tls = s3Tls,
         PrivateOrigins = parsed.GetValue(PrivateOrigin) ?? [],
+        AccessFile = parsed.GetValue(AccessFile)?.FullName,
     };
 }

@@ -20,8 +20,14 @@ internal sealed record IdentitySettings
         "origins, such as https://keycloak.internal:8443",
         "OIDC providers that the gateway may contact at a private address or over plain HTTP.");
 
+    public static readonly SettingsKey<string> AccessFileKey = SettingsKeys.Text(
+        "accessFile",
+        null,
+        "a YAML or JSON file",
+        "IAM users, groups, roles, policies and keys as code, applied at the start and whenever the file changes.");
+
     public static readonly IReadOnlyList<SettingsKey> Keys =
-        [ListenKey, CertificateKey, PrivateKeyKey, PrivateOriginsKey];
+        [ListenKey, CertificateKey, PrivateKeyKey, PrivateOriginsKey, AccessFileKey];
 
     /// <summary>Null without a listener of its own.</summary>
     public ListenAddress? Listen { get; init; }
@@ -30,7 +36,11 @@ internal sealed record IdentitySettings
 
     public IReadOnlyList<string> PrivateOrigins { get; init; } = [];
 
-    public static IdentitySettings Read(SettingsReader file, TlsFiles? tls)
+    /// <summary>The full path of the access file; null for none.</summary>
+    public string? AccessFile { get; init; }
+
+    /// <param name="toPath">Resolves a path against the folder of the configuration file.</param>
+    public static IdentitySettings Read(SettingsReader file, TlsFiles? tls, Func<string?, string?> toPath)
     {
         ListenAddress? listen = file.Get(ListenKey);
         IReadOnlyList<string> origins = file.Get(PrivateOriginsKey)!;
@@ -54,6 +64,7 @@ internal sealed record IdentitySettings
             Listen = listen is null ? null : listen with { IsSecure = tls is not null },
             Tls = tls,
             PrivateOrigins = origins,
+            AccessFile = toPath(file.Get(AccessFileKey)),
         };
     }
 }

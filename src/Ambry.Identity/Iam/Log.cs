@@ -8,6 +8,7 @@ internal static partial class Log
     public static partial void IamChanged(
         ILogger logger, string caller, string accessKey, string action, string targets, string requestId);
 
-    [LoggerMessage(7551, LogLevel.Information, "The access file '{Name}' changed account {Account}: {Change}")]
-    public static partial void FileChanged(ILogger logger, string name, string account, string change);
+    [LoggerMessage(7551, LogLevel.Information, "Access file '{File}' in account {Account}: {Verb} {Kind} {Name}")]
+    public static partial void FileChanged(
+        ILogger logger, string file, string account, string verb, string kind, string name);
 }

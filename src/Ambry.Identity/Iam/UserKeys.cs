@@ -1,5 +1,6 @@
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Query;
 using Ambry.Metadata;
 
 namespace Ambry.Identity.Iam;
@@ -7,7 +8,7 @@ namespace Ambry.Identity.Iam;
 /// <summary>
 /// Creates and deletes access keys. An IAM user's key is valid only while both its record and the user's list exist, so
 /// the account's transaction decides, and an interruption leaves at most a record that signs nothing. Faults throw
-/// <see cref="Query.QueryException"/> or <see cref="IOException"/>. Thread safe.
+/// <see cref="QueryException"/> or <see cref="IOException"/>. Thread safe.
 /// </summary>
 internal sealed class UserKeys(IamServices services)
 {
@@ -52,7 +53,7 @@ internal sealed class UserKeys(IamServices services)
                 await services.Store.ChangeAsync(account.Id, null, edit => AddAsync(edit, record, token), token);
             }
         }
-        catch (Query.QueryException)
+        catch (QueryException)
         {
             await services.Credentials.DeleteAsync(record.AccessKey, token);
             throw;
@@ -60,6 +61,24 @@ internal sealed class UserKeys(IamServices services)
 
         await services.RefreshKeysAsync([record.AccessKey], token);
         return record;
+    }
+
+    /// <summary>Creates a key for a user that an operator names. Returns null and the reason for a refusal.</summary>
+    /// <param name="wanted">Must be valid.</param>
+    public async ValueTask<(CredentialRecord? Record, ServiceResult Answer)> CreateNamedAsync(
+        string accountName, string userName, NewCredential wanted, CancellationToken token)
+    {
+        try
+        {
+            return await services.FindAccountAsync(accountName, token) is { } account
+                && (await services.Store.ReadAsync(account.Id, token)).Find<IamUser>(userName) is { } user
+                    ? (await CreateAsync(account, user, wanted), ServiceResult.Done)
+                    : (null, new ServiceResult($"there is no IAM user {userName} in the account {accountName}"));
+        }
+        catch (QueryException fault)
+        {
+            return (null, new ServiceResult(fault.Message, fault.Error == QueryErrors.ConcurrentModification));
+        }
     }
 
     public async ValueTask DeleteAsync(Account account, CredentialRecord key)

@@ -22,7 +22,7 @@ internal static class CredentialCommand
 
     private static readonly Option<string> User = new("--user")
     {
-        Description = "Whose key it will be: a user's id; the root owner's otherwise.",
+        Description = "Whose key it will be: an account's id, or ACCOUNT/USER for an IAM user; else the root owner's.",
         HelpName = "ID",
     };
 
@@ -147,7 +147,8 @@ internal static class CredentialCommand
             foreach (KnownKey key in list.Credentials)
             {
                 string state = key.IsEnabled ? "enabled" : "disabled";
-                table.Add(key.AccessKey, key.User ?? "root", state, Formats.Time(key.CreatedAt), key.Note);
+                string user = $"{key.User ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
+                table.Add(key.AccessKey, user, state, Formats.Time(key.CreatedAt), key.Note);
             }
 
             await table.PrintAsync(io.Output);
@@ -184,5 +185,5 @@ internal static class CredentialCommand
     private sealed record KeyList(IReadOnlyList<KnownKey>? Credentials);
 
     private sealed record KnownKey(
-        string AccessKey, string? User, bool IsEnabled, DateTimeOffset CreatedAt, string Note);
+        string AccessKey, string? User, string? IamUser, bool IsEnabled, DateTimeOffset CreatedAt, string Note);
 }

@@ -5,8 +5,8 @@ namespace Ambry.Control.Policies;
 /// <summary>`ambryctl access`: the verbs for permissions.</summary>
 internal static class AccessCommand
 {
-    public static Command Create(ControlStreams io) => new("access", "Permissions on buckets and objects.")
+    public static Command Create(ControlStreams io) => new("access", "Permissions, and IAM entities as code.")
     {
-        ExplainCommand.Create(io),
+        ExplainCommand.Create(io), AccessFileCommand.CreatePlan(io), AccessFileCommand.CreateApply(io),
     };
 }
