@@ -1,0 +1,31 @@
+# Terraform's AWS provider creates, changes, imports and destroys the IAM resources of terraform.tf. The provider is
+# large, so the suite runs only when it is named, with its folder in TERRAFORM_PLUGINS.
+. "$COMPAT_HERE/lib/check.sh"
+need terraform "micromamba create -y -p /tmp/terraform -c conda-forge terraform terraform-provider-aws"
+[ -d "${TERRAFORM_PLUGINS:-}" ] || { echo "skip TERRAFORM_PLUGINS names no folder with the AWS provider"; exit 0; }
+
+# Terraform must not look for updates.
+export CHECKPOINT_DISABLE=1 TF_IN_AUTOMATION=1 TF_INPUT=0 TF_CLI_ARGS=-no-color TF_VAR_endpoint=$AWS_ENDPOINT_URL
+mkdir -p "$COMPAT_SCRATCH/terraform"
+cd "$COMPAT_SCRATCH/terraform" || exit 1
+cp "$COMPAT_HERE/suites/terraform.tf" main.tf
+
+# converges STAGE: after the apply, a plan finds no difference.
+converges() {
+  terraform apply -auto-approve -var "stage=$1"
+  terraform plan -detailed-exitcode -var "stage=$1"
+}
+
+imports_a_key() {
+  local key
+  key=$(terraform output -raw key)
+  terraform state rm aws_iam_access_key.ann
+  terraform import -var stage=two aws_iam_access_key.ann "$key"
+  terraform plan -detailed-exitcode -var stage=two
+}
+
+check "init" terraform init -plugin-dir "$TERRAFORM_PLUGINS"
+check "create" converges one
+check "change in place" converges two
+check "import an access key" imports_a_key
+check "destroy" terraform destroy -auto-approve -var stage=two
