@@ -13,10 +13,13 @@ internal sealed class FileNodeReader
     /// <summary>Twice the longest file.</summary>
     private const int SizeMax = 4 * 1024 * 1024;
 
+    private const string CommentHint = "A comment begins with #, also in JSON.";
+
+    private readonly Scanner _scanner;
     private readonly Parser _parser;
     private readonly Dictionary<string, FileNode> _anchors = new(StringComparer.Ordinal);
 
-    private FileNodeReader(string text) => _parser = new Parser(new StringReader(text));
+    private FileNodeReader(string text) => _parser = new Parser(_scanner = new Scanner(new StringReader(text)));
 
     private long Line => _parser.Current?.Start.Line ?? 1;
 
@@ -31,9 +34,15 @@ internal sealed class FileNodeReader
         catch (Exception fault) when (fault is YamlException or InvalidOperationException or ArgumentException)
         {
             // YamlDotNet's scanner reports some malformed input with the two general exceptions.
+            long start = (fault as YamlException)?.Start.Line ?? reader.Line;
+
+            // The scanner blames the beginning of a value, which may be lines above the character that it rejects.
+            long end = fault is SyntaxErrorException ? reader._scanner.CurrentPosition.Line : start;
+            string extent = end > start ? $" up to line {end}" : "";
+            bool hasSlashes = text.Split('\n').Any(line => line.TrimStart() is ['/', '/' or '*', ..]);
+            string hint = hasSlashes ? $" {CommentHint}" : "";
             throw new AccessFileException(
-                (fault as YamlException)?.Start.Line ?? reader.Line,
-                $"not valid YAML or JSON: {IamErrors.Quote(fault.Message)}");
+                start, $"not valid YAML or JSON{extent}: {IamErrors.Quote(fault.Message)}{hint}");
         }
     }
 
@@ -104,6 +113,12 @@ internal sealed class FileNodeReader
         while (!_parser.TryConsume<MappingEnd>(out _))
         {
             FileNode key = ReadNode(depth) with { Name = "a name" };
+            if (key.Text is ['/', '/' or '*', .., '"'])
+            {
+                // YAML reads such a comment and the JSON name after it as one name.
+                throw new AccessFileException(key.Line, CommentHint);
+            }
+
             string name = $"'{IamErrors.Quote(key.Text)}'";
             entries.Add(keys.Add(key.Text)
                 ? new FileEntry(key.Line, key.Text, ReadNode(depth) with { Name = name })

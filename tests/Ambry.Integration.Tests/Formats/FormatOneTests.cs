@@ -116,7 +116,13 @@ public sealed class FormatOneTests : IDisposable
     {
         await using var ambry = new AmbryProcess(DevFolder);
         await ambry.StartAsync();
-        await ShouldMatchAsync("dev", $"127.0.0.1:{ambry.Port}", handles: null);
+        string s3 = $"127.0.0.1:{ambry.Port}";
+        await ShouldMatchAsync("dev", s3, handles: null);
+
+        var bob = new ManifestReader(_http, s3, "BOB00000000000000001", "sample-secret-of-bob-00000000000000000001");
+        (await bob.ListAccessKeysAsync()).ShouldBe(["BOB00000000000000001 Active", "BOB00000000000000002 Inactive"]);
+        (await new ManifestReader(_http, s3).ListAccessKeysAsync())
+            .ShouldBe(["ROOT0000000000000002 Active", $"{AmbryProcess.AccessKey} Active"]);
     }
 
     private async Task ShouldMatchAsync(string manifest, string s3, string? handles)

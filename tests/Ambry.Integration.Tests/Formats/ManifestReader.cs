@@ -62,6 +62,14 @@ internal sealed class ManifestReader(
         return blobs;
     }
 
+    /// <summary>The account's own access keys as IAM lists them.</summary>
+    public async Task<IEnumerable<string>> ListAccessKeysAsync()
+    {
+        var response = await SendAsync(
+            "GET", "/", [("Action", "ListAccessKeys"), ("Version", "2010-05-08")], service: "iam");
+        return response.Values("AccessKeyId").Zip(response.Values("Status"), (key, status) => $"{key} {status}");
+    }
+
     private static async Task<JsonArray> ReadEachAsync(List<XElement> rows, Func<XElement, Task<JsonObject>> read)
     {
         var results = new JsonNode[rows.Count];
@@ -207,11 +215,17 @@ internal sealed class ManifestReader(
     }
 
     private async Task<RawResponse> SendAsync(
-        string method, string path, (string, string)[] query, (string, string)[]? headers = null, byte[]? body = null)
+        string method,
+        string path,
+        (string, string)[] query,
+        (string, string)[]? headers = null,
+        byte[]? body = null,
+        string service = "s3")
     {
         var signer = new RequestSigner(accessKey, secret, AmbryProcess.Region, TimeProvider.System.GetUtcNow())
         {
             Host = host,
+            Service = service,
         };
         var signed = signer.SignHeader(method, path, query, headers, RequestSigner.Sha256Hex(body ?? []));
 

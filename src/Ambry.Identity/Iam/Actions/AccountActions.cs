@@ -11,6 +11,9 @@ internal static class AccountActions
 {
     private const string Everything = "*";
 
+    /// <summary>An entity comes with its policies, which bounds a page to tens of megabytes at worst.</summary>
+    private const int ExportPageMax = 100;
+
     private static readonly string[] Filters = ["User", "Group", "Role", "LocalManagedPolicy", "AWSManagedPolicy"];
 
     public static void Register(IamActionTable table)
@@ -79,7 +82,8 @@ internal static class AccountActions
             call,
             result,
             from => ListAll(call.Account, from).Where(entity => filter.Count == 0 || filter.Contains(FilterOf(entity))),
-            PolicyActions.KeyOf);
+            PolicyActions.KeyOf,
+            ExportPageMax);
         foreach (EntityKind kind in EntityKind.Holders)
         {
             result.Add($"{kind.Title}DetailList", page.OfType<PolicyHolder>()

@@ -17,10 +17,15 @@ internal static class Paging
 
     /// <summary>Returns one page, and adds IsTruncated and Marker to the result.</summary>
     /// <param name="listFrom">Lists the items from a key on, in ordinal order of their keys.</param>
+    /// <param name="countMax">A page may be shorter than MaxItems.</param>
     public static List<T> Take<T>(
-        IamCall call, QueryResult result, Func<string, IEnumerable<T>> listFrom, Func<T, string> keyOf)
+        IamCall call,
+        QueryResult result,
+        Func<string, IEnumerable<T>> listFrom,
+        Func<T, string> keyOf,
+        int countMax = ItemsMax)
     {
-        int count = call.Parameters.Integer("MaxItems", 1, ItemsMax) ?? ItemsDefault;
+        int count = Math.Min(call.Parameters.Integer("MaxItems", 1, ItemsMax) ?? ItemsDefault, countMax);
         string marker = call.Parameters.Optional("Marker", 1, MarkerLengthMax) ?? "";
         string from = Base64Url.IsValid(marker)
             ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(marker))

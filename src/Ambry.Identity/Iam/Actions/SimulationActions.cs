@@ -67,12 +67,13 @@ internal static class SimulationActions
                 $"Name at least one action. Actions and resources have 1 to {ResourceLengthMax} characters.");
         }
 
-        return Paging.Of(
-            call,
-            "EvaluationResults",
-            actions.SelectMany(action => resources.Select(resource => (Action: action, Resource: resource))).Index(),
-            ask => $"{ask.Index:D5}",
-            ask => Decide(who, ask.Item.Action, ask.Item.Resource, facts));
+        IEnumerable<Question> all = actions.SelectMany(
+            (action, i) => resources.Select((resource, j) => new Question($"{i:D3}{j:D3}", action, resource)));
+        var result = new QueryResult();
+        List<Question> page = Paging.Take(
+            call, result, from => Paging.Sort(all, one => one.Key, from), one => one.Key, ListLengthMax);
+        result.Add("EvaluationResults", page.ConvertAll(one => Decide(who, one.Action, one.Resource, facts)));
+        return result;
     }
 
     private static QueryResult Decide(Principal who, string action, string resource, Facts facts)
@@ -104,4 +105,6 @@ internal static class SimulationActions
             ? throw IamErrors.InvalidInput($"A policy has at most {EntityKind.Role.InlineSizeMax} characters.")
             : Policy.TryParse(text, kind, out Policy? policy, out string? error) ? policy
             : throw IamErrors.InvalidInput(error);
+
+    private sealed record Question(string Key, string Action, string Resource);
 }
