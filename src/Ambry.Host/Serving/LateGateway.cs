@@ -1,6 +1,5 @@
 using System.Text;
 using Ambry.Host.Components;
-using Ambry.Host.MetadataStore;
 using Ambry.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -26,9 +25,12 @@ internal sealed class LateGateway : IAsyncDisposable
     private readonly Task _opening;
     private volatile OpenS3? _s3;
 
+    /// <param name="metadataStore">Waits until the metadata store is available and its keys are cached.</param>
     /// <param name="open">Opens the gateway on the metadata store and registers its components for disposal.</param>
     public LateGateway(
-        ProcessMetadata metadataStore, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
+        Func<CancellationToken, Task<ShardedMetadataStore>> metadataStore,
+        Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open,
+        ILogger logger)
     {
         _lifetime = new ComponentLifetime(logger);
         _opening = OpenAsync(metadataStore, open, logger);
@@ -81,11 +83,13 @@ internal sealed class LateGateway : IAsyncDisposable
     }
 
     private async Task OpenAsync(
-        ProcessMetadata metadataStore, Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open, ILogger logger)
+        Func<CancellationToken, Task<ShardedMetadataStore>> metadataStore,
+        Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open,
+        ILogger logger)
     {
         try
         {
-            _s3 = open(_lifetime, await metadataStore.StoreAsync(_stop.Token));
+            _s3 = open(_lifetime, await metadataStore(_stop.Token));
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

@@ -20,6 +20,7 @@ internal sealed class NodeSecrets
     private readonly NodeContext _node;
     private readonly FileDisk _disk;
     private readonly KeyRingFile _ring;
+    private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private NodeSecrets(NodeContext node, FileDisk disk, RootCredentials? root, KeyRingFile ring, SecretSeal seal)
     {
@@ -71,8 +72,19 @@ internal sealed class NodeSecrets
             metadata.Follow(IamDirectory.Prefix, Accounts.Iam.RefreshAsync);
             metadata.Follow(CredentialRecord.Prefix, Accounts.RefreshAsync);
             metadata.Follow(SessionState.SettingName, (settings, _, stop) => SessionKeys.RefreshAsync(settings, stop));
+
+            // Subscribers are refreshed in order, so this one first runs after the others have read everything.
+            metadata.Follow(CredentialRecord.Prefix, (_, _, _) =>
+            {
+                _loaded.TrySetResult();
+                return ValueTask.CompletedTask;
+            });
         }
     }
+
+    /// <summary>Waits until the stored keys are cached. Before that, a valid key would be refused as unknown.</summary>
+    public Task WaitForKeysAsync(CancellationToken token) =>
+        Accounts is null ? Task.CompletedTask : _loaded.Task.WaitAsync(token);
 
     /// <summary>Starts applying the access file. A standalone process applies it before it serves a request.</summary>
     /// <exception cref="StartupException">The file is unreadable or invalid.</exception>

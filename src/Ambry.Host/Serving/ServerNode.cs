@@ -34,6 +34,9 @@ internal sealed class ServerNode : IAsyncDisposable
     /// <summary>Longer than an election takes.</summary>
     private static readonly TimeSpan LeaveLimit = TimeSpan.FromSeconds(5);
 
+    /// <summary>After this, a standalone process starts unready and opens its gateway later.</summary>
+    private static readonly TimeSpan KeysLimit = TimeSpan.FromSeconds(30);
+
     private readonly ServerOptions _options;
     private readonly NodeContext _node;
 
@@ -141,6 +144,13 @@ internal sealed class ServerNode : IAsyncDisposable
         await OpenMetadataAsync(layer(disk), token);
         _network?.Listen(Storage, MetadataStore.Member);
         FollowSettings();
+        if (MetadataStore.Place == MetadataPlace.Local)
+        {
+            // A standalone process is ready when it has opened, unless its store has stopped meanwhile.
+            await Secrets.WaitForKeysAsync(token).WaitAsync(KeysLimit, _node.Time, token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         await Secrets.WatchAccessFileAsync(MetadataStore, token);
         if (_options.Has(NodeRole.Gateway))
         {
@@ -242,7 +252,7 @@ internal sealed class ServerNode : IAsyncDisposable
             Leads = MetadataStore.Leads,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
-            MetadataStore,
+            WaitForStoreAndKeysAsync,
             (lifetime, metadataStore) =>
             {
                 Kms = new NodeKms(_node, metadataStore, Seal, vault);
@@ -252,6 +262,12 @@ internal sealed class ServerNode : IAsyncDisposable
                 return S3Component.Open(lifetime, late, metadataStore);
             },
             _node.Logs.CreateLogger("Ambry.Host.Gateway")));
+    }
+
+    private async Task<ShardedMetadataStore> WaitForStoreAndKeysAsync(CancellationToken token)
+    {
+        await Secrets.WaitForKeysAsync(token);
+        return await MetadataStore.StoreAsync(token);
     }
 
     /// <summary>A shard's leader deletes the blobs of its deleted objects, regardless of the process's roles.</summary>
