@@ -24,7 +24,8 @@ internal sealed record AccessFileText(string Text, IReadOnlyDictionary<string, s
 
     /// <param name="known">An earlier result, which saves parsing an unchanged text.</param>
     /// <exception cref="IOException">The file or a secret cannot be read. The message names the cause.</exception>
-    public static async Task<AccessFileText> ReadAsync(string path, AccessFileText? known, CancellationToken token)
+    public static async Task<AccessFileText> ReadAsync(
+        string path, Func<string, string?> variables, AccessFileText? known, CancellationToken token)
     {
         string text = await ReadTextAsync(path, BytesMax, token);
         IReadOnlyList<SecretSource> sources = text == known?.Text ? known.Sources : FindSources(text);
@@ -36,8 +37,7 @@ internal sealed record AccessFileText(string Text, IReadOnlyDictionary<string, s
             {
                 secrets[$"{field}:{name}"] = field == FileField
                     ? (await ReadTextAsync(Path.Combine(folder, name), SecretBytesMax, token)).Trim()
-                    : Environment.GetEnvironmentVariable(name)?.Trim()
-                        ?? throw new IOException($"the environment variable {name} is not set");
+                    : variables(name)?.Trim() ?? throw new IOException($"the environment variable {name} is not set");
             }
             catch (IOException fault)
             {

@@ -10,7 +10,8 @@ namespace Ambry.Host.Credentials;
 /// stored entities as they are and is logged once. One caller at a time.
 /// </summary>
 /// <param name="iam">Returns null until the metadata store is available.</param>
-internal sealed class AccessFileWatcher(string path, Func<IamServices?> iam, ILogger logger)
+internal sealed class AccessFileWatcher(
+    string path, Func<string, string?> variables, Func<IamServices?> iam, ILogger logger)
 {
     public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(2));
 
@@ -29,7 +30,7 @@ internal sealed class AccessFileWatcher(string path, Func<IamServices?> iam, ILo
     {
         try
         {
-            _seen = await AccessFileText.ReadAsync(path, known: null, token);
+            _seen = await AccessFileText.ReadAsync(path, variables, known: null, token);
             AccessFileReader.Read(_seen.Text, _seen.Secrets);
             if (appliesNow)
             {
@@ -46,7 +47,8 @@ internal sealed class AccessFileWatcher(string path, Func<IamServices?> iam, ILo
     {
         try
         {
-            (AccessFileText? previous, _seen) = (_seen, await AccessFileText.ReadAsync(path, _seen, token));
+            AccessFileText? previous = _seen;
+            _seen = await AccessFileText.ReadAsync(path, variables, previous, token);
             if (!_seen.IsSame(previous))
             {
                 // The file may be half written, and its missing users would be deleted. Wait until it stays the same.

@@ -93,7 +93,7 @@ internal sealed class NodeSecrets
         if (Accounts is not null && _node.Options.Identity.AccessFile is { } path)
         {
             ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Credentials");
-            var watcher = new AccessFileWatcher(path, () => FindIam(metadata), logger);
+            var watcher = new AccessFileWatcher(path, _node.Options.Variables, () => FindIam(metadata), logger);
             await watcher.OpenAsync(appliesNow: metadata.Place == MetadataPlace.Local, token);
             _node.Drive("access file", watcher.RunOnceAsync, AccessFileWatcher.Interval);
         }

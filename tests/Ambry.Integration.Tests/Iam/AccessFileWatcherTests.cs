@@ -19,7 +19,8 @@ public sealed class AccessFileWatcherTests : IDisposable
     public AccessFileWatcherTests()
     {
         _gateway = new IamGateway(_settings);
-        _watcher = new AccessFileWatcher(Path.Combine(_folder, "access.yaml"), () => _gateway.Services, _logger);
+        _watcher = new AccessFileWatcher(
+            Path.Combine(_folder, "access.yaml"), _ => null, () => _gateway.Services, _logger);
         Write("secret", "the-secret-of-ann\r\n", Encoding.UTF8);
         Write("access.yaml", Ann.ReplaceLineEndings("\r\n"), Encoding.Unicode);
     }

@@ -82,11 +82,15 @@ internal sealed class AdminClient : IDisposable
     /// <summary>Sends a short JSON body.</summary>
     public Task<AdminAnswer> PostAsync(
         DataNodeId admin, string pathAndQuery, byte[] json, CancellationToken token) =>
+        PostAsync(admin, pathAndQuery, json, RequestLimit, token);
+
+    public Task<AdminAnswer> PostAsync(
+        DataNodeId admin, string pathAndQuery, byte[] json, TimeSpan limit, CancellationToken token) =>
         SendAsync(
             admin,
             pathAndQuery,
             HttpMethod.Post,
-            RequestLimit,
+            limit,
             request =>
             {
                 request.Content = new ByteArrayContent(json);

@@ -10,6 +10,9 @@ namespace Ambry.Control.Policies;
 /// <summary>`ambryctl access plan` and `apply`: sends an access file to a gateway and prints the difference.</summary>
 internal static class AccessFileCommand
 {
+    /// <summary>The route's own limit. Thousands of new users take tens of seconds.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+
     private static readonly Argument<string> File = new("FILE")
     {
         Description = "The access file, in YAML or JSON. The secrets that it names are read on this machine.",
@@ -28,7 +31,7 @@ internal static class AccessFileCommand
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
             byte[] json = await ReadAsync(parsed.GetValue(File)!, token);
-            AdminAnswer answer = await target.Client.PostAsync(target.Address, $"/access/{verb}", json, token);
+            AdminAnswer answer = await target.Client.PostAsync(target.Address, $"/access/{verb}", json, Limit, token);
             if (await target.TakeAsync(answer) is not { } body)
             {
                 return ControlLine.Failed;
@@ -56,7 +59,7 @@ internal static class AccessFileCommand
     {
         try
         {
-            AccessFileText file = await AccessFileText.ReadAsync(path, known: null, token);
+            var file = await AccessFileText.ReadAsync(path, Environment.GetEnvironmentVariable, known: null, token);
             return JsonSerializer.SerializeToUtf8Bytes(file, KeyOptions.Web);
         }
         catch (IOException fault)
