@@ -97,6 +97,14 @@ resource "aws_iam_role_policy_attachment" "read" {
   policy_arn = data.aws_iam_policy.read_only.arn
 }
 
+# Nothing contacts this address.
+resource "aws_iam_openid_connect_provider" "id" {
+  url             = "https://id.test/realm"
+  client_id_list  = ["always", var.stage]
+  thumbprint_list = [sha1(var.stage)]
+  tags            = { (var.stage) = "yes" }
+}
+
 output "key" {
   value = aws_iam_access_key.ann.id
 }
