@@ -68,5 +68,6 @@ chart() {
 
 check "the image unpacks" unpack
 check "the compose file's container is healthy, not root, and keeps its volume" compose
+need helm "micromamba install -c conda-forge kubernetes-helm"
 check "the chart takes MinIO's values and refuses those it cannot serve" values
 check "the chart's containers create its buckets and users" chart

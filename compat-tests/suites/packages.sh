@@ -6,9 +6,9 @@
 for tool in mmdebstrap systemd-nspawn umoci runc ip; do
   need $tool "apt-get install mmdebstrap systemd-container umoci runc iproute2"
 done
-need helm "micromamba install -c conda-forge kubernetes-helm"
 need aws "apt-get install awscli"
 need_boto3
+"$PYTHON" -c 'import yaml' 2>/dev/null || PYTHON=/usr/bin/python3
 dir=$COMPAT_SCRATCH/packages
 debian=$dir/debian
 
@@ -20,6 +20,7 @@ if [ -z "${COMPAT_IS_ISOLATED:-}" ]; then
   COMPAT_IS_ISOLATED=1 exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0"
 fi
 ip link set lo up
+unset AWS_CA_BUNDLE SSL_CERT_FILE CURL_CA_BUNDLE
 export AWS_ENDPOINT_URL=http://127.0.0.1:9000 AWS_ACCESS_KEY_ID=admin AWS_SECRET_ACCESS_KEY=the-password-of-the-tests
 export AMBRY_ACCESS_KEY=$AWS_ACCESS_KEY_ID AMBRY_SECRET_KEY=$AWS_SECRET_ACCESS_KEY
 arch=$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
@@ -62,4 +63,3 @@ serves() {
 
 . "$COMPAT_HERE/packages/programs.sh"
 . "$COMPAT_HERE/packages/containers.sh"
-rm -rf --one-file-system "$dir"
