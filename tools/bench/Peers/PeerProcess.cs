@@ -82,8 +82,13 @@ internal sealed class PeerProcess : IAsyncDisposable
         }
     }
 
-    public Task CreateBucketAsync(CancellationToken token) =>
-        RetryAsync(() => Buckets.CreateAsync(Target, S3Context.Bucket, token), token);
+    /// <summary>Returns once the bucket takes an object, which may be later than its creation.</summary>
+    public async Task CreateBucketAsync(CancellationToken token)
+    {
+        await RetryAsync(() => Buckets.CreateAsync(Target, S3Context.Bucket, token), token);
+        await RetryAsync(
+            () => Filling.PutAsync(Target, [$"/{S3Context.Bucket}/first"], S3Loads.Content(4 << 10), token), token);
+    }
 
     public async ValueTask DisposeAsync()
     {

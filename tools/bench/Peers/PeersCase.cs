@@ -22,9 +22,11 @@ internal sealed class PeersCase : IS3Case
         {
             var peers = await FindAsync(context.Report, token);
             Subject[] usual = [context.Measured(node), .. await StartAsync(context, peers, false, servers, token)];
-            foreach (var target in servers.Select(server => server.Target).Append(node.Target))
+            await Comparison.FillAsync(node.Target, token);
+            foreach (var server in servers)
             {
-                await Comparison.FillAsync(target, token);
+                // SeaweedFS fails concurrent uploads in its first seconds.
+                await server.RetryAsync(() => Comparison.FillAsync(server.Target, token), token);
             }
 
             Subject[] files = nginx is null ? [] : [await FillAsync(nginx, token)];

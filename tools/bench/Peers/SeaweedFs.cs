@@ -26,7 +26,7 @@ internal sealed class SeaweedFs : IPeer
             ports["s3"].Http,
             [
                 Program, "server", $"-dir={folder}", "-ip=127.0.0.1", "-s3", "-s3.port.iceberg=0", "-volume.max=100",
-                "-master.telemetry=false",
+                "-master.volumeSizeLimitMB=1024", "-master.telemetry=false",
                 .. ports.Select(port => $"-{port.Key}.port={port.Value.Http}"),
                 .. ports.Select(port => $"-{port.Key}.port.grpc={port.Value.Grpc}"),
             ],

@@ -36,7 +36,8 @@ internal static class Filling
             using var answer = await http.SendAsync(request, stop);
             if (answer.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.NoContent))
             {
-                throw new InvalidOperationException($"{method} {path} answered {(int)answer.StatusCode}.");
+                throw new InvalidOperationException(
+                    $"{method} {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync(stop)}");
             }
 
             int count = Interlocked.Increment(ref done);
