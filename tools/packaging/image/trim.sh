@@ -28,6 +28,9 @@ for applet in sh cat chown cp df du env grep head id ls mkdir mv ps rm sed sleep
   ln -s busybox "bin/$applet"
 done
 
-printf 'root:x:0:0::/root:/bin/sh\nambry:x:%s:%s::/home/ambry:/bin/sh\n' "$user" "$user" >etc/passwd
+printf 'root:x:0:0::/root:/bin/sh\nambry:x:%s:%s::/root:/bin/sh\n' "$user" "$user" >etc/passwd
 printf 'root:x:0:\nambry:x:%s:\n' "$user" >etc/group
-install -d -o "$user" -g "$user" -m 700 data home/ambry
+install -d -o "$user" -g "$user" -m 700 data
+
+# Compose files for MinIO mount their certificates at /root/.minio/certs.
+chmod 755 root
