@@ -136,12 +136,17 @@ internal sealed class ServerNode : IAsyncDisposable
         Secrets = await NodeSecrets.OpenAsync(_node, disk, token);
         Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
         _network = _options.IsDev ? null : await NodeNetwork.OpenAsync(_node, token);
+
+        // Opening a log reserves space. A delete needs the metadata log, so that log is served first on a tight disk.
+        // A Raft member opens last instead, because it calls its peers at once and must then listen.
+        bool isMember = _options.MetadataStore.Place == MetadataPlace.Member;
+        await (isMember ? Task.CompletedTask : OpenMetadataAsync(layer(disk), token));
         if (_options.Has(NodeRole.Data))
         {
             Storage = await new NodeStorage(_node, Maps, layer).OpenAsync(disk, ReplicationClient(), token);
         }
 
-        await OpenMetadataAsync(layer(disk), token);
+        await (isMember ? OpenMetadataAsync(layer(disk), token) : Task.CompletedTask);
         _network?.Listen(Storage, MetadataStore.Member);
         FollowSettings();
         if (MetadataStore.Place == MetadataPlace.Local)
