@@ -39,7 +39,7 @@ public sealed class Policy
     /// <summary>Whether a decision may depend on s3:ExistingObjectTag.</summary>
     public bool ReadsObjectTags { get; }
 
-    /// <summary>The account numbers and the ARNs of the users, roles and role sessions that the statements name.</summary>
+    /// <summary>The account numbers and the ARNs of the users, roles and sessions that the statements name.</summary>
     public IReadOnlyList<string> NamedPrincipals =>
         [.. _statements.SelectMany(statement => statement.Principals?.Names ?? []).Distinct()];
 
