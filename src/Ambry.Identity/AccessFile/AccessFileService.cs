@@ -68,8 +68,12 @@ internal sealed class AccessFileService(IamServices services)
     private async ValueTask<AccountPlan> PlanAsync(
         IamEdit edit, string source, IReadOnlyList<DeclaredEntity> declared, CancellationToken token)
     {
-        new EntityPlanner(edit, source, services.Store.Directory, services.Time.GetUtcNow()).Plan(declared);
-        List<KeyWrite> keys = await new KeyPlanner(services, source).PlanAsync(edit, declared, token);
+        var keyPlanner = new KeyPlanner(services, source);
+        new EntityPlanner(edit, source, services.Store.Directory, services.Time.GetUtcNow())
+        {
+            DeletedKeys = await keyPlanner.FindDeletedAsync(edit.Before, token),
+        }.Plan(declared);
+        List<KeyWrite> keys = await keyPlanner.PlanAsync(edit, declared, token);
         return new AccountPlan([.. EntityDiff.Of(edit), .. keys.Select(write => write.Change)], keys);
     }
 

@@ -17,6 +17,9 @@ internal sealed class EntityPlanner(IamEdit edit, string source, IamDirectory di
     private readonly Dictionary<string, IamEntity> _leaving =
         edit.Before.All.Where(entity => entity.Source == source).ToDictionary(entity => entity.Id);
 
+    /// <summary>Keys that users still list although an operator has deleted them.</summary>
+    public required IReadOnlyCollection<string> DeletedKeys { get; init; }
+
     /// <exception cref="AccessFileException">The declarations do not fit the account.</exception>
     public void Plan(IReadOnlyList<DeclaredEntity> declared)
     {
@@ -105,7 +108,8 @@ internal sealed class EntityPlanner(IamEdit edit, string source, IamDirectory di
     private IamUser Complete(IamUser user, DeclaredEntity declared, IamUser? stored)
     {
         string[] keys = [.. declared.Keys.Select(key => key.AccessKey).Order(StringComparer.Ordinal)];
-        IEnumerable<string> kept = stored?.AccessKeys.Except(stored.FileKeys.Except(keys)) ?? [];
+        IEnumerable<string> kept = stored?.AccessKeys.Except(stored.FileKeys.Except(keys))
+            .Where(key => keys.Contains(key) || !DeletedKeys.Contains(key)) ?? [];
         return user with
         {
             GroupIds = [.. declared.Groups.Select(FindGroup).Distinct().Order(StringComparer.Ordinal)],
@@ -125,10 +129,15 @@ internal sealed class EntityPlanner(IamEdit edit, string source, IamDirectory di
                 ?? TrustBinding.FindId(arn, edit.Account, directory)),
     };
 
+    /// <summary>
+    /// A bare name means the file's own policy or a built-in one. Otherwise a user who may only create policies could
+    /// have the file attach its own under a built-in name.
+    /// </summary>
     private string FindPolicy(DeclaredName name) => Require(
         name,
         EntityKind.Policy,
-        edit.Account.FindByArn<ManagedPolicy>(name.Text) ?? edit.Account.Find<ManagedPolicy>(name.Text)
+        edit.Account.FindByArn<ManagedPolicy>(name.Text)
+            ?? (edit.Account.Find<ManagedPolicy>(name.Text) is { } own && own.Source == source ? own : null)
             ?? BuiltInPolicies.Find(name.Text));
 
     private string FindGroup(DeclaredName name) =>

@@ -13,6 +13,24 @@ internal sealed class KeyPlanner(IamServices services, string source)
 {
     private const string Kind = "access key";
 
+    /// <summary>Finds the keys that the API created for the file's users and that have no record any more.</summary>
+    public async ValueTask<HashSet<string>> FindDeletedAsync(IamAccount account, CancellationToken token)
+    {
+        HashSet<string> deleted = [];
+        foreach (IamUser user in account.List<IamUser>().Where(user => user.Source == source))
+        {
+            foreach (string accessKey in user.AccessKeys.Except(user.FileKeys))
+            {
+                if (await FindAsync(accessKey, token) is (_, 0))
+                {
+                    deleted.Add(accessKey);
+                }
+            }
+        }
+
+        return deleted;
+    }
+
     /// <exception cref="AccessFileException">A declared key belongs to somebody else, or cannot be sealed.</exception>
     public async ValueTask<List<KeyWrite>> PlanAsync(
         IamEdit edit, IReadOnlyList<DeclaredEntity> declared, CancellationToken token)
@@ -77,11 +95,13 @@ internal sealed class KeyPlanner(IamServices services, string source)
             throw new AccessFileException(key.Line, $"the access key {key.AccessKey} exists already outside this file");
         }
 
+        // A key that moves to another user stays disabled: it may have leaked.
+        bool wasEnabled = old?.IsEnabled ?? true;
         old = old?.IamUserId == user.Id ? old : null;
         var wanted = new CredentialRecord(
             key.AccessKey,
             key.SecretKey,
-            key.IsEnabled ?? old?.IsEnabled ?? true,
+            key.IsEnabled ?? wasEnabled,
             old?.CreatedAt ?? services.Time.GetUtcNow(),
             $"access file '{source}'")
         {
@@ -92,7 +112,7 @@ internal sealed class KeyPlanner(IamServices services, string source)
         [
             old is null ? $"+ user {user.Name}" : null,
             old is null || services.Seal.TryOpen(old) == key.SecretKey ? null : "+ another secret",
-            wanted.IsEnabled == (old?.IsEnabled ?? true) ? null : wanted.IsEnabled ? "+ enabled" : "+ disabled",
+            wanted.IsEnabled == wasEnabled ? null : wanted.IsEnabled ? "+ enabled" : "+ disabled",
         ];
         if (details.All(detail => detail is null))
         {

@@ -146,6 +146,46 @@ public sealed class AccessFileTests
     }
 
     [Fact]
+    public async Task A_disabled_key_stays_disabled_when_its_user_is_renamed()
+    {
+        const string File = "users: {ann: {keys: {accessKey: leaked, secretKey: the-secret-of-ann}}}";
+        await ApplyAsync(File);
+        await _gateway.Services.Credentials.EnableAsync("leaked", isEnabled: false, default);
+
+        await ApplyAsync(File.Replace("{ann", "{anna"));
+
+        _gateway.Cache.Find("leaked").ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_policy_from_the_API_does_not_take_the_place_of_a_built_in_one()
+    {
+        await ApplyAsync(Team);
+        ManagedPolicy namesake = _gateway.Account.Find<ManagedPolicy>("read")! with
+        {
+            Id = EntityKind.Policy.NewId(),
+            Name = "AmazonS3FullAccess",
+            Source = null,
+        };
+        await _gateway.ChangeAsync(edit => edit.Put(namesake));
+
+        (await ApplyAsync(Team)).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_key_that_an_operator_deleted_leaves_room_for_another()
+    {
+        await ApplyAsync(Team);
+        var wanted = new NewCredential("extra", "the-secret-of-extra");
+        await new UserKeys(_gateway.Services).CreateNamedAsync("root", "ann", wanted, default);
+        await _gateway.Services.Credentials.DeleteAsync("extra", default);
+
+        await ApplyAsync(Team.Replace("keys:", "keys:\n      - {accessKey: second, secretKey: the-second-secret}"));
+
+        _gateway.Account.Find<IamUser>("ann")!.AccessKeys.ShouldBe(["ann-key", "second"], ignoreOrder: true);
+    }
+
+    [Fact]
     public async Task Applying_again_completes_the_keys_after_an_interruption()
     {
         _observed.Write = (name, write) => name.StartsWith(CredentialRecord.Prefix, StringComparison.Ordinal)
