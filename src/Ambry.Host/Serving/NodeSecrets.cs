@@ -69,9 +69,11 @@ internal sealed class NodeSecrets
         if (Accounts is not null)
         {
             metadata.Follow(UserRecord.Prefix, Accounts.RefreshAsync);
-            metadata.Follow(IamDirectory.Prefix, Accounts.Iam.RefreshAsync);
             metadata.Follow(CredentialRecord.Prefix, Accounts.RefreshAsync);
             metadata.Follow(SessionState.SettingName, (settings, _, stop) => SessionKeys.RefreshAsync(settings, stop));
+
+            // Tenants decide how long this step takes, so it comes after disabled keys and revoked sessions.
+            metadata.Follow(IamDirectory.Prefix, Accounts.Iam.RefreshAsync);
 
             // Subscribers are refreshed in order, so this one first runs after the others have read everything.
             metadata.Follow(CredentialRecord.Prefix, (_, _, _) =>

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Ambry.Access;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Iam.Storage;
 
 namespace Ambry.Identity.Iam;
 
@@ -43,6 +44,9 @@ internal sealed class IamAccount
 
     /// <summary>Identifies this instance in caches without keeping its entities in memory.</summary>
     public object Stamp { get; } = new();
+
+    /// <summary>The stored size of all entities.</summary>
+    public long Bytes { get; private init; }
 
     /// <summary>In no particular order, without the built-in policies.</summary>
     public IEnumerable<IamEntity> All => _byId.Values;
@@ -110,11 +114,13 @@ internal sealed class IamAccount
     {
         var (byId, byKey, keys) = (_byId.ToBuilder(), _byKey.ToBuilder(), _keys.ToBuilder());
         var referrers = _referrers.ToBuilder();
+        long bytes = Bytes;
 
         // Remove everything first: one entity may take another's name in the same step.
         foreach (IamEntity old in changes.Select(change => _byId.GetValueOrDefault(change.Key)).OfType<IamEntity>())
         {
             string key = KeyOf(old);
+            bytes -= IamCodec.Write(old).Length;
             _ = (byId.Remove(old.Id), byKey.Remove(key), keys.Remove(key));
             foreach (string id in old.References)
             {
@@ -127,6 +133,7 @@ internal sealed class IamAccount
         foreach (IamEntity entity in changes.Select(change => change.Value).OfType<IamEntity>())
         {
             string key = KeyOf(entity);
+            bytes += IamCodec.Write(entity).Length;
             (byId[entity.Id], byKey[key], _) = (entity, entity, keys.Add(key));
             foreach (string id in entity.References)
             {
@@ -134,8 +141,10 @@ internal sealed class IamAccount
             }
         }
 
-        return new IamAccount(
-            Owner, byId.ToImmutable(), byKey.ToImmutable(), keys.ToImmutable(), referrers.ToImmutable());
+        return new(Owner, byId.ToImmutable(), byKey.ToImmutable(), keys.ToImmutable(), referrers.ToImmutable())
+        {
+            Bytes = bytes,
+        };
     }
 
     private static string KeyOf(EntityKind kind, string name) => $"{kind.Word}/{name.ToLowerInvariant()}";

@@ -11,6 +11,9 @@ namespace Ambry.Identity.Iam;
 /// <param name="source">The access file that makes the changes; null for the API.</param>
 internal sealed class IamEdit(IamAccount before, string? source = null)
 {
+    /// <summary>Every gateway holds all accounts in memory. Bucket documents have the same limit.</summary>
+    public const long AccountBytesMax = 64 << 20;
+
     private readonly Dictionary<string, IamEntity?> _changes = new(StringComparer.Ordinal);
 
     /// <summary>The account without the changes.</summary>
@@ -87,7 +90,12 @@ internal sealed class IamEdit(IamAccount before, string? source = null)
 
     private void Set(string id, IamEntity? entity)
     {
-        _changes[id] = entity;
-        Account = Account.With([KeyValuePair.Create(id, entity)]);
+        IamAccount next = Account.With([KeyValuePair.Create(id, entity)]);
+        if (next.Bytes > Math.Max(AccountBytesMax, Account.Bytes))
+        {
+            throw IamErrors.LimitExceeded($"The IAM entities of an account have at most {AccountBytesMax} bytes.");
+        }
+
+        (_changes[id], Account) = (entity, next);
     }
 }

@@ -15,6 +15,12 @@ internal static class SimulationActions
     private const int PoliciesMax = 10;
     private const int ResourceLengthMax = 2048;
 
+    /// <summary>Every pattern is matched against every value, so this bounds the work of one decision.</summary>
+    private const int ContextLengthMax = 4096;
+
+    /// <summary>Ordinary policies take microseconds for a decision.</summary>
+    private static readonly TimeSpan WorkMax = TimeSpan.FromSeconds(2);
+
     public static void Register(IamActionTable table)
     {
         table.Add("SimulatePrincipalPolicy", call => Simulate(call, FindSource(call)));
@@ -53,10 +59,7 @@ internal static class SimulationActions
         };
         var facts = new Facts(who.Account)
         {
-            Context = call.Parameters.Members("ContextEntries", ListLengthMax).Aggregate(
-                ConditionValues.Empty,
-                (keys, entry) => keys.With(
-                    entry.Required("ContextKeyName", 1, 256), [.. entry.List("ContextKeyValues", ListLengthMax)])),
+            Context = ReadContext(call),
             Policy = call.Parameters["ResourcePolicy"] is { } text ? Compile(text, PolicyKind.Resource) : null,
         };
         string[] resources = [.. call.Parameters.List("ResourceArns", ListLengthMax).DefaultIfEmpty("*")];
@@ -72,8 +75,27 @@ internal static class SimulationActions
         var result = new QueryResult();
         List<Question> page = Paging.Take(
             call, result, from => Paging.Sort(all, one => one.Key, from), one => one.Key, ListLengthMax);
-        result.Add("EvaluationResults", page.ConvertAll(one => Decide(who, one.Action, one.Resource, facts)));
+        long begun = TimeProvider.System.GetTimestamp();
+        result.Add("EvaluationResults", page.ConvertAll(one => TimeProvider.System.GetElapsedTime(begun) < WorkMax
+            ? Decide(who, one.Action, one.Resource, facts)
+            : throw IamErrors.InvalidInput("The simulation takes too long. Ask for fewer results with MaxItems.")));
         return result;
+    }
+
+    private static ConditionValues ReadContext(IamCall call)
+    {
+        ConditionValues keys = ConditionValues.Empty;
+        int length = 0;
+        foreach (QueryParameters entry in call.Parameters.Members("ContextEntries", ListLengthMax))
+        {
+            string[] values = [.. entry.List("ContextKeyValues", ListLengthMax)];
+            length += values.Sum(value => value.Length);
+            keys = length <= ContextLengthMax
+                ? keys.With(entry.Required("ContextKeyName", 1, 256), values)
+                : throw IamErrors.InvalidInput($"The context values have at most {ContextLengthMax} characters.");
+        }
+
+        return keys;
     }
 
     private static QueryResult Decide(Principal who, string action, string resource, Facts facts)

@@ -10,33 +10,49 @@ internal sealed class AccountCache(Account owner)
     /// <summary>Each failed attempt means that another gateway has committed.</summary>
     private const int AttemptsMax = 24;
 
+    /// <summary>Changes wait before they are authorized, and a client that disconnects does not end its wait.</summary>
+    private const int WaitingChangesMax = 256;
+
     private const int BackoffStepMilliseconds = 4;
 
-    // Serialises changes, so that the requests of one gateway do not compete for the head. Taken before _turn.
+    // Serialises changes, so that the requests of one gateway do not compete for the head. Taken before _gate.
     private readonly SemaphoreSlim _changing = new(1);
 
     // Serialises reads and commits, so that an older state never replaces a newer one.
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _gate = new(1);
 
     private volatile AccountState _state = new(new IamAccount(owner), IamHead.None, 0);
+    private long _readsBegun;
+    private long _lastRead;
+    private int _waitingChanges;
 
     public IamAccount Current => _state.Account;
 
     /// <summary>The version of the head's setting that <see cref="Current"/> reflects.</summary>
     public ulong Version => _state.Version;
 
+    /// <summary>
+    /// Waiting callers share one read. Otherwise an account's requests would delay the loop that follows revocations.
+    /// </summary>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
     public async ValueTask<IamAccount> ReadAsync(ISystemSettings settings, CancellationToken token)
     {
-        await _turn.WaitAsync(token);
+        long arrival = Interlocked.Read(ref _readsBegun);
+        await _gate.WaitAsync(token);
         try
         {
-            _state = await new AccountLog(settings, owner).ReadAsync(_state, token);
+            if (_lastRead <= arrival)
+            {
+                long read = Interlocked.Increment(ref _readsBegun);
+                _state = await new AccountLog(settings, owner).ReadAsync(_state, token);
+                _lastRead = read;
+            }
+
             return Current;
         }
         finally
         {
-            _turn.Release();
+            _gate.Release();
         }
     }
 
@@ -44,7 +60,7 @@ internal sealed class AccountCache(Account owner)
     public async ValueTask<T> ChangeAsync<T>(
         ISystemSettings settings, string? source, Func<IamEdit, ValueTask<T>> change, CancellationToken token)
     {
-        await _changing.WaitAsync(token);
+        await WaitToChangeAsync(token);
         try
         {
             return await RetryAsync(settings, source, change, token);
@@ -52,6 +68,23 @@ internal sealed class AccountCache(Account owner)
         finally
         {
             _changing.Release();
+        }
+    }
+
+    private async ValueTask WaitToChangeAsync(CancellationToken token)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _waitingChanges) > WaitingChangesMax)
+            {
+                throw new IOException("Too many changes of the account's IAM entities are waiting.");
+            }
+
+            await _changing.WaitAsync(token);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingChanges);
         }
     }
 
@@ -78,7 +111,7 @@ internal sealed class AccountCache(Account owner)
     private async ValueTask<bool> TryCommitAsync(AccountLog log, IamEdit edit, CancellationToken token)
     {
         AccountState? next;
-        await _turn.WaitAsync(token);
+        await _gate.WaitAsync(token);
         try
         {
             next = _state.Account == edit.Before ? await log.TryCommitAsync(_state, edit, token) : null;
@@ -86,7 +119,7 @@ internal sealed class AccountCache(Account owner)
         }
         finally
         {
-            _turn.Release();
+            _gate.Release();
         }
 
         if (next is not null)
