@@ -39,7 +39,9 @@ internal sealed class UserService(
             return (null, null, new ServiceResult(clash));
         }
 
-        ServiceResult kept = await KeepAsync(user, token);
+        // An earlier user with this id may have created a key while it was being removed.
+        string[] leftovers = wanted.Id is null ? [] : await ListLeftoverKeysAsync(user, token);
+        ServiceResult kept = await DeleteKeysAsync(leftovers, token) ?? await KeepAsync(user, token);
         if (kept.Fault is not null)
         {
             return (null, null, kept);
@@ -88,13 +90,9 @@ internal sealed class UserService(
             return HasBuckets(id, leaving.Buckets);
         }
 
-        foreach (string accessKey in leaving.AccessKeys)
+        if (await DeleteKeysAsync(leaving.AccessKeys, token) is { } failure)
         {
-            MetadataError error = await _credentials.DeleteAsync(accessKey, token);
-            if (error is not (MetadataError.None or MetadataError.NoSuchKey))
-            {
-                return ServiceResult.Of(error);
-            }
+            return failure;
         }
 
         if (await BequeathAsync(id, heir, token) is { Fault: not null } refusal)
@@ -110,6 +108,30 @@ internal sealed class UserService(
         }
 
         return ServiceResult.Of(gone.Error);
+    }
+
+    /// <summary>The keys are read before the user, so those of a concurrently added user are left alone.</summary>
+    private async ValueTask<string[]> ListLeftoverKeysAsync(UserRecord user, CancellationToken token)
+    {
+        IReadOnlyList<CredentialRecord> keys = await _credentials.ListAsync(token);
+        return await settings.FindAsync(user.SettingName, token) is null
+            ? [.. keys.Where(key => key.UserId == user.Id).Select(key => key.AccessKey)]
+            : [];
+    }
+
+    /// <summary>Returns null on success.</summary>
+    private async ValueTask<ServiceResult?> DeleteKeysAsync(IEnumerable<string> accessKeys, CancellationToken token)
+    {
+        foreach (string accessKey in accessKeys)
+        {
+            MetadataError error = await _credentials.DeleteAsync(accessKey, token);
+            if (error is not (MetadataError.None or MetadataError.NoSuchKey))
+            {
+                return ServiceResult.Of(error);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>

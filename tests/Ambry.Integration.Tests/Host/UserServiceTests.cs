@@ -40,6 +40,19 @@ public sealed class UserServiceTests
     }
 
     [Fact]
+    public async Task A_key_that_outlived_its_user_does_not_open_a_new_user_with_the_same_id()
+    {
+        CredentialRecord late = await AddAsync("ann");
+        (await _service.RemoveAsync("ann", heir: null, default)).Fault.ShouldBeNull();
+        await _metadataStore.Settings.PutAsync(late.SettingName, late.ToJson(), null, default);
+
+        await AddAsync("ann");
+        await _cache.RefreshAsync(_metadataStore.Settings, null, default);
+
+        _cache.Find(late.AccessKey).ShouldBeNull();
+    }
+
+    [Fact]
     public async Task A_gateway_that_knows_no_users_does_not_take_their_keys_for_the_root_owners()
     {
         CredentialRecord key = await AddAsync("ann");
