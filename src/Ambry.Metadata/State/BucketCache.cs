@@ -12,41 +12,46 @@ internal readonly record struct BucketChange(string Name, StoredBucket? Bucket);
 /// </summary>
 internal sealed class BucketCache
 {
-    private volatile ImmutableSortedDictionary<string, StoredBucket> _byName =
-        ImmutableSortedDictionary.Create<string, StoredBucket>(StringComparer.Ordinal);
-
-    private volatile ImmutableDictionary<BucketId, BucketRecord> _byId =
-        ImmutableDictionary<BucketId, BucketRecord>.Empty;
-
-    private volatile ImmutableDictionary<string, OwnerTotals> _totals =
-        ImmutableDictionary.Create<string, OwnerTotals>(StringComparer.Ordinal);
+    private volatile Snapshot _now = new(
+        ImmutableSortedDictionary.Create<string, StoredBucket>(StringComparer.Ordinal), [], []);
 
     /// <summary>The recent changes to buckets and system settings.</summary>
     public SystemChanges Changes { get; } = new();
 
     /// <summary>Buckets whose deletion is in progress.</summary>
-    public IEnumerable<BucketRecord> Deleting => _byName.Values.Where(b => b.IsDeleting).Select(b => b.Record);
+    public IEnumerable<BucketRecord> Deleting => _now.ByName.Values.Where(b => b.IsDeleting).Select(b => b.Record);
 
     /// <summary>The names of all buckets, including those being deleted.</summary>
-    public IEnumerable<string> Names => _byName.Keys;
+    public IEnumerable<string> Names => _now.ByName.Keys;
 
     /// <summary>Whether this exact bucket is being deleted.</summary>
     public bool IsDeleting(BucketRecord bucket) =>
-        _byName.TryGetValue(bucket.Name, out var present) && present.IsDeleting && present.Record.Id == bucket.Id;
+        _now.ByName.TryGetValue(bucket.Name, out var present) && present.IsDeleting && present.Record.Id == bucket.Id;
 
     public BucketRecord? Find(string name) =>
-        _byName.TryGetValue(name, out var bucket) && !bucket.IsDeleting ? bucket.Record : null;
+        _now.ByName.TryGetValue(name, out var bucket) && !bucket.IsDeleting ? bucket.Record : null;
 
     /// <summary>Finds a bucket by id, even if it is being deleted.</summary>
-    public BucketRecord? Find(BucketId id) => _byId.GetValueOrDefault(id);
+    public BucketRecord? Find(BucketId id) => _now.ById.GetValueOrDefault(id);
 
     /// <summary>Whether this exact bucket exists, as opposed to another with the same name.</summary>
     public bool Contains(BucketRecord bucket) => Find(bucket.Name)?.Id == bucket.Id;
 
-    public IReadOnlyList<BucketRecord> List() => [.. _byName.Values.Where(b => !b.IsDeleting).Select(b => b.Record)];
+    public IReadOnlyList<BucketRecord> List() => [.. _now.ByName.Values.Where(b => !b.IsDeleting).Select(b => b.Record)];
 
     /// <summary>The totals of an owner's current buckets, including those being deleted.</summary>
-    public OwnerTotals TotalsOf(string owner) => _totals.GetValueOrDefault(owner);
+    /// <param name="inFlight">
+    /// Changes to add. A new bucket counts once, whether or not it has arrived here; a document may count twice.
+    /// </param>
+    public OwnerTotals TotalsOf(string owner, params IEnumerable<OwnerShare> inFlight)
+    {
+        var now = _now;
+        return inFlight
+            .Where(share => share.Owner == owner)
+            .Where(share => share.More.Buckets <= 0
+                || now.ByName.GetValueOrDefault(share.Bucket) is not { IsDeleting: false })
+            .Aggregate(now.Totals.GetValueOrDefault(owner), (sum, share) => sum + share.More);
+    }
 
     public void Apply(IReadOnlyList<BucketChange> changes)
     {
@@ -55,9 +60,9 @@ internal sealed class BucketCache
             return;
         }
 
-        var next = _byName.ToBuilder();
-        var byId = _byId.ToBuilder();
-        var totals = _totals.ToBuilder();
+        var next = _now.ByName.ToBuilder();
+        var byId = _now.ById.ToBuilder();
+        var totals = _now.Totals.ToBuilder();
         foreach (var change in changes)
         {
             if (next.TryGetValue(change.Name, out var former))
@@ -79,9 +84,7 @@ internal sealed class BucketCache
             }
         }
 
-        _byName = next.ToImmutable();
-        _byId = byId.ToImmutable();
-        _totals = totals.ToImmutable();
+        _now = new Snapshot(next.ToImmutable(), byId.ToImmutable(), totals.ToImmutable());
     }
 
     private static void Count(ImmutableDictionary<string, OwnerTotals>.Builder totals, string owner, OwnerTotals more)
@@ -96,4 +99,9 @@ internal sealed class BucketCache
             totals[owner] = now;
         }
     }
+
+    private sealed record Snapshot(
+        ImmutableSortedDictionary<string, StoredBucket> ByName,
+        ImmutableDictionary<BucketId, BucketRecord> ById,
+        ImmutableDictionary<string, OwnerTotals> Totals);
 }

@@ -20,15 +20,7 @@ internal sealed class OwnerShares(BucketCache bucketCache, BucketLimits limits)
     {
         lock (_gate)
         {
-            var then = bucketCache.TotalsOf(share.Owner) + share.More;
-            foreach (var other in _underWay)
-            {
-                if (other.Owner == share.Owner && !IsCounted(other))
-                {
-                    then += other.More;
-                }
-            }
-
+            var then = bucketCache.TotalsOf(share.Owner, _underWay) + share.More;
             if (share.More.Buckets > 0 && then.Buckets > limits.BucketsPerOwner)
             {
                 return MetadataError.TooManyBuckets;
@@ -51,9 +43,6 @@ internal sealed class OwnerShares(BucketCache bucketCache, BucketLimits limits)
             _underWay.Remove(share);
         }
     }
-
-    /// <summary>Whether the bucket cache already has a new bucket. A document may briefly count twice.</summary>
-    private bool IsCounted(OwnerShare share) => share.More.Buckets > 0 && bucketCache.Find(share.Bucket) is not null;
 }
 
 /// <summary>The usage that a bucket change adds to its owner's totals.</summary>
