@@ -12,7 +12,9 @@ internal sealed class ArnPattern : IValuePattern
 
     public ArnPattern(string text, PolicySyntax syntax)
     {
-        var fields = Split(Arns.Normalize(text));
+        var normal = Arns.Normalize(text);
+        Prefix = normal.AsSpan().IndexOfAny("*?$") is >= 0 and var end ? normal[..end] : normal;
+        var fields = Split(normal);
         if (!fields.SkipLast(1).Any(field => Wildcard.IsIn(field) || field.Contains('$')))
         {
             fields = [string.Join(':', fields)];
@@ -20,6 +22,9 @@ internal sealed class ArnPattern : IValuePattern
 
         _fields = [.. fields.Select(field => new TextPattern(field, TextComparison.Like, syntax))];
     }
+
+    /// <summary>Every matching ARN begins with this text.</summary>
+    public string Prefix { get; }
 
     /// <summary>Splits at the first five colons outside variables.</summary>
     public static List<string> Split(string text)

@@ -16,6 +16,9 @@ public sealed class Policy
     private readonly Statement[] _statements;
     private readonly IReadOnlyDictionary<string, string>? _ids;
 
+    // By statement. Most statements are about other resources, and this array rules them out without reading them.
+    private readonly string[] _resourcePrefixes;
+
     internal Policy(
         string text,
         PolicyKind kind,
@@ -25,6 +28,7 @@ public sealed class Policy
     {
         (Text, Kind, ReadsObjectTags) = (text, kind, readsObjectTags);
         (_statements, _ids) = (statements, ids);
+        _resourcePrefixes = Array.ConvertAll(statements, statement => statement.FindResourcePrefix());
         IsPublic = statements.Any(PublicStatements.IsPublic);
     }
 
@@ -69,6 +73,11 @@ public sealed class Policy
         var result = default(PolicyResult);
         for (var i = 0; i < _statements.Length; i++)
         {
+            if (evaluation.Trace is null && !evaluation.Arn.StartsWith(_resourcePrefixes[i]))
+            {
+                continue;
+            }
+
             var statement = _statements[i];
             var match = statement.Match(evaluation, _ids);
             var applies = match != PrincipalMatch.None;

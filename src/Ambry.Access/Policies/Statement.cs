@@ -21,6 +21,11 @@ internal sealed class Statement
 
     public required Condition[] Conditions { get; init; }
 
+    /// <summary>The text that begins the ARN of every resource to which the statement applies.</summary>
+    public string FindResourcePrefix() => IsNotResource || Resources is null or []
+        ? ""
+        : Resources.Select(resource => resource.Prefix).Aggregate((a, b) => a[..a.AsSpan().CommonPrefixLength(b)]);
+
     /// <summary>Returns None if the statement does not apply to the request.</summary>
     public PrincipalMatch Match(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids) =>
         Actions.Matches(evaluation) && MatchesResource(evaluation)
