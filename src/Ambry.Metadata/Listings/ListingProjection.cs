@@ -1,10 +1,12 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Listings;
 
-/// <summary>Reduces the object table to the rows and fields that a listing shows. Pure.</summary>
+/// <summary>Reduces the object table to the rows and fields that a listing shows. Thread safe.</summary>
 internal sealed class ListingProjection : IScanProjection
 {
     /// <summary>Longer values are cut to the listed fields; most have a few hundred bytes.</summary>
@@ -14,6 +16,10 @@ internal sealed class ListingProjection : IScanProjection
     private static readonly ListingProjection Versions = new(withVersions: true);
 
     private readonly bool _withVersions;
+
+    // Cutting walks over all parts. Leaves keep summaries; this table does the same for the immutable values of a
+    // memtable, each of which has its own array, for as long as they live.
+    private readonly ConditionalWeakTable<byte[], byte[]> _cuts = [];
 
     private ListingProjection(bool withVersions) => _withVersions = withVersions;
 
@@ -38,6 +44,14 @@ internal sealed class ListingProjection : IScanProjection
 
     /// <summary>Drops the parts of a large object version.</summary>
     public ShardItem Cut(ShardItem item) => item.Value.Length > UncutBytesMax
-        ? item with { Value = VersionCodec.ForListing(item.Value, _withVersions) }
+        ? item with { Value = Cut(item.Value) }
         : item;
+
+    private ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> value) =>
+        MemoryMarshal.TryGetArray(value, out var segment) && segment.Array!.Length == value.Length
+            ? _cuts.GetOrAdd(
+                segment.Array,
+                static (whole, withVersions) => VersionCodec.ForListing(whole, withVersions).ToArray(),
+                _withVersions)
+            : VersionCodec.ForListing(value, _withVersions);
 }
