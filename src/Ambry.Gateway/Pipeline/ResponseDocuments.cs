@@ -1,3 +1,4 @@
+using System.Buffers;
 using Ambry.S3.Xml;
 using Microsoft.AspNetCore.Http;
 
@@ -8,32 +9,36 @@ internal static class ResponseDocuments
 {
     public const string ContentType = "application/xml";
 
-    public static async Task WriteAsync(S3Call call, int status, IXmlDocument document)
+    /// <summary>Not asynchronous, so that a wait for the client keeps neither the document nor its buffer.</summary>
+    public static Task WriteAsync(S3Call call, int status, IXmlDocument document)
     {
         using var buffer = new DocumentBuffer();
         document.WriteTo(new XmlOutput(buffer));
-        await WriteAsync(call, status, buffer.Written);
+        return WriteAsync(call, status, buffer.Written);
     }
 
-    /// <summary>Sends an already serialised document.</summary>
-    public static async Task WriteAsync(
+    /// <summary>Sends an already serialised document. It is copied before this method returns.</summary>
+    public static Task WriteAsync(
         S3Call call, int status, ReadOnlyMemory<byte> document, string contentType = ContentType)
     {
         var response = call.Http.Response;
         if (call.IsKeptAlive)
         {
             // The status and the declaration are already sent.
-            var rest = document[XmlOutput.Declaration.Length..];
-            await response.BodyWriter.WriteAsync(rest, call.Aborted);
-            call.BytesSent += rest.Length;
-            return;
+            document = document[XmlOutput.Declaration.Length..];
+        }
+        else
+        {
+            response.StatusCode = status;
+            response.ContentType = contentType;
+            response.ContentLength = document.Length;
         }
 
-        response.StatusCode = status;
-        response.ContentType = contentType;
-        response.ContentLength = document.Length;
-        await response.BodyWriter.WriteAsync(document, call.Aborted);
-        call.BytesSent += document.Length;
+        // Once the response has started, the server takes the bytes without buffering them twice.
+        var starting = response.StartAsync(call.Aborted);
+        return starting.IsCompletedSuccessfully
+            ? SendAsync(call, document.Span)
+            : SendWhenStartedAsync(call, starting, document.ToArray());
     }
 
     /// <summary>
@@ -48,5 +53,19 @@ internal static class ResponseDocuments
         }
 
         return Task.CompletedTask;
+    }
+
+    private static async Task SendWhenStartedAsync(S3Call call, Task starting, byte[] document)
+    {
+        await starting;
+        await SendAsync(call, document);
+    }
+
+    private static Task SendAsync(S3Call call, ReadOnlySpan<byte> document)
+    {
+        var output = call.Http.Response.BodyWriter;
+        output.Write(document);
+        call.BytesSent += document.Length;
+        return output.FlushAsync(call.Aborted).AsTask();
     }
 }
