@@ -18,7 +18,7 @@ internal sealed class BaselineCase : IS3Case
         await Comparison.FillAsync(current.Target, token);
         await Comparison.FillAsync(earlier.Target, token);
         Subject[] subjects = [context.Measured(current), context.Measured(earlier) with { Name = Name }];
-        foreach (var load in (ComparedLoad[])[.. Comparison.Gets, Comparison.Head, Comparison.List, .. Comparison.Puts])
+        foreach (var load in (ComparedLoad[])[.. Comparison.Gets, Comparison.List, .. Comparison.Puts])
         {
             var rows = await Comparison.RunAsync(context, load, subjects, token);
             context.Report.Add(Name, $"{load.Shape.Name} / baseline", "×", Comparison.Ratios(rows[0], rows[1]));

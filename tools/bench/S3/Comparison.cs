@@ -19,8 +19,6 @@ internal static class Comparison
     public static IEnumerable<ComparedLoad> Gets => Stored.Select(set => new ComparedLoad(
         new LoadShape($"GET {set.Size}", set.Connections), Names.Ask("GET", set.Folder, set.Count)));
 
-    public static ComparedLoad Head => new(new LoadShape("HEAD", 32), Names.Ask("HEAD", ListedFolder, 1000));
-
     public static ComparedLoad List => new(
         new LoadShape("LIST 1,000 keys", 32),
         [new Ask("GET", $"/{S3Context.Bucket}", $"list-type=2&prefix={ListedFolder}%2F")]);
