@@ -37,7 +37,8 @@ internal sealed class BucketCache
     /// <summary>Whether this exact bucket exists, as opposed to another with the same name.</summary>
     public bool Contains(BucketRecord bucket) => Find(bucket.Name)?.Id == bucket.Id;
 
-    public IReadOnlyList<BucketRecord> List() => [.. _now.ByName.Values.Where(b => !b.IsDeleting).Select(b => b.Record)];
+    public IReadOnlyList<BucketRecord> List() =>
+        [.. _now.ByName.Values.Where(b => !b.IsDeleting).Select(b => b.Record)];
 
     /// <summary>The totals of an owner's current buckets, including those being deleted.</summary>
     /// <param name="inFlight">
