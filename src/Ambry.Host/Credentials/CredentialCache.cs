@@ -21,7 +21,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 {
     private readonly SecretSeal _seal;
     private readonly ILogger _logger;
-    private readonly ConcurrentDictionary<string, bool> _toldOf = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, S3Owner> _owners = new(StringComparer.Ordinal);
 
     // By access key, disabled ones and those of unknown accounts too.
@@ -198,7 +198,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
             return NoteShort(record.AccessKey, secret);
         }
 
-        if (_toldOf.TryAdd(record.SealedSecret!, true))
+        if (_logged.TryAdd(record.SealedSecret!, true))
         {
             Log.SecretSealed(_logger, record.AccessKey, KeyRing.IdOf(record.SealedSecret!));
         }
@@ -208,7 +208,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
     private string NoteShort(string accessKey, string secret)
     {
-        if (secret.Length < NewCredential.SecretKeyLengthMin && _toldOf.TryAdd(accessKey, true))
+        if (secret.Length < NewCredential.SecretKeyLengthMin && _logged.TryAdd(accessKey, true))
         {
             Log.SecretShort(_logger, accessKey, NewCredential.SecretKeyLengthMin);
         }

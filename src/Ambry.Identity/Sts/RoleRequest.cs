@@ -25,7 +25,7 @@ internal sealed class RoleRequest(QueryCall call)
         : throw new QueryException(
             QueryErrors.ValidationError, $"{Arn} is invalid: a role's ARN is arn:aws:iam::ACCOUNT:role/NAME");
 
-    /// <summary>Asks the role's trust policy. Other accounts cannot tell a missing role from a refusal.</summary>
+    /// <summary>Asks the role's trust policy. Other accounts see a missing role as a refusal.</summary>
     /// <param name="actions">The call's action and the further ones that its parameters need.</param>
     public IamRole Authorize(Principal who, IamAccount? account, ConditionValues keys, IEnumerable<string> actions)
     {

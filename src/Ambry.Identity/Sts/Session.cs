@@ -20,7 +20,7 @@ internal sealed record Session
     /// <summary>The long-lived access key at the start of the chain; null if a web identity started it.</summary>
     public string? ParentKey { get; init; }
 
-    /// <summary>Tells the parent key from a later one with the same name.</summary>
+    /// <summary>Separates the parent key from a later one with the same name.</summary>
     public string? ParentProof { get; init; }
 
     /// <summary>The canonical id of the account that the session acts in.</summary>

@@ -43,7 +43,7 @@ public sealed class S3Credential
     /// <summary>The secret in UTF-8. Only signing reads it.</summary>
     internal ReadOnlySpan<byte> Secret => _secret;
 
-    /// <summary>A keyed hash of the secret, which tells whether the secret has changed.</summary>
+    /// <summary>A keyed hash of the secret, which shows whether the secret has changed.</summary>
     public byte[] HashSecret(ReadOnlySpan<byte> key) => HMACSHA256.HashData(key, _secret);
 
     public override string ToString() => $"{nameof(S3Credential)} {AccessKey}";
