@@ -85,8 +85,10 @@ internal sealed record PartSelection(IReadOnlyList<PartRecord> Parts)
             var named = request.Parts[i];
             if (named.Number != i + 1)
             {
-                throw new S3Exception(
-                    S3Errors.InvalidPartOrder) { Extras = [new("UploadId", UploadIds.Format(upload.Id))] };
+                throw new S3Exception(S3Errors.InvalidPartOrder)
+                {
+                    Extras = [new("UploadId", UploadIds.Format(upload.Id))],
+                };
             }
 
             if (!named.Checksums.Any(checksum => checksum.Algorithm == algorithm))
