@@ -14,7 +14,7 @@ internal sealed class AccessFileReader
     private const int NameLengthMax = 64;
 
     private static readonly string[] Sections = ["policies", "groups", "users", "roles", "oidcProviders"];
-    private static readonly string[] HolderFields = ["path", "policies", "inlinePolicies"];
+    private static readonly string[] PolicyFields = ["path", "policies", "inlinePolicies"];
     private static readonly string[] SecretFields = ["secretKey", "secretKeyFile", "secretKeyEnv"];
 
     private static readonly JsonSerializerOptions PolicyText =
@@ -62,16 +62,16 @@ internal sealed class AccessFileReader
 
     private static DeclaredEntity ReadGroup(FileEntry entry)
     {
-        entry.Value.Only(HolderFields);
-        return DeclareHolder(entry, new IamGroup { Id = "", Name = entry.Key, CreatedAt = default });
+        entry.Value.Only(PolicyFields);
+        return DeclareIdentity(entry, new IamGroup { Id = "", Name = entry.Key, CreatedAt = default });
     }
 
     private static DeclaredEntity ReadRole(FileEntry entry)
     {
         FileNode node = entry.Value.Only(
-            ["trust", .. HolderFields, "boundary", "tags", "description", "maxSessionDuration"]);
+            ["trust", .. PolicyFields, "boundary", "tags", "description", "maxSessionDuration"]);
         FileNode duration = node["maxSessionDuration"];
-        return DeclareHolder(entry, new IamRole
+        return DeclareIdentity(entry, new IamRole
         {
             Id = "",
             Name = entry.Key,
@@ -98,11 +98,11 @@ internal sealed class AccessFileReader
         });
     }
 
-    private static DeclaredEntity DeclareHolder(FileEntry entry, PolicyHolder holder)
+    private static DeclaredEntity DeclareIdentity(FileEntry entry, IamIdentity identity)
     {
         FileNode node = entry.Value;
         IReadOnlyList<FileEntry> inline = Distinct(node["inlinePolicies"].Entries, key => key);
-        holder = holder with
+        identity = identity with
         {
             InlinePolicies =
             [
@@ -111,7 +111,7 @@ internal sealed class AccessFileReader
                     ReadDocument(policy.Value, PolicyKind.Identity))),
             ],
         };
-        return Declare(entry, holder) with
+        return Declare(entry, identity) with
         {
             Policies = [.. node["policies"].Items.Select(ReadName)],
             Groups = [.. node["groups"].Items.Select(ReadName)],
@@ -164,8 +164,8 @@ internal sealed class AccessFileReader
 
     private DeclaredEntity ReadUser(FileEntry entry)
     {
-        FileNode node = entry.Value.Only(["groups", .. HolderFields, "boundary", "tags", "keys"]);
-        return DeclareHolder(entry, new IamUser { Id = "", Name = entry.Key, CreatedAt = default }) with
+        FileNode node = entry.Value.Only(["groups", .. PolicyFields, "boundary", "tags", "keys"]);
+        return DeclareIdentity(entry, new IamUser { Id = "", Name = entry.Key, CreatedAt = default }) with
         {
             Keys = [.. node["keys"].Items.Select(ReadKey)],
         };

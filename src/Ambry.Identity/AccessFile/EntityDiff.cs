@@ -43,17 +43,17 @@ internal static class EntityDiff
             _ => [],
         };
         return own
-            .Concat(entity is PolicyHolder holder ? PolicyFacts(account, holder) : [])
+            .Concat(entity is IamIdentity identity ? PolicyFacts(account, identity) : [])
             .Concat(entity.Tags.Select(tag => $"tag {tag.Key}={tag.Value}"))
             .Append(entity.Path == "/" ? null : $"path {entity.Path}")
             .OfType<string>();
     }
 
-    private static IEnumerable<string?> PolicyFacts(IamAccount account, PolicyHolder holder) =>
+    private static IEnumerable<string?> PolicyFacts(IamAccount account, IamIdentity identity) =>
     [
-        .. holder.AttachedPolicyIds.Select(id => $"policy {IamPrincipals.FindManaged(account, id).Name}"),
-        .. holder.InlinePolicies.Select(policy => $"inline policy {policy.Name} {Show(policy.Document)}"),
-        holder.BoundaryId is { } boundary ? $"boundary {IamPrincipals.FindManaged(account, boundary).Name}" : null,
+        .. identity.AttachedPolicyIds.Select(id => $"policy {IamPrincipals.FindManaged(account, id).Name}"),
+        .. identity.InlinePolicies.Select(policy => $"inline policy {policy.Name} {Show(policy.Document)}"),
+        identity.BoundaryId is { } boundary ? $"boundary {IamPrincipals.FindManaged(account, boundary).Name}" : null,
     ];
 
     private static string? Show(string? description) =>

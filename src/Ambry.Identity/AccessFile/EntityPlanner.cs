@@ -72,21 +72,21 @@ internal sealed class EntityPlanner(IamEdit edit, string source, IamDirectory di
     private IamEntity Resolve(DeclaredEntity declared)
     {
         IamEntity? stored = edit.Before.FindById<IamEntity>(declared.Entity.Id);
-        if (declared.Entity is not PolicyHolder holder)
+        if (declared.Entity is not IamIdentity identity)
         {
             return declared.Entity is ManagedPolicy policy ? Revise(policy, stored as ManagedPolicy) : declared.Entity;
         }
 
-        holder = holder with
+        identity = identity with
         {
             AttachedPolicyIds = [.. declared.Policies.Select(FindPolicy).Distinct().Order(StringComparer.Ordinal)],
             BoundaryId = declared.Boundary is { } boundary ? FindPolicy(boundary) : null,
         };
-        return holder switch
+        return identity switch
         {
             IamUser user => Complete(user, declared, stored as IamUser),
             IamRole role => Bind(role, stored as IamRole),
-            _ => holder,
+            _ => identity,
         };
     }
 

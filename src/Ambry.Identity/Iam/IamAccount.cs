@@ -99,15 +99,17 @@ internal sealed class IamAccount
     }
 
     /// <summary>Lists a group's members, or the entities that have a policy attached or as their boundary.</summary>
-    public IEnumerable<PolicyHolder> ListReferrers(string id, string from = "") =>
-        Enumerate(_referrers.GetValueOrDefault(id, NoNames), from).Cast<PolicyHolder>();
+    public IEnumerable<IamIdentity> ListReferrers(string id, string from = "") =>
+        Enumerate(_referrers.GetValueOrDefault(id, NoNames), from).Cast<IamIdentity>();
 
     /// <summary>
     /// The compiled rights of a user or role. For a role this is a session without session policies, which a caller
     /// completes with the session's name.
     /// </summary>
-    public Principal PrincipalOf(PolicyHolder holder) => LazyInitializer.EnsureInitialized(ref _principals).GetOrAdd(
-        holder.Id, static (_, state) => IamPrincipals.Create(state.Account, state.holder), (Account: this, holder));
+    public Principal PrincipalOf(IamIdentity identity) => LazyInitializer.EnsureInitialized(ref _principals).GetOrAdd(
+        identity.Id,
+        static (_, state) => IamPrincipals.Create(state.Account, state.identity),
+        (Account: this, identity));
 
     /// <param name="changes">By id; null removes an entity.</param>
     public IamAccount With(IReadOnlyCollection<KeyValuePair<string, IamEntity?>> changes)

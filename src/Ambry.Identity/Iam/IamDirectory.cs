@@ -67,8 +67,8 @@ internal sealed class IamDirectory : IPrincipalDirectory
 
         if (name.StartsWith("arn:", StringComparison.Ordinal))
         {
-            return FindByArn<PolicyHolder>(name) is ({ } owner, { } holder and not IamGroup)
-                ? owner.PrincipalOf(holder)
+            return FindByArn<IamIdentity>(name) is ({ } owner, { } identity and not IamGroup)
+                ? owner.PrincipalOf(identity)
                 : null;
         }
 

@@ -10,24 +10,24 @@ namespace Ambry.Identity.Iam;
 /// </summary>
 internal static class IamPrincipals
 {
-    public static Principal Create(IamAccount account, PolicyHolder holder)
+    public static Principal Create(IamAccount account, IamIdentity identity)
     {
-        string arn = account.ArnOf(holder);
-        var principal = new Principal(PrincipalKind.User, account.Owner.Id, holder.Name)
+        string arn = account.ArnOf(identity);
+        var principal = new Principal(PrincipalKind.User, account.Owner.Id, identity.Name)
         {
             AccountNumber = account.Owner.Number,
             Arn = arn,
-            UniqueId = holder.Id,
-            Policies = [.. PoliciesOf(account, holder), .. GroupPoliciesOf(account, holder)],
-            Boundary = holder.BoundaryId is { } boundary ? FindManaged(account, boundary) : null,
-            Tags = holder.Tags.ToDictionary(tag => tag.Key, tag => tag.Value),
+            UniqueId = identity.Id,
+            Policies = [.. PoliciesOf(account, identity), .. GroupPoliciesOf(account, identity)],
+            Boundary = identity.BoundaryId is { } boundary ? FindManaged(account, boundary) : null,
+            Tags = identity.Tags.ToDictionary(tag => tag.Key, tag => tag.Value),
         };
-        return holder is not IamRole ? principal : principal with
+        return identity is not IamRole ? principal : principal with
         {
             Kind = PrincipalKind.RoleSession,
-            Arn = $"arn:aws:sts::{account.Owner.Number}:assumed-role/{holder.Name}/session",
+            Arn = $"arn:aws:sts::{account.Owner.Number}:assumed-role/{identity.Name}/session",
             IssuerArn = arn,
-            IssuerId = holder.Id,
+            IssuerId = identity.Id,
         };
     }
 
@@ -37,13 +37,14 @@ internal static class IamPrincipals
             ? new NamedPolicy(account.ArnOf(policy), document.Compile(PolicyKind.Identity))
             : Unreadable(id);
 
-    private static IEnumerable<NamedPolicy> PoliciesOf(IamAccount account, PolicyHolder holder) => holder.InlinePolicies
+    private static IEnumerable<NamedPolicy> PoliciesOf(IamAccount account, IamIdentity identity) =>
+        identity.InlinePolicies
         .Select(inline => new NamedPolicy(
-            $"{inline.Name} of {holder.Kind.Word} {holder.Name}", inline.Document.Compile(PolicyKind.Identity)))
-        .Concat(holder.AttachedPolicyIds.Select(id => FindManaged(account, id)));
+            $"{inline.Name} of {identity.Kind.Word} {identity.Name}", inline.Document.Compile(PolicyKind.Identity)))
+        .Concat(identity.AttachedPolicyIds.Select(id => FindManaged(account, id)));
 
-    private static IEnumerable<NamedPolicy> GroupPoliciesOf(IamAccount account, PolicyHolder holder) =>
-        ((holder as IamUser)?.GroupIds ?? []).SelectMany(
+    private static IEnumerable<NamedPolicy> GroupPoliciesOf(IamAccount account, IamIdentity identity) =>
+        ((identity as IamUser)?.GroupIds ?? []).SelectMany(
             id => account.FindById<IamGroup>(id) is { } group ? PoliciesOf(account, group) : [Unreadable(id)]);
 
     private static NamedPolicy Unreadable(string id) => new($"{id} (unreadable)", Policy.DenyAll);

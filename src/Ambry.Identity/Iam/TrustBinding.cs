@@ -35,6 +35,6 @@ internal static class TrustBinding
     {
         string number = IamArn.TryParse(arn)?.Account ?? "";
         IamAccount? account = number == own.Owner.Number ? own : directory.FindAccountByNumber(number);
-        return account?.FindByArn<PolicyHolder>(arn) is { } found && account.ArnOf(found) == arn ? found.Id : null;
+        return account?.FindByArn<IamIdentity>(arn) is { } found && account.ArnOf(found) == arn ? found.Id : null;
     }
 }

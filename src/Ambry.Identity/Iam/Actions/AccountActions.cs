@@ -45,13 +45,13 @@ internal static class AccountActions
     {
         call.Authorize(Everything);
         var map = new QueryResult();
-        foreach (EntityKind kind in EntityKind.Holders.Append(EntityKind.Policy))
+        foreach (EntityKind kind in EntityKind.Identities.Append(EntityKind.Policy))
         {
             Add(kind.Plural, call.Account.Count(kind));
             Add($"{kind.Plural}Quota", kind.CountMax);
         }
 
-        foreach (EntityKind kind in EntityKind.Holders)
+        foreach (EntityKind kind in EntityKind.Identities)
         {
             Add($"AttachedPoliciesPer{kind.Title}Quota", EntityRules.AttachedMax);
             Add($"{kind.Title}PolicySizeQuota", kind.InlineSizeMax);
@@ -84,10 +84,10 @@ internal static class AccountActions
             from => ListAll(call.Account, from).Where(entity => filter.Count == 0 || filter.Contains(FilterOf(entity))),
             PolicyActions.KeyOf,
             ExportPageMax);
-        foreach (EntityKind kind in EntityKind.Holders)
+        foreach (EntityKind kind in EntityKind.Identities)
         {
-            result.Add($"{kind.Title}DetailList", page.OfType<PolicyHolder>()
-                .Where(holder => holder.Kind == kind).Select(holder => Describe(call, holder)));
+            result.Add($"{kind.Title}DetailList", page.OfType<IamIdentity>()
+                .Where(identity => identity.Kind == kind).Select(identity => Describe(call, identity)));
         }
 
         result.Add("Policies", page.OfType<ManagedPolicy>().Select(policy => Describe(call, policy)));
@@ -106,13 +106,13 @@ internal static class AccountActions
         : policy.IsBuiltIn ? "AWSManagedPolicy"
         : "LocalManagedPolicy";
 
-    private static QueryResult Describe(IamCall call, PolicyHolder holder)
+    private static QueryResult Describe(IamCall call, IamIdentity identity)
     {
-        QueryResult result = EntityResults.Detail(call, holder);
-        result.Add($"{holder.Kind.Title}PolicyList", holder.InlinePolicies.Select(InlinePolicyActions.Describe));
-        result.Add("AttachedManagedPolicies", AttachmentActions.PoliciesOf(call.Account, holder)
+        QueryResult result = EntityResults.Detail(call, identity);
+        result.Add($"{identity.Kind.Title}PolicyList", identity.InlinePolicies.Select(InlinePolicyActions.Describe));
+        result.Add("AttachedManagedPolicies", AttachmentActions.PoliciesOf(call.Account, identity)
             .Select(policy => EntityResults.Attached(call, policy)));
-        result.Add("GroupList", holder is IamUser user
+        result.Add("GroupList", identity is IamUser user
             ? GroupActions.GroupsOf(call.Account, user).Select(group => group.Name)
             : null);
         return result;

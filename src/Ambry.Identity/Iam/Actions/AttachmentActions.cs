@@ -10,7 +10,7 @@ internal static class AttachmentActions
 
     public static void Register(IamActionTable table)
     {
-        foreach (EntityKind kind in EntityKind.Holders)
+        foreach (EntityKind kind in EntityKind.Identities)
         {
             table.AddChange($"Attach{kind.Title}Policy", call => Attach(call, kind));
             table.AddChange($"Detach{kind.Title}Policy", call => Detach(call, kind));
@@ -26,23 +26,24 @@ internal static class AttachmentActions
         table.Add("ListEntitiesForPolicy", ListEntities);
     }
 
-    public static IEnumerable<ManagedPolicy> PoliciesOf(IamAccount account, PolicyHolder holder) =>
-        holder.AttachedPolicyIds.Select(account.FindById<ManagedPolicy>).OfType<ManagedPolicy>();
+    public static IEnumerable<ManagedPolicy> PoliciesOf(IamAccount account, IamIdentity identity) =>
+        identity.AttachedPolicyIds.Select(account.FindById<ManagedPolicy>).OfType<ManagedPolicy>();
 
     private static void Attach(IamCall call, EntityKind kind)
     {
         PolicyReference policy = call.Refer("PolicyArn");
-        PolicyHolder holder = call.Target(kind, policy.AsKey(PolicyKey));
-        call.Edit.Put(holder with { AttachedPolicyIds = [.. holder.AttachedPolicyIds.Union([policy.Require().Id])] });
+        IamIdentity identity = call.Target(kind, policy.AsKey(PolicyKey));
+        call.Edit.Put(
+            identity with { AttachedPolicyIds = [.. identity.AttachedPolicyIds.Union([policy.Require().Id])] });
     }
 
     private static void Detach(IamCall call, EntityKind kind)
     {
         PolicyReference policy = call.Refer("PolicyArn");
-        PolicyHolder holder = call.Target(kind, policy.AsKey(PolicyKey));
+        IamIdentity identity = call.Target(kind, policy.AsKey(PolicyKey));
         string id = policy.Require().Id;
-        call.Edit.Put(holder.AttachedPolicyIds.Contains(id)
-            ? holder with { AttachedPolicyIds = [.. holder.AttachedPolicyIds.Except([id])] }
+        call.Edit.Put(identity.AttachedPolicyIds.Contains(id)
+            ? identity with { AttachedPolicyIds = [.. identity.AttachedPolicyIds.Except([id])] }
             : throw IamErrors.NoSuchEntity($"Policy {policy.Arn} was not found."));
     }
 
@@ -56,40 +57,40 @@ internal static class AttachmentActions
     private static void PutBoundary(IamCall call, EntityKind kind)
     {
         PolicyReference policy = call.Refer("PermissionsBoundary");
-        PolicyHolder holder = call.Target(kind, policy.AsKey(IamCall.BoundaryKey));
-        call.Edit.Put(holder with { BoundaryId = policy.Require().Id });
+        IamIdentity identity = call.Target(kind, policy.AsKey(IamCall.BoundaryKey));
+        call.Edit.Put(identity with { BoundaryId = policy.Require().Id });
     }
 
     private static void DeleteBoundary(IamCall call, EntityKind kind)
     {
-        PolicyHolder holder = call.Target(kind);
-        call.Edit.Put(holder.BoundaryId is not null
-            ? holder with { BoundaryId = null }
-            : throw IamErrors.NoSuchEntity($"The {kind.Word} {holder.Name} has no permissions boundary."));
+        IamIdentity identity = call.Target(kind);
+        call.Edit.Put(identity.BoundaryId is not null
+            ? identity with { BoundaryId = null }
+            : throw IamErrors.NoSuchEntity($"The {kind.Word} {identity.Name} has no permissions boundary."));
     }
 
     private static QueryResult ListEntities(IamCall call)
     {
         string id = call.TargetPolicy().Id;
         string? title = call.Parameters["EntityFilter"];
-        if (title is not null && EntityKind.Holders.All(kind => kind.Title != title))
+        if (title is not null && EntityKind.Identities.All(kind => kind.Title != title))
         {
             throw IamErrors.Validation("The entity filter must be User, Group or Role.");
         }
 
-        Func<PolicyHolder, bool> uses = PolicyActions.ReadUsage(call, id);
+        Func<IamIdentity, bool> uses = PolicyActions.ReadUsage(call, id);
         Func<IamEntity, bool> isInPath = call.PathFilter();
         var result = new QueryResult();
-        List<PolicyHolder> page = Paging.Take(
+        List<IamIdentity> page = Paging.Take(
             call,
             result,
             from => call.Account.ListReferrers(id, from)
-                .Where(holder => (title ?? holder.Kind.Title) == holder.Kind.Title && uses(holder) && isInPath(holder)),
+                .Where(one => (title ?? one.Kind.Title) == one.Kind.Title && uses(one) && isInPath(one)),
             IamAccount.KeyOf);
-        foreach (EntityKind kind in EntityKind.Holders)
+        foreach (EntityKind kind in EntityKind.Identities)
         {
-            result.Add($"Policy{kind.Plural}", page.Where(holder => holder.Kind == kind).Select(holder =>
-                new QueryResult { { $"{kind.Title}Name", holder.Name }, { $"{kind.Title}Id", holder.Id } }));
+            result.Add($"Policy{kind.Plural}", page.Where(identity => identity.Kind == kind).Select(identity =>
+                new QueryResult { { $"{kind.Title}Name", identity.Name }, { $"{kind.Title}Id", identity.Id } }));
         }
 
         return result;

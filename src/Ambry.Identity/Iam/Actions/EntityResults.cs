@@ -25,10 +25,10 @@ internal static class EntityResults
         }
         else if (entity is ManagedPolicy policy)
         {
-            PolicyHolder[] users = [.. call.Account.ListReferrers(policy.Id)];
+            IamIdentity[] users = [.. call.Account.ListReferrers(policy.Id)];
             result.Add("DefaultVersionId", VersionId(policy.DefaultVersion));
-            result.Add("AttachmentCount", users.Count(holder => holder.AttachedPolicyIds.Contains(policy.Id)));
-            result.Add("PermissionsBoundaryUsageCount", users.Count(holder => holder.BoundaryId == policy.Id));
+            result.Add("AttachmentCount", users.Count(identity => identity.AttachedPolicyIds.Contains(policy.Id)));
+            result.Add("PermissionsBoundaryUsageCount", users.Count(identity => identity.BoundaryId == policy.Id));
             result.Add("IsAttachable", true);
             result.Add("UpdateDate", policy.Versions[^1].CreatedAt);
         }

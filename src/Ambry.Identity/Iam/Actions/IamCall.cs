@@ -91,15 +91,15 @@ internal sealed class IamCall(QueryCall query, IamEdit edit)
 
     /// <summary>Finds the entity in UserName, GroupName or RoleName, and checks the permission on it.</summary>
     public T Target<T>(ConditionValues? keys = null)
-        where T : PolicyHolder => (T)Target(EntityKind.Of<T>(), keys);
+        where T : IamIdentity => (T)Target(EntityKind.Of<T>(), keys);
 
-    public PolicyHolder Target(EntityKind kind, ConditionValues? keys = null)
+    public IamIdentity Target(EntityKind kind, ConditionValues? keys = null)
     {
         string name = Name($"{kind.Title}Name");
-        if (Account.Find(kind, name) is PolicyHolder holder)
+        if (Account.Find(kind, name) is IamIdentity identity)
         {
-            Authorize(holder, keys);
-            return holder;
+            Authorize(identity, keys);
+            return identity;
         }
 
         Authorize(Account.ArnOf(kind, "/", name), keys);
@@ -155,43 +155,43 @@ internal sealed class IamCall(QueryCall query, IamEdit edit)
     }
 
     /// <summary>Checks the permission to create a user or role, and gives it the boundary of the request.</summary>
-    public T Create<T>(T holder)
-        where T : PolicyHolder
+    public T Create<T>(T identity)
+        where T : IamIdentity
     {
         PolicyReference? boundary = Parameters["PermissionsBoundary"] is null ? null : Refer("PermissionsBoundary");
-        AuthorizeNew(holder, boundary?.AsKey(BoundaryKey));
-        return (T)(holder with { BoundaryId = boundary?.Require().Id });
+        AuthorizeNew(identity, boundary?.AsKey(BoundaryKey));
+        return (T)(identity with { BoundaryId = boundary?.Require().Id });
     }
 
     /// <summary>Renames or moves a user or group. The caller needs the permission on both ARNs.</summary>
-    public void Move(PolicyHolder holder)
+    public void Move(IamIdentity identity)
     {
-        EntityKind kind = holder.Kind;
+        EntityKind kind = identity.Kind;
         string parameter = $"New{kind.Title}Name";
-        PolicyHolder moved = holder with
+        IamIdentity moved = identity with
         {
-            Name = Parameters[parameter] is null ? holder.Name : Name(parameter, kind.NameLengthMax),
-            Path = Path("NewPath") ?? holder.Path,
+            Name = Parameters[parameter] is null ? identity.Name : Name(parameter, kind.NameLengthMax),
+            Path = Path("NewPath") ?? identity.Path,
         };
         Authorize(moved);
         edit.Put(moved);
     }
 
     /// <summary>Deletes a user, group or role that has no policies.</summary>
-    public void Delete(PolicyHolder holder)
+    public void Delete(IamIdentity identity)
     {
-        if (holder.Source is null && holder.AttachedPolicyIds.Count + holder.InlinePolicies.Count > 0)
+        if (identity.Source is null && identity.AttachedPolicyIds.Count + identity.InlinePolicies.Count > 0)
         {
-            throw IamErrors.DeleteConflict(holder.AttachedPolicyIds.Count > 0
+            throw IamErrors.DeleteConflict(identity.AttachedPolicyIds.Count > 0
                 ? "Cannot delete entity, must detach all policies first."
                 : "Cannot delete entity, must delete policies first.");
         }
 
-        edit.Remove(holder);
+        edit.Remove(identity);
     }
 
     public string? BoundaryArnOf(IamEntity entity) =>
-        entity is PolicyHolder { BoundaryId: { } id } ? IamPrincipals.FindManaged(Account, id).Name : null;
+        entity is IamIdentity { BoundaryId: { } id } ? IamPrincipals.FindManaged(Account, id).Name : null;
 
     public static QueryException Missing(EntityKind kind, string name) =>
         IamErrors.NoSuchEntity($"The {kind.Word} with name {name} cannot be found.");

@@ -8,7 +8,7 @@ internal static class InlinePolicyActions
 {
     public static void Register(IamActionTable table)
     {
-        foreach (EntityKind kind in EntityKind.Holders)
+        foreach (EntityKind kind in EntityKind.Identities)
         {
             table.AddChange($"Put{kind.Title}Policy", call => Put(call, call.Target(kind)));
             table.Add($"Get{kind.Title}Policy", call => Get(call, call.Target(kind)));
@@ -21,34 +21,34 @@ internal static class InlinePolicyActions
     public static QueryResult Describe(InlinePolicy policy) =>
         new() { { "PolicyName", policy.Name }, { "PolicyDocument", EntityResults.Encode(policy.Document) } };
 
-    private static void Put(IamCall call, PolicyHolder holder)
+    private static void Put(IamCall call, IamIdentity identity)
     {
         var policy = new InlinePolicy(call.Name("PolicyName"), call.Document("PolicyDocument"));
         call.Targets.Add(policy.Name);
-        call.Edit.Put(holder with { InlinePolicies = [.. Others(holder, policy.Name), policy] });
+        call.Edit.Put(identity with { InlinePolicies = [.. Others(identity, policy.Name), policy] });
     }
 
-    private static QueryResult Get(IamCall call, PolicyHolder holder)
+    private static QueryResult Get(IamCall call, IamIdentity identity)
     {
-        QueryResult result = Describe(Require(call, holder));
-        result.Add($"{holder.Kind.Title}Name", holder.Name);
+        QueryResult result = Describe(Require(call, identity));
+        result.Add($"{identity.Kind.Title}Name", identity.Name);
         return result;
     }
 
-    private static void Delete(IamCall call, PolicyHolder holder)
+    private static void Delete(IamCall call, IamIdentity identity)
     {
-        string name = Require(call, holder).Name;
+        string name = Require(call, identity).Name;
         call.Targets.Add(name);
-        call.Edit.Put(holder with { InlinePolicies = [.. Others(holder, name)] });
+        call.Edit.Put(identity with { InlinePolicies = [.. Others(identity, name)] });
     }
 
-    private static InlinePolicy Require(IamCall call, PolicyHolder holder)
+    private static InlinePolicy Require(IamCall call, IamIdentity identity)
     {
         string name = call.Name("PolicyName");
-        return holder.InlinePolicies.Except(Others(holder, name)).FirstOrDefault()
-            ?? throw IamErrors.NoSuchEntity($"The {holder.Kind.Word} policy with name {name} cannot be found.");
+        return identity.InlinePolicies.Except(Others(identity, name)).FirstOrDefault()
+            ?? throw IamErrors.NoSuchEntity($"The {identity.Kind.Word} policy with name {name} cannot be found.");
     }
 
-    private static IEnumerable<InlinePolicy> Others(PolicyHolder holder, string name) =>
-        holder.InlinePolicies.Where(policy => !policy.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+    private static IEnumerable<InlinePolicy> Others(IamIdentity identity, string name) =>
+        identity.InlinePolicies.Where(policy => !policy.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

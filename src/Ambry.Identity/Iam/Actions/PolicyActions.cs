@@ -21,12 +21,12 @@ internal static class PolicyActions
     public static IEnumerable<ManagedPolicy> ListBuiltIn(string from) => Paging.Sort(BuiltInPolicies.All, KeyOf, from);
 
     /// <summary>Reads PolicyUsageFilter as a test of the entities that use a policy.</summary>
-    public static Func<PolicyHolder, bool> ReadUsage(IamCall call, string policyId) =>
+    public static Func<IamIdentity, bool> ReadUsage(IamCall call, string policyId) =>
         call.Parameters["PolicyUsageFilter"] switch
         {
             null => _ => true,
-            "PermissionsPolicy" => holder => holder.AttachedPolicyIds.Contains(policyId),
-            "PermissionsBoundary" => holder => holder.BoundaryId == policyId,
+            "PermissionsPolicy" => identity => identity.AttachedPolicyIds.Contains(policyId),
+            "PermissionsBoundary" => identity => identity.BoundaryId == policyId,
             _ => throw IamErrors.Validation("The usage filter must be PermissionsPolicy or PermissionsBoundary."),
         };
 

@@ -39,14 +39,14 @@ internal static class SimulationActions
     private static Principal FindSource(IamCall call)
     {
         string arn = call.Arn("PolicySourceArn");
-        if (call.Account.FindByArn<PolicyHolder>(arn) is not { } holder)
+        if (call.Account.FindByArn<IamIdentity>(arn) is not { } identity)
         {
             call.Authorize(arn);
             throw IamErrors.NoSuchEntity($"The entity {IamErrors.Quote(arn)} cannot be found.");
         }
 
-        call.Authorize(holder);
-        Principal principal = call.Account.PrincipalOf(holder);
+        call.Authorize(identity);
+        Principal principal = call.Account.PrincipalOf(identity);
         return principal with { Arn = call.Parameters["CallerArn"] ?? principal.Arn };
     }
 

@@ -19,7 +19,7 @@ internal sealed record EntityKind(
     public static readonly IReadOnlyList<EntityKind> All = [User, Group, Role, Policy, Provider];
 
     /// <summary>The kinds that have identity policies.</summary>
-    public static readonly IReadOnlyList<EntityKind> Holders = [User, Group, Role];
+    public static readonly IReadOnlyList<EntityKind> Identities = [User, Group, Role];
 
     public string Plural => Title == "Policy" ? "Policies" : Title + "s";
 

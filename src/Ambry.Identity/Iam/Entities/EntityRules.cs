@@ -33,8 +33,8 @@ internal static partial class EntityRules
         CheckPath(entity.Path);
         switch (entity)
         {
-            case PolicyHolder holder:
-                CheckHolder(holder);
+            case IamIdentity identity:
+                CheckIdentity(identity);
                 break;
             case ManagedPolicy policy:
                 CheckDescription(policy.Description);
@@ -108,22 +108,22 @@ internal static partial class EntityRules
     [GeneratedRegex(@"\A[0-9A-Fa-f]{40}\z")]
     private static partial Regex ThumbprintPattern { get; }
 
-    private static void CheckHolder(PolicyHolder holder)
+    private static void CheckIdentity(IamIdentity identity)
     {
-        EntityKind kind = holder.Kind;
-        Limit(holder.AttachedPolicyIds.Count, AttachedMax, $"PoliciesPer{kind.Title}");
-        if (holder.InlinePolicies.Sum(policy => policy.Document.Size) > kind.InlineSizeMax)
+        EntityKind kind = identity.Kind;
+        Limit(identity.AttachedPolicyIds.Count, AttachedMax, $"PoliciesPer{kind.Title}");
+        if (identity.InlinePolicies.Sum(policy => policy.Document.Size) > kind.InlineSizeMax)
         {
             throw IamErrors.LimitExceeded(
-                $"Maximum policy size of {kind.InlineSizeMax} bytes exceeded for {kind.Word} {holder.Name}");
+                $"Maximum policy size of {kind.InlineSizeMax} bytes exceeded for {kind.Word} {identity.Name}");
         }
 
-        if (holder is IamUser user)
+        if (identity is IamUser user)
         {
             Limit(user.GroupIds.Count, GroupsMax, "GroupsPerUser");
             Limit(user.AccessKeys.Count, AccessKeysMax, "AccessKeysPerUser");
         }
-        else if (holder is IamRole role)
+        else if (identity is IamRole role)
         {
             CheckDescription(role.Description);
             Limit(role.Trust.Size, TrustSizeMax, "ACLSizePerRole");

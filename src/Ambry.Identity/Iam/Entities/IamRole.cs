@@ -3,7 +3,7 @@ using Ambry.Access.Policies;
 
 namespace Ambry.Identity.Iam.Entities;
 
-internal sealed record IamRole : PolicyHolder
+internal sealed record IamRole : IamIdentity
 {
     public const int SessionSecondsDefault = 3600;
 

@@ -1,6 +1,6 @@
 namespace Ambry.Identity.Iam.Entities;
 
-internal sealed record IamUser : PolicyHolder
+internal sealed record IamUser : IamIdentity
 {
     public IReadOnlyList<string> GroupIds { get; init; } = [];
 

@@ -1,7 +1,7 @@
 namespace Ambry.Identity.Iam.Entities;
 
 /// <summary>A user, group or role: an entity with identity policies.</summary>
-internal abstract record PolicyHolder : IamEntity
+internal abstract record IamIdentity : IamEntity
 {
     public IReadOnlyList<InlinePolicy> InlinePolicies { get; init; } = [];
 
