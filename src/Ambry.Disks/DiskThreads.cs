@@ -131,10 +131,12 @@ internal sealed class DiskThreads : IDisposable
         {
             foreach (Worker worker in _workers)
             {
-                if (worker.Call is { } call && IsOverdue(call, now) && !worker.IsHung && call.TryFail(Overdue()))
+                if (worker.Call is { IsAnswered: false } call && IsOverdue(call, now) && !worker.IsHung)
                 {
-                    worker.IsHung = true;
+                    // Counted first, because the caller may look at the count as soon as its call has failed.
                     _hung++;
+                    worker.IsHung = call.TryFail(Overdue());
+                    _hung -= worker.IsHung ? 0 : 1;
                 }
             }
 
