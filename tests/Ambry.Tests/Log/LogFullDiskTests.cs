@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Testing;
+using Ambry.Testing.Simulation;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
@@ -14,8 +15,8 @@ public sealed class LogFullDiskTests
     [Theory]
     [InlineData(DurabilityMode.Group)]
     [InlineData(DurabilityMode.Interval)]
-    public async Task Appends_without_room_are_refused_and_the_log_reads_on_and_takes_more_when_there_is_some(
-        DurabilityMode mode)
+    public void Appends_without_room_are_refused_and_the_log_reads_on_and_takes_more_when_there_is_some(
+        DurabilityMode mode) => OneThread.Run(async () =>
     {
         var disk = new SimDisk { CopiesOnWrite = true };
         await using AppendLog log = await Open(disk, Options(mode, zeroAheadBytes: 4096));
@@ -23,12 +24,13 @@ public sealed class LogFullDiskTests
         await log.AppendAsync(new LogAppend(1, Bytes(2, 300)), default);
         disk.CapacityBytes = disk.UsedBytes + 700;
 
+        // On one thread they make one batch, which has no room although its first record would.
         // Three of the same size: should the second or third come back, they fit behind the one that comes next.
         Task<AppendedRecord>[] refused = [.. Enumerable.Range(10, 3).Select(
             seed => log.AppendAsync(new LogAppend(1, Bytes(seed, 300)), default).AsTask())];
         foreach (Task<AppendedRecord> one in refused)
         {
-            (await one.ShouldThrowAsync<LogFullException>()).InnerException.ShouldBeOfType<DiskFullException>();
+            (await Assert.ThrowsAsync<LogFullException>(() => one)).InnerException.ShouldBeOfType<DiskFullException>();
         }
 
         (await ReadAll(log)).Count.ShouldBe(2);
@@ -44,7 +46,7 @@ public sealed class LogFullDiskTests
             (await ReadAll(after)).Select(record => record.Part0)
                 .ShouldBe([Bytes(1, 300), Bytes(2, 300), Bytes(3, 300)]);
         }
-    }
+    });
 
     [Fact]
     public async Task A_small_append_finds_room_that_is_too_little_for_the_zeros_behind_it()
