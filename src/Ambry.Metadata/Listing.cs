@@ -9,9 +9,6 @@ namespace Ambry.Metadata;
 public sealed record ListQuery(
     ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> Delimiter, ReadOnlyMemory<byte> After, int MaxItems);
 
-/// <summary>A key with its version, or a common prefix without one.</summary>
-public readonly record struct ListItem(ReadOnlyMemory<byte> Key, ObjectVersion? Version);
-
 /// <param name="IsTruncated">More items follow the last one.</param>
 public sealed record ListPage(MetadataError Error, IReadOnlyList<ListItem> Items, bool IsTruncated);
 

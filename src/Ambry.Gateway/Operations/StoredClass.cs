@@ -1,4 +1,6 @@
+using System.Text;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.S3.Names;
 
 namespace Ambry.Gateway.Operations;
@@ -6,6 +8,11 @@ namespace Ambry.Gateway.Operations;
 /// <summary>An object's storage class: a label stored with its headers and returned by reads.</summary>
 internal static class StoredClass
 {
+    private static readonly byte[] HeaderName = Encoding.ASCII.GetBytes(StorageClasses.HeaderName);
+
+    /// <summary>Empty for the standard class.</summary>
+    public static ReadOnlySpan<byte> Of(scoped in ListedFields fields) => fields.FindHeader(HeaderName);
+
     public static string Of(IReadOnlyList<KeyValuePair<string, string>> headers)
     {
         for (var i = 0; i < headers.Count; i++)

@@ -39,6 +39,16 @@ internal static class FieldCodec
         }
     }
 
+    /// <summary>Skips pairs without validating their UTF-8.</summary>
+    public static void SkipPairsUnchecked(ref RecordReader reader)
+    {
+        int count = reader.Count(RecordLimits.Pairs);
+        for (int i = 0; i < 2 * count && !reader.Failed; i++)
+        {
+            reader.Bytes(RecordLimits.TextBytes);
+        }
+    }
+
     /// <exception cref="ArgumentException">The field numbers are not ascending.</exception>
     public static void WriteFields(RecordWriter writer, IReadOnlyList<VersionField> fields)
     {

@@ -70,19 +70,21 @@ internal ref struct RecordReader(ReadOnlySpan<byte> source)
     public ulong Number()
     {
         ulong value = 0;
-        for (int shift = 0; shift < 70; shift += 7)
+        ReadOnlySpan<byte> rest = _rest;
+        for (int at = 0; at < rest.Length; at++)
         {
-            byte next = Byte();
-            bool overflows = shift == 63 && next > 1;
-            bool isNotMinimal = shift > 0 && next == 0;
-            if (Failed || overflows || isNotMinimal)
+            byte next = rest[at];
+            bool overflows = at == 9 && next > 1;
+            bool isNotMinimal = at > 0 && next == 0;
+            if (overflows || isNotMinimal)
             {
                 break;
             }
 
-            value |= (ulong)(next & 0x7F) << shift;
+            value |= (ulong)(next & 0x7F) << (7 * at);
             if (next < 0x80)
             {
+                _rest = rest[(at + 1)..];
                 return value;
             }
         }
@@ -125,7 +127,18 @@ internal ref struct RecordReader(ReadOnlySpan<byte> source)
     public DateTimeOffset Time() =>
         DateTimeOffset.FromUnixTimeMilliseconds(NumberUpTo(DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
-    public ReadOnlySpan<byte> Bytes(int max) => Take(Count(max));
+    public ReadOnlySpan<byte> Bytes(int max)
+    {
+        // Most lengths take one byte, and a listing reads ten thousand of them.
+        ReadOnlySpan<byte> rest = _rest;
+        if (rest is [< 0x80 and var length, ..] && length <= max && length < rest.Length)
+        {
+            _rest = rest[(1 + length)..];
+            return rest.Slice(1, length);
+        }
+
+        return Take(Count(max));
+    }
 
     /// <summary>The bytes are copied.</summary>
     public ObjectKey Key()

@@ -74,22 +74,51 @@ internal static class VersionCodec
     }
 
     /// <summary>
+    /// Decodes only the fields that a listing shows, and does not check the rest. They refer to the stored bytes.
+    /// </summary>
+    public static bool TryReadListed(ReadOnlySpan<byte> stored, out ListedFields fields)
+    {
+        var reader = new RecordReader(stored);
+        reader.Version(Version);
+        SkipIdentity(ref reader);
+        long size = reader.NumberUpTo(long.MaxValue);
+        var eTag = reader.Bytes(RecordLimits.TextBytes);
+        var modified = reader.Time();
+        reader.Bytes(RecordLimits.TextBytes);
+        var headers = reader.Rest;
+        FieldCodec.SkipPairsUnchecked(ref reader);
+        FieldCodec.SkipPairsUnchecked(ref reader);
+        ReadOnlySpan<byte> algorithm = default;
+        bool isComposite = false;
+        if (reader.Bool())
+        {
+            algorithm = reader.Bytes(RecordLimits.TextBytes);
+            reader.Bytes(RecordLimits.TextBytes);
+            isComposite = reader.Bool();
+        }
+
+        fields = new ListedFields
+        {
+            SizeBytes = size,
+            ETag = eTag,
+            LastModified = modified,
+            Headers = headers,
+            ChecksumAlgorithm = algorithm,
+            IsChecksumComposite = isComposite,
+        };
+        return !reader.Failed;
+    }
+
+    /// <summary>
     /// Trims a stored version to the fields that a listing shows: no parts, upload or tags. A version that does
-    /// not decode is returned unchanged, so that its reader reports the damage.
+    /// not decode is returned unchanged, so that a reader of all its fields reports the damage.
     /// </summary>
     /// <param name="withVersion">Keeps the flag of the null version, and the tags for lifecycle rules.</param>
     public static ReadOnlyMemory<byte> ForListing(ReadOnlyMemory<byte> stored, bool withVersion = false)
     {
         var reader = new RecordReader(stored.Span);
         reader.Version(Version);
-        var kind = ReadKind(ref reader);
-        reader.Number();
-        reader.Id();
-        if (kind == VersionKind.Object)
-        {
-            FieldCodec.SkipBlobReference(ref reader);
-        }
-
+        SkipIdentity(ref reader);
         reader.Number();
         reader.SkipText();
         reader.Number();
@@ -151,7 +180,7 @@ internal static class VersionCodec
     public static ObjectVersion Read(ref RecordReader reader) =>
         Read(ref reader, ReadKind(ref reader), stored: default);
 
-    // Reads the fields in order and builds the result once: every look-up and listing row runs this.
+    // Reads the fields in order and builds the result once: every look-up runs this.
     private static ObjectVersion Read(
         ref RecordReader reader, VersionKind kind, ReadOnlyMemory<byte> stored) => new()
         {
@@ -172,6 +201,18 @@ internal static class VersionCodec
             Tags = FieldCodec.ReadPairs(ref reader),
             Fields = FieldCodec.ReadFields(ref reader),
         };
+
+    /// <summary>Skips the kind, the number, the reference id and the blob reference.</summary>
+    private static void SkipIdentity(ref RecordReader reader)
+    {
+        var kind = ReadKind(ref reader);
+        reader.Number();
+        reader.Id();
+        if (kind == VersionKind.Object)
+        {
+            FieldCodec.SkipBlobReference(ref reader);
+        }
+    }
 
     private static VersionKind ReadKind(ref RecordReader reader)
     {

@@ -1,4 +1,3 @@
-using Ambry.Log;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
@@ -16,51 +15,34 @@ internal sealed record ListRange(
     ReadOnlyMemory<byte>? From = null,
     bool WithVersions = false);
 
-/// <summary>A key with its row, or a common prefix whose row has no value.</summary>
-internal readonly record struct ListedKey(byte[] Name, ShardRow Row);
-
-internal sealed record ListedKeys(MetadataError Error, List<ListedKey> Names, bool IsTruncated);
+internal sealed record ListedKeys<T>(MetadataError Error, List<T> Items, bool IsTruncated);
 
 /// <summary>Lists the keys of a bucket in byte order over all its shards. Stateless.</summary>
 internal static class BucketLister
 {
-    public static async ValueTask<ListedKeys> ListAsync(
-        IReadOnlyList<IShard> shards, ListRange range, int maxItems, CancellationToken token)
+    /// <param name="show">Makes an item of a key and its row. The row of a common prefix has no value.</param>
+    public static async ValueTask<ListedKeys<T>> ListAsync<T>(
+        IReadOnlyList<IShard> shards,
+        ListRange range,
+        int maxItems,
+        Func<ReadOnlyMemory<byte>, ShardRow, T> show,
+        CancellationToken token)
     {
-        var names = new List<ListedKey>();
-        if (maxItems <= 0)
-        {
-            return new ListedKeys(MetadataError.None, names, IsTruncated: false);
-        }
-
-        using var merge = Open(shards, range, maxItems);
+        var page = new ListingCollector<T>(maxItems, show);
+        using var merge = maxItems > 0 ? Open(shards, range, maxItems) : null;
         if (merge is null)
         {
-            return new ListedKeys(MetadataError.None, names, IsTruncated: false);
+            return new ListedKeys<T>(MetadataError.None, page.Items, IsTruncated: false);
         }
 
-        while (await merge.NextAsync(token) is { } row)
+        do
         {
-            if (!StateKeys.TryReadName(row.Key.Span, out byte[] name, out _))
-            {
-                throw new CorruptRecordException("A row of a listing holds no key.");
-            }
-
-            if (row.Value is null && names.Count > 0 && names[^1].Row.Key.Span.SequenceEqual(row.Key.Span))
-            {
-                // The same common prefix, from another shard.
-                continue;
-            }
-
-            if (names.Count == maxItems)
-            {
-                return new ListedKeys(MetadataError.None, names, IsTruncated: true);
-            }
-
-            names.Add(new ListedKey(name, row));
+            await merge.FillAsync(token);
+            page.TakeFrom(merge, token);
         }
+        while (!page.IsTruncated && merge.NeedsFill);
 
-        return new ListedKeys(merge.Error, names, IsTruncated: false);
+        return new ListedKeys<T>(page.IsTruncated ? MetadataError.None : merge.Error, page.Items, page.IsTruncated);
     }
 
     private static RowMerge? Open(IReadOnlyList<IShard> shards, ListRange range, int maxItems)

@@ -69,7 +69,8 @@ internal static class KeyLister
             }
 
             bool isLast = !TryTake(cursor, query, item, common, rows);
-            bytes += rows[^1].Key.Length + (rows[^1].Value?.Length ?? 0);
+            var taken = rows[^1];
+            bytes += taken.Key.Length + (taken.Value?.Length ?? 0);
             if (isLast)
             {
                 return new ShardPage(MetadataError.None, rows, IsTruncated: false);

@@ -23,32 +23,57 @@ internal sealed class RowMerge : IDisposable
     /// <summary>Why the rows ended early; None when they did not.</summary>
     public MetadataError Error { get; private set; }
 
-    /// <summary>Null at the end, or after an error. A common prefix comes once from each shard that has it.</summary>
-    public async ValueTask<ShardRow?> NextAsync(CancellationToken token)
+    /// <summary>Whether a shard's next page must be read before another row can be taken.</summary>
+    public bool NeedsFill => Error == MetadataError.None && Array.Exists(_sources, source => source.NeedsPage);
+
+    /// <summary>The rows that have been read and not yet taken.</summary>
+    public int RowsReady => _sources.Sum(source => source.RowsLeft);
+
+    public async ValueTask FillAsync(CancellationToken token)
     {
         // An empty page need not be the last: all the rows it examined may be hidden.
-        while (AnyNeedsPage())
+        while (NeedsFill)
         {
-            await FillAsync(token);
+            int share = Share();
+            await Task.WhenAll(
+                _sources.Where(source => source.NeedsPage).Select(source => source.FillAsync(share, token)));
+            Error = Array.Find(_sources, source => source.Error != MetadataError.None)?.Error ?? MetadataError.None;
         }
+    }
 
+    /// <summary>
+    /// False at the end, after an error, and when a fill is needed. A common prefix comes once from each shard that has
+    /// it.
+    /// </summary>
+    public bool TryTake(out ShardRow row, CancellationToken token)
+    {
+        row = default;
         RowSource? smallest = null;
+        ReadOnlySpan<byte> smallestKey = default;
         foreach (var source in _sources)
         {
-            if (source.Error != MetadataError.None)
+            if (source.HasRow)
             {
-                Error = source.Error;
-                return null;
+                ReadOnlySpan<byte> key = source.Key.Span;
+                if (smallest is null || key.SequenceCompareTo(smallestKey) < 0)
+                {
+                    smallest = source;
+                    smallestKey = key;
+                }
             }
-
-            if (source.HasRow
-                && (smallest is null || source.Row.Key.Span.SequenceCompareTo(smallest.Row.Key.Span) < 0))
+            else if (source.NeedsPage)
             {
-                smallest = source;
+                return false;
             }
         }
 
-        return smallest is null ? null : Take(smallest, token);
+        if (smallest is null || Error != MetadataError.None)
+        {
+            return false;
+        }
+
+        row = Take(smallest, token);
+        return true;
     }
 
     public void Dispose() => Array.ForEach(_sources, source => source.Dispose());
@@ -63,26 +88,6 @@ internal sealed class RowMerge : IDisposable
         }
 
         return row;
-    }
-
-    private bool AnyNeedsPage()
-    {
-        foreach (var source in _sources)
-        {
-            if (source.NeedsPage)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private Task FillAsync(CancellationToken token)
-    {
-        int share = Share();
-        return Task.WhenAll(
-            _sources.Where(source => source.NeedsPage).Select(source => source.FillAsync(share, token)));
     }
 
     /// <summary>How many of the rows still wanted a shard should hold; common prefixes tend to be in all of them.

@@ -10,19 +10,25 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
     private Task<ShardPage>? _ahead;
     private CancellationTokenSource? _aheadStop;
     private ReadOnlyMemory<byte> _from = query.From;
-    private int _at;
+    private ShardRow _row;
 
     public bool NeedsPage => !HasRow && _page is { IsTruncated: true, Error: MetadataError.None };
 
-    public bool HasRow => _at < _page.Rows.Count;
+    public bool HasRow => RowsLeft > 0;
 
-    public int RowsLeft => _page.Rows.Count - _at;
+    public int RowsLeft { get; private set; }
 
-    public ShardRow Row => _page.Rows[_at];
+    /// <summary>The key of the next row. The merge compares it once for every row of every shard.</summary>
+    public ReadOnlyMemory<byte> Key => _row.Key;
 
     public MetadataError Error => _page.Error;
 
-    public ShardRow Take() => _page.Rows[_at++];
+    public ShardRow Take()
+    {
+        ShardRow row = _row;
+        MoveTo(RowsLeft - 1);
+        return row;
+    }
 
     /// <summary>Requests the next page, if there may be one and it is not already in flight.</summary>
     public void ReadAhead(int rows, CancellationToken token)
@@ -40,7 +46,7 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
     {
         ReadAhead(rows, token);
         _page = _ahead is null ? new ShardPage(MetadataError.None, [], IsTruncated: false) : await _ahead;
-        _at = 0;
+        MoveTo(_page.Rows.Count);
         _ahead = null;
         _aheadStop?.Dispose();
         _aheadStop = null;
@@ -65,6 +71,12 @@ internal sealed class RowSource(IShard shard, KeysQuery query) : IDisposable
             CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously,
             TaskScheduler.Default);
+    }
+
+    private void MoveTo(int rowsLeft)
+    {
+        RowsLeft = rowsLeft;
+        _row = rowsLeft > 0 ? _page.Rows[^rowsLeft] : default;
     }
 
     /// <summary>The position at which the scan resumes; null if nothing can follow.</summary>

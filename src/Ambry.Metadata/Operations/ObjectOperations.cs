@@ -110,10 +110,9 @@ internal sealed class ObjectOperations(ShardSet shards)
         }
 
         var range = new ListRange(StateKeys.ObjectTable, bucket.Id, query.Prefix, query.Delimiter, query.After);
-        var listed = await BucketLister.ListAsync([.. shards.ShardsOf(bucket)], range, query.MaxItems, token);
-        var items = listed.Names.ConvertAll(
-            name => new ListItem(name.Name, name.Row.Value is { } bytes ? StoredValues.Version(bytes) : null));
-        return new ListPage(listed.Error, listed.Error == MetadataError.None ? items : [], listed.IsTruncated);
+        var listed = await BucketLister.ListAsync(
+            [.. shards.ShardsOf(bucket)], range, query.MaxItems, (key, row) => new ListItem(key, row.Value), token);
+        return new ListPage(listed.Error, listed.Error == MetadataError.None ? listed.Items : [], listed.IsTruncated);
     }
 
     public async ValueTask<ObjectResult> FindVersionAsync(
@@ -188,20 +187,19 @@ internal sealed class ObjectOperations(ShardSet shards)
             query.KeyMarker,
             from,
             WithVersions: true);
-        var listed = await BucketLister.ListAsync([.. shards.ShardsOf(bucket)], range, query.MaxItems, token);
+        var listed = await BucketLister.ListAsync(
+            [.. shards.ShardsOf(bucket)], range, query.MaxItems, ToVersion, token);
         return listed.Error == MetadataError.None
-            ? new VersionListPage(listed.Error, listed.Names.ConvertAll(ToVersion), listed.IsTruncated)
+            ? new VersionListPage(listed.Error, listed.Items, listed.IsTruncated)
             : new VersionListPage(listed.Error, [], IsTruncated: false);
     }
 
-    private static VersionListItem ToVersion(ListedKey name) => name.Row.Value is { } bytes
-        ? new VersionListItem(
-            name.Name, StoredValues.Version(bytes), IsCurrent(name))
-        : new VersionListItem(name.Name, null, IsLatest: false);
+    private static VersionListItem ToVersion(ReadOnlyMemory<byte> key, ShardRow row) => row.Value is { } bytes
+        ? new VersionListItem(key, StoredValues.Version(bytes), IsCurrent(row.Key.Span))
+        : new VersionListItem(key, null, IsLatest: false);
 
-    private static bool IsCurrent(ListedKey name) =>
-        StateKeys.TryReadName(name.Row.Key.Span, out _, out int suffix)
-        && name.Row.Key.Span[suffix] == StateKeys.CurrentVersion;
+    private static bool IsCurrent(ReadOnlySpan<byte> stateKey) =>
+        StateKeys.TryFindSuffix(stateKey, out int suffix) && stateKey[suffix] == StateKeys.CurrentVersion;
 
     /// <summary>
     /// The position at which a scan resumes after a version; null to skip the whole key. If the marker's version is

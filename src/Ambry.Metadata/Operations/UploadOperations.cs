@@ -68,10 +68,13 @@ internal sealed class UploadOperations(ShardSet shards)
         }
 
         var listed = await BucketLister.ListAsync(
-            [.. shards.ShardsOf(bucket)], UploadRange(bucket, query), query.MaxItems, token);
-        var items = listed.Names.ConvertAll(
-            name => new UploadListItem(name.Name, name.Row.Value is { } bytes ? StoredValues.Upload(bytes) : null));
-        return new UploadListPage(listed.Error, listed.Error == MetadataError.None ? items : [], listed.IsTruncated);
+            [.. shards.ShardsOf(bucket)],
+            UploadRange(bucket, query),
+            query.MaxItems,
+            (key, row) => new UploadListItem(key, row.Value is { } bytes ? StoredValues.Upload(bytes) : null),
+            token);
+        return new UploadListPage(
+            listed.Error, listed.Error == MetadataError.None ? listed.Items : [], listed.IsTruncated);
     }
 
     public ValueTask<MetadataError> AbortUploadAsync(

@@ -198,15 +198,27 @@ internal static class StateKeys
             return false;
         }
 
-        int groups = (suffixOffset - NameOffset) / (Group + 1);
-        name = new byte[((groups - 1) * Group) + stateKey[suffixOffset - 1]];
-        for (int i = 0; i < groups; i++)
+        name = new byte[NameLength(stateKey, suffixOffset)];
+        CopyName(stateKey, name);
+        return true;
+    }
+
+    /// <param name="suffixOffset">From <see cref="TryFindSuffix"/>.</param>
+    public static int NameLength(ReadOnlySpan<byte> stateKey, int suffixOffset) =>
+        ((((suffixOffset - NameOffset) / (Group + 1)) - 1) * Group) + stateKey[suffixOffset - 1];
+
+    /// <param name="name">Of the length that <see cref="NameLength"/> returns.</param>
+    public static void CopyName(ReadOnlySpan<byte> stateKey, Span<byte> name)
+    {
+        stateKey = stateKey[NameOffset..];
+        while (name.Length > Group)
         {
-            int bytes = Math.Min(Group, name.Length - (i * Group));
-            stateKey.Slice(NameOffset + (i * (Group + 1)), bytes).CopyTo(name.AsSpan(i * Group));
+            stateKey[..Group].CopyTo(name);
+            stateKey = stateKey[(Group + 1)..];
+            name = name[Group..];
         }
 
-        return true;
+        stateKey[..name.Length].CopyTo(name);
     }
 
     /// <summary>Finds the end of the object key in a state key; false if the state key has another form.</summary>

@@ -1,4 +1,4 @@
-using System.Text;
+using System.Buffers;
 
 namespace Ambry.S3.Listing;
 
@@ -9,25 +9,26 @@ namespace Ambry.S3.Listing;
 /// </summary>
 public static class ListEncoding
 {
-    private const string HexDigits = "0123456789ABCDEF";
+    private static readonly SearchValues<byte> Unescaped =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~/"u8);
 
-    public static string Encode(ReadOnlySpan<byte> key)
+    public static int LengthMaxOf(ReadOnlySpan<byte> key) => 3 * key.Length;
+
+    /// <summary>Writes the encoded key and returns its length.</summary>
+    /// <param name="encoded">At least <see cref="LengthMaxOf"/> long.</param>
+    public static int Encode(ReadOnlySpan<byte> key, Span<byte> encoded)
     {
-        var text = new StringBuilder(key.Length);
-        foreach (var b in key)
+        var length = 0;
+        for (int at; (at = key.IndexOfAnyExcept(Unescaped)) >= 0; key = key[(at + 1)..])
         {
-            if (char.IsAsciiLetterOrDigit((char)b) || "-_.~/"u8.Contains(b))
-            {
-                text.Append((char)b);
-            }
-            else
-            {
-                text.Append('%').Append(HexDigits[b >> 4]).Append(HexDigits[b & 15]);
-            }
+            key[..at].CopyTo(encoded[length..]);
+            length += at;
+            encoded[length++] = (byte)'%';
+            encoded[length++] = "0123456789ABCDEF"u8[key[at] >> 4];
+            encoded[length++] = "0123456789ABCDEF"u8[key[at] & 15];
         }
 
-        return text.ToString();
+        key.CopyTo(encoded[length..]);
+        return length + key.Length;
     }
-
-    public static string Encode(string text) => Encode(Encoding.UTF8.GetBytes(text));
 }

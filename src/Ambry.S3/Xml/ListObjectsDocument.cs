@@ -14,7 +14,7 @@ public sealed record ListObjectsDocument(
     bool IsTruncated,
     ReadOnlyMemory<byte>? NextMarker,
     bool UrlEncoded,
-    IReadOnlyList<XmlObject> Contents,
+    IXmlObjects Contents,
     IReadOnlyList<ReadOnlyMemory<byte>> CommonPrefixes) : IXmlDocument
 {
     public void WriteTo(XmlOutput output)
@@ -36,11 +36,7 @@ public sealed record ListObjectsDocument(
 
         output.Element("EncodingType", UrlEncoded ? "url" : null);
         output.Element("IsTruncated", IsTruncated);
-        foreach (var item in Contents)
-        {
-            item.WriteTo(output, UrlEncoded);
-        }
-
+        XmlObject.WriteAll(output, Contents, UrlEncoded);
         XmlObject.WritePrefixes(output, CommonPrefixes, UrlEncoded);
         output.Close("ListBucketResult");
     }

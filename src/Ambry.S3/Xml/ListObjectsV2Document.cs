@@ -12,7 +12,7 @@ public sealed record ListObjectsV2Document(
     ReadOnlyMemory<byte> Delimiter,
     int MaxKeys,
     bool UrlEncoded,
-    IReadOnlyList<XmlObject> Contents,
+    IXmlObjects Contents,
     IReadOnlyList<ReadOnlyMemory<byte>> CommonPrefixes) : IXmlDocument
 {
     public void WriteTo(XmlOutput output)
@@ -36,11 +36,7 @@ public sealed record ListObjectsV2Document(
 
         output.Element("EncodingType", UrlEncoded ? "url" : null);
         output.Element("IsTruncated", NextContinuationToken is not null);
-        foreach (var item in Contents)
-        {
-            item.WriteTo(output, UrlEncoded);
-        }
-
+        XmlObject.WriteAll(output, Contents, UrlEncoded);
         XmlObject.WritePrefixes(output, CommonPrefixes, UrlEncoded);
         output.Close("ListBucketResult");
     }

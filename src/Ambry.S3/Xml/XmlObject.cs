@@ -1,34 +1,33 @@
-using Ambry.S3.Names;
-
 namespace Ambry.S3.Xml;
 
-/// <summary>An object as both listings show it.</summary>
-/// <param name="ChecksumAlgorithm">Null when the object has no checksum.</param>
-/// <param name="ChecksumType">FULL_OBJECT or COMPOSITE.</param>
-/// <param name="Owner">Null where it is not asked for.</param>
-public sealed record XmlObject(
-    ReadOnlyMemory<byte> Key,
-    DateTimeOffset LastModified,
-    string ETag,
-    long SizeBytes,
-    string? ChecksumAlgorithm,
-    string? ChecksumType,
-    XmlOwner? Owner)
+/// <summary>An object as both listings show it. Texts are UTF-8.</summary>
+public readonly ref struct XmlObject
 {
-    public string StorageClass { get; init; } = StorageClasses.Standard;
+    public required ReadOnlySpan<byte> Key { get; init; }
 
-    internal void WriteTo(XmlOutput output, bool urlEncoded)
+    public required DateTimeOffset LastModified { get; init; }
+
+    public required ReadOnlySpan<byte> ETag { get; init; }
+
+    public required long SizeBytes { get; init; }
+
+    /// <summary>Empty when the object has no checksum.</summary>
+    public ReadOnlySpan<byte> ChecksumAlgorithm { get; init; }
+
+    public bool IsChecksumComposite { get; init; }
+
+    /// <summary>Null where it is not asked for.</summary>
+    public XmlOwner? Owner { get; init; }
+
+    /// <summary>Empty for the standard class.</summary>
+    public ReadOnlySpan<byte> StorageClass { get; init; }
+
+    internal static void WriteAll(XmlOutput output, IXmlObjects objects, bool urlEncoded)
     {
-        output.Open("Contents");
-        output.Key("Key", Key.Span, urlEncoded);
-        output.Element("LastModified", LastModified);
-        output.ETag(ETag);
-        output.Element("ChecksumAlgorithm", ChecksumAlgorithm);
-        output.Element("ChecksumType", ChecksumType);
-        output.Element("Size", SizeBytes);
-        Owner?.WriteTo(output, "Owner");
-        output.Element("StorageClass", StorageClass);
-        output.Close("Contents");
+        for (var i = 0; i < objects.Count; i++)
+        {
+            objects[i].WriteTo(output, urlEncoded);
+        }
     }
 
     internal static void WritePrefixes(
@@ -39,6 +38,43 @@ public sealed record XmlObject(
             output.Open("CommonPrefixes");
             output.Key("Prefix", prefix.Span, urlEncoded);
             output.Close("CommonPrefixes");
+        }
+    }
+
+    // Adjacent tags are written as one piece, because a page has a thousand objects.
+    private void WriteTo(XmlOutput output, bool urlEncoded)
+    {
+        output.Markup("<Contents><Key>"u8);
+        output.KeyContent(Key, urlEncoded);
+        output.Markup("</Key><LastModified>"u8);
+        output.Content(LastModified);
+        output.Markup("</LastModified><ETag>&quot;"u8);
+        output.Content(ETag);
+        if (ChecksumAlgorithm.IsEmpty)
+        {
+            output.Markup("&quot;</ETag><Size>"u8);
+        }
+        else
+        {
+            output.Markup("&quot;</ETag><ChecksumAlgorithm>"u8);
+            output.Content(ChecksumAlgorithm);
+            output.Markup(IsChecksumComposite
+                ? "</ChecksumAlgorithm><ChecksumType>COMPOSITE</ChecksumType><Size>"u8
+                : "</ChecksumAlgorithm><ChecksumType>FULL_OBJECT</ChecksumType><Size>"u8);
+        }
+
+        output.Content(SizeBytes);
+        output.Markup("</Size>"u8);
+        Owner?.WriteTo(output, "Owner");
+        if (StorageClass.IsEmpty)
+        {
+            output.Markup("<StorageClass>STANDARD</StorageClass></Contents>"u8);
+        }
+        else
+        {
+            output.Markup("<StorageClass>"u8);
+            output.Content(StorageClass);
+            output.Markup("</StorageClass></Contents>"u8);
         }
     }
 }

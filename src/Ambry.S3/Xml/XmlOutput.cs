@@ -19,6 +19,9 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     private static readonly SearchValues<byte> Special = SearchValues.Create(
         [.. Enumerable.Range(0, 0x20).Select(value => (byte)value), (byte)'&', (byte)'<', (byte)'>', (byte)'"', 0xEF]);
 
+    private static readonly SearchValues<byte> PlainAscii = SearchValues.Create(
+        [.. Enumerable.Range(0, 0x80).Select(value => (byte)value).Where(value => !Special.Contains(value))]);
+
     /// <summary>The XML declaration that begins every document.</summary>
     public static ReadOnlyMemory<byte> Declaration { get; } =
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8.ToArray();
@@ -26,18 +29,18 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     /// <summary>Writes the declaration and the root element in S3's namespace.</summary>
     public void OpenDocument(string root)
     {
-        Raw(Declaration.Span);
-        Raw("<"u8);
+        Markup(Declaration.Span);
+        Markup("<"u8);
         AsciiText(root);
-        Raw(" xmlns=\""u8);
+        Markup(" xmlns=\""u8);
         AsciiText(Namespace);
-        Raw("\">"u8);
+        Markup("\">"u8);
     }
 
     /// <summary>Writes the declaration and a root element without a namespace, as in error documents.</summary>
     public void OpenPlainDocument(string root)
     {
-        Raw(Declaration.Span);
+        Markup(Declaration.Span);
         Open(root);
     }
 
@@ -48,11 +51,11 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     /// </summary>
     public void OpenTyped(string name, string type)
     {
-        Raw("<"u8);
+        Markup("<"u8);
         AsciiText(name);
-        Raw(" xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\""u8);
+        Markup(" xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\""u8);
         AsciiText(type);
-        Raw("\">"u8);
+        Markup("\">"u8);
     }
 
     public void Close(string name) => Tag("</"u8, name);
@@ -76,17 +79,14 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     public void Element(string name, long value)
     {
         Open(name);
-        var span = output.GetSpan(20);
-        _ = Utf8Formatter.TryFormat(value, span, out var written);
-        output.Advance(written);
+        Content(value);
         Close(name);
     }
 
-    /// <summary>Always writes three fraction digits: older Java clients fail on any other count.</summary>
     public void Element(string name, DateTimeOffset value)
     {
         Open(name);
-        output.Advance(S3Dates.WriteIso(value, output.GetSpan(S3Dates.IsoRoomBytes)));
+        Content(value);
         Close(name);
     }
 
@@ -94,9 +94,9 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     public void ETag(string value)
     {
         Open("ETag");
-        Raw("&quot;"u8);
+        Markup("&quot;"u8);
         Text(value);
-        Raw("&quot;"u8);
+        Markup("&quot;"u8);
         Close("ETag");
     }
 
@@ -104,16 +104,53 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
     public void Key(string name, ReadOnlySpan<byte> value, bool urlEncoded)
     {
         Open(name);
+        KeyContent(value, urlEncoded);
+        Close(name);
+    }
+
+    internal void KeyContent(ReadOnlySpan<byte> value, bool urlEncoded)
+    {
         if (urlEncoded)
         {
-            AsciiText(ListEncoding.Encode(value));
+            output.Advance(ListEncoding.Encode(value, output.GetSpan(ListEncoding.LengthMaxOf(value))));
         }
         else
         {
-            Text(value);
+            Content(value);
         }
+    }
 
-        Close(name);
+    internal void Content(long value)
+    {
+        _ = Utf8Formatter.TryFormat(value, output.GetSpan(20), out var written);
+        output.Advance(written);
+    }
+
+    internal void Content(DateTimeOffset value) =>
+        output.Advance(S3Dates.WriteIso(value, output.GetSpan(S3Dates.IsoRoomBytes)));
+
+    internal void Content(ReadOnlySpan<byte> value)
+    {
+        if (!value.ContainsAnyExcept(PlainAscii))
+        {
+            Markup(value);
+        }
+        else if (Utf8.IsValid(value))
+        {
+            EscapedText(value);
+        }
+        else
+        {
+            // Invalid UTF-8 is written with replacement characters; encoding-type=url preserves the bytes.
+            Text(Encoding.UTF8.GetString(value));
+        }
+    }
+
+    /// <summary>Writes the bytes unescaped; never a user's text.</summary>
+    internal void Markup(ReadOnlySpan<byte> bytes)
+    {
+        bytes.CopyTo(output.GetSpan(bytes.Length));
+        output.Advance(bytes.Length);
     }
 
     // XML 1.0 cannot hold most control characters at all; S3 writes them as references, which lenient parsers read, and
@@ -152,7 +189,7 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         return source.Length;
     }
 
-    // Encodes in place: few strings need escaping, and a listing has thousands.
+    // Encodes in place: few strings need escaping, and a listing of versions has thousands.
     private void Text(string value)
     {
         var span = output.GetSpan(Encoding.UTF8.GetMaxByteCount(value.Length));
@@ -167,23 +204,6 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         }
     }
 
-    private void Text(ReadOnlySpan<byte> value)
-    {
-        if (!Utf8.IsValid(value))
-        {
-            // Invalid UTF-8 is written with replacement characters; encoding-type=url preserves the bytes.
-            Text(Encoding.UTF8.GetString(value));
-        }
-        else if (value.ContainsAny(Special))
-        {
-            EscapedText(value);
-        }
-        else
-        {
-            Raw(value);
-        }
-    }
-
     private void EscapedText(ReadOnlySpan<byte> value)
     {
         Span<byte> escaped = stackalloc byte[8];
@@ -192,13 +212,13 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
             var special = value.IndexOfAny(Special);
             if (special < 0)
             {
-                Raw(value);
+                Markup(value);
                 return;
             }
 
-            Raw(value[..special]);
+            Markup(value[..special]);
             value = value[special..];
-            Raw(escaped[..Escape(value, out var taken, escaped)]);
+            Markup(escaped[..Escape(value, out var taken, escaped)]);
             value = value[taken..];
         }
     }
@@ -218,6 +238,4 @@ public sealed class XmlOutput(IBufferWriter<byte> output)
         _ = Ascii.FromUtf16(ascii, output.GetSpan(ascii.Length), out var length);
         output.Advance(length);
     }
-
-    private void Raw(ReadOnlySpan<byte> bytes) => output.Write(bytes);
 }

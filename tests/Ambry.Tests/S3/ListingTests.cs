@@ -20,7 +20,9 @@ public sealed class ListingTests
     [InlineData("<&>\"'", "%3C%26%3E%22%27")]
     public void Names_are_escaped_so_that_every_client_reads_them(string name, string encoded)
     {
-        ListEncoding.Encode(name).ShouldBe(encoded);
+        byte[] key = Encoding.UTF8.GetBytes(name);
+        byte[] written = new byte[ListEncoding.LengthMaxOf(key)];
+        Encoding.ASCII.GetString(written, 0, ListEncoding.Encode(key, written)).ShouldBe(encoded);
 
         // One kind of client takes '+' for a space, the other does not: both must arrive at the name.
         Uri.UnescapeDataString(encoded).ShouldBe(name);

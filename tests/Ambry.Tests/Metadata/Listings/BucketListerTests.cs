@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Listings;
+using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Testing;
 using Shouldly;
@@ -30,7 +31,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
                 var range = model.RandomRange();
                 int limit = random.Next(1, 40);
                 var expected = model.Expected(range);
-                var listed = await BucketLister.ListAsync(model.Shards, range, limit, None);
+                var listed = await ListAsync(model.Shards, range, limit);
                 listed.Error.ShouldBe(MetadataError.None);
                 Shown(listed).ShouldBe(expected.Take(limit), $"seed {seed}, {range}");
                 listed.IsTruncated.ShouldBe(expected.Count > limit, $"seed {seed}, {range}");
@@ -50,12 +51,12 @@ public sealed class BucketListerTests(ITestOutputHelper output)
             model.Fill(200);
             var range = model.RandomRange() with { After = default, WithVersions = false };
             var all = new List<(string, bool)>();
-            ListedKeys page;
+            ListedKeys<ListedKey> page;
             do
             {
-                page = await BucketLister.ListAsync(model.Shards, range, random.Next(1, 30), None);
+                page = await ListAsync(model.Shards, range, random.Next(1, 30));
                 all.AddRange(Shown(page));
-                range = range with { After = page.Names.Count > 0 ? page.Names[^1].Name : default };
+                range = range with { After = page.Items.Count > 0 ? page.Items[^1].Name : default };
             }
             while (page.IsTruncated);
 
@@ -70,7 +71,7 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         model.Fill(100);
         model.Shards[2].Error = MetadataError.NoLeader;
         var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, default, default);
-        (await BucketLister.ListAsync(model.Shards, range, 10, None)).Error.ShouldBe(MetadataError.NoLeader);
+        (await ListAsync(model.Shards, range, 10)).Error.ShouldBe(MetadataError.NoLeader);
     }
 
     [Fact]
@@ -84,9 +85,9 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         }
 
         var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, default, default);
-        var listed = await BucketLister.ListAsync(shards, range, 1000, None);
+        var listed = await ListAsync(shards, range, 1000);
 
-        listed.Names.Count.ShouldBe(1000);
+        listed.Items.Count.ShouldBe(1000);
         listed.IsTruncated.ShouldBeTrue();
         shards.Sum(shard => shard.Asked.Sum()).ShouldBeLessThan(1600);
         shards.ShouldAllBe(shard => shard.Asked.Count == 1);
@@ -103,9 +104,9 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         }
 
         var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, default, default);
-        var listed = await BucketLister.ListAsync(shards, range, 1000, None);
+        var listed = await ListAsync(shards, range, 1000);
 
-        listed.Names.Count.ShouldBe(1000);
+        listed.Items.Count.ShouldBe(1000);
         shards[3].Asked.Count.ShouldBeGreaterThan(1);
         shards[3].Asked.Sum().ShouldBeLessThan(2000);
     }
@@ -136,17 +137,22 @@ public sealed class BucketListerTests(ITestOutputHelper output)
                 default,
                 WithVersions: true);
 
-            var listed = await BucketLister.ListAsync([shard], range, 1000, None);
+            var listed = await ListAsync([shard], range, 1000);
 
             listed.Error.ShouldBe(MetadataError.None);
-            var versions = listed.Names.ConvertAll(name => StoredValues.VersionNumber(name.Row.Value!.Value));
+            var versions = listed.Items.ConvertAll(name => StoredValues.VersionNumber(name.Row.Value!.Value));
             versions.ShouldBeUnique($"seed {seed}, round {round}");
             shard.Lasting.Except(versions).ShouldBeEmpty($"seed {seed}, round {round}");
         }
     }
 
-    private static List<(string Name, bool IsPrefix)> Shown(ListedKeys listed) =>
-        listed.Names.ConvertAll(name => (Convert.ToHexString(name.Name), name.Row.Value is null));
+    private static ValueTask<ListedKeys<ListedKey>> ListAsync(IReadOnlyList<IShard> shards, ListRange range, int max) =>
+        BucketLister.ListAsync(shards, range, max, (name, row) => new ListedKey(name, row), None);
+
+    private static List<(string Name, bool IsPrefix)> Shown(ListedKeys<ListedKey> listed) =>
+        listed.Items.ConvertAll(name => (Convert.ToHexString(name.Name.Span), name.Row.Value is null));
+
+    private readonly record struct ListedKey(ReadOnlyMemory<byte> Name, ShardRow Row);
 
     /// <summary>Every page whole and at once.</summary>
     private sealed class Quiescence : Random
