@@ -54,7 +54,7 @@ internal sealed class BlobReads(IBlobRouter router, BlobLookup lookup, BlobHeade
         await using var reader = new ObjectReader(opened.Reader!);
         var block = await reader.ReadAsync(call.Aborted);
         Apply(call, blob, range);
-        var sender = new ContentSender(call.Http.Response.BodyWriter, TimeProvider.System);
+        var sender = new ContentSender(call.Http, TimeProvider.System);
         try
         {
             await sender.SendAsync(reader, block, range.Length, call.Aborted);

@@ -48,6 +48,11 @@ internal static class HttpServers
         {
             sockets.CreateBoundListenSocket = UnsentBytes.Listen;
             sockets.MaxReadBufferSize = ReadAheadBytesMax;
+            sockets.MaxWriteBufferSize = certificate is null ? DirectWriter.PipeBytesMax : sockets.MaxWriteBufferSize;
+
+            // A request runs on the pool thread that received it, and its response is sent from there. That is safe
+            // because no handler blocks a thread.
+            sockets.UnsafePreferInlineScheduling = true;
         });
         builder.Logging.AddSimpleConsole(console =>
         {
@@ -118,6 +123,11 @@ internal static class HttpServers
 
     private static void Secure(ListenOptions listen, ListenerCertificate? certificate, ConnectionLimits? limits)
     {
+        if (certificate is null)
+        {
+            listen.Use(next => connection => DirectWriter.ServeAsync(connection, next));
+        }
+
         if (limits is null)
         {
             certificate?.Secure(listen);

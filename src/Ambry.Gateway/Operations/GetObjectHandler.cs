@@ -29,7 +29,7 @@ internal sealed class GetObjectHandler(IObjectStore store, ObjectEncryption encr
         await using var reader = opened.Require(call);
         var block = await reader.ReadAsync(call.Aborted);
         ObjectHeaders.Apply(call, source, selection);
-        var sender = new ContentSender(call.Http.Response.BodyWriter, TimeProvider.System);
+        var sender = new ContentSender(call.Http, TimeProvider.System);
         try
         {
             await sender.SendAsync(reader, block, selection.Length, call.Aborted);

@@ -12,6 +12,9 @@ namespace Ambry.S3.Payload;
 /// </summary>
 public sealed class S3BodyStream : Stream
 {
+    /// <summary>An upload that never has to wait gives its thread to other requests after this many bytes.</summary>
+    private const int TurnBytes = 512 * 1024;
+
     private readonly BodyHead _head;
     private readonly BodyRules _rules;
     private readonly BodyReader _reader;
@@ -83,7 +86,12 @@ public sealed class S3BodyStream : Stream
         try
         {
             var read = await _reader.ReadAsync(buffer, cancellationToken);
-            Accept(buffer.Span[..read]);
+            await AcceptAsync(buffer[..read]);
+            if (_lengthBytes % TurnBytes < read)
+            {
+                await Task.Yield();
+            }
+
             return read;
         }
         catch (S3Exception failure)

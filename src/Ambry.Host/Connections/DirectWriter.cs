@@ -1,0 +1,137 @@
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using Ambry.Gateway;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Ambry.Host.Connections;
+
+/// <summary>
+/// The output of a connection without TLS. It passes writes on to the transport's pipe, and sends content straight to
+/// the socket while that pipe is empty; see ADR 0030. The transport must complete a flush only when it has sent all
+/// bytes. One response uses it at a time.
+/// </summary>
+internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : PipeWriter, IDirectOutput
+{
+    /// <summary>The transport's MaxWriteBufferSize at which a flush waits for its last byte.</summary>
+    public const int PipeBytesMax = 1;
+
+    private volatile bool _isPipeEmpty = true;
+
+    // While a direct send is under way, the server's calls report bytes that have left, and must not reach the pipe.
+    // Other threads may call meanwhile only to flush or to cancel.
+    private bool _isSending;
+    private bool _wasAsked;
+
+    public override bool CanGetUnflushedBytes => true;
+
+    public override long UnflushedBytes => pipe.UnflushedBytes;
+
+    public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        IDuplexPipe transport = connection.Transport;
+        if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket && TryStopBlocking(socket))
+        {
+            var output = new DirectWriter(transport.Output, socket);
+            connection.Transport = new Duplex(transport.Input, output);
+            connection.Features.Set<IDirectOutput>(output);
+        }
+
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            connection.Transport = transport;
+        }
+    }
+
+    public int TrySend(PipeWriter body, ReadOnlySpan<byte> content)
+    {
+        if (!_isPipeEmpty || pipe.UnflushedBytes > 0)
+        {
+            return 0;
+        }
+
+        (_isSending, _wasAsked) = (true, false);
+        try
+        {
+            // The request for memory arrives here only if no layer in between buffers the response.
+            body.GetMemory();
+            int sent = _wasAsked ? Send(content) : 0;
+            body.Advance(sent);
+            return sent;
+        }
+        finally
+        {
+            _isSending = false;
+        }
+    }
+
+    public override Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        _wasAsked = true;
+        return _isSending ? default : pipe.GetMemory(sizeHint);
+    }
+
+    public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public override void Advance(int bytes)
+    {
+        if (!_isSending)
+        {
+            pipe.Advance(bytes);
+        }
+    }
+
+    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+    {
+        _isPipeEmpty = false;
+        return ObserveAsync(pipe.FlushAsync(cancellationToken));
+    }
+
+    public override void CancelPendingFlush() => pipe.CancelPendingFlush();
+
+    public override void Complete(Exception? exception = null)
+    {
+        _isPipeEmpty = false;
+        pipe.Complete(exception);
+    }
+
+    /// <summary>False if the connection has been closed already.</summary>
+    private static bool TryStopBlocking(Socket socket)
+    {
+        try
+        {
+            socket.Blocking = false;
+            return true;
+        }
+        catch (Exception closed) when (closed is ObjectDisposedException or SocketException)
+        {
+            return false;
+        }
+    }
+
+    private async ValueTask<FlushResult> ObserveAsync(ValueTask<FlushResult> flush)
+    {
+        FlushResult result = await flush;
+        _isPipeEmpty = result is { IsCanceled: false, IsCompleted: false };
+        return result;
+    }
+
+    /// <summary>A broken connection sends nothing here. The transport reports it at the next flush.</summary>
+    private int Send(ReadOnlySpan<byte> content)
+    {
+        try
+        {
+            return socket.Send(content, SocketFlags.None, out _);
+        }
+        catch (ObjectDisposedException)
+        {
+            return 0;
+        }
+    }
+
+    private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+}
