@@ -3,8 +3,7 @@ using Ambry.S3.Checksums;
 namespace Ambry.S3.Payload;
 
 /// <summary>
-/// Computes all digests of a body in one pass, then compares them with the declared values. Not thread safe; allocates
-/// nothing per block.
+/// Computes all digests of a body in one pass, then compares them with the declared values. Not thread safe.
 /// </summary>
 internal sealed class BodyHashes : IDisposable
 {
@@ -16,9 +15,9 @@ internal sealed class BodyHashes : IDisposable
 
     // The hashers for the ETag and the signed payload hash. Each reuses a hasher from the list if possible, so that
     // nothing is hashed twice.
-    private readonly ChecksumHasher _md5;
+    private readonly ChecksumHasher? _listedMd5;
+    private readonly BodyMd5? _ownMd5;
     private readonly ChecksumHasher? _sha256;
-    private readonly bool _isMd5Own;
     private readonly bool _isSha256Own;
 
     public BodyHashes(BodyHead head, BodyRules rules)
@@ -32,35 +31,36 @@ internal sealed class BodyHashes : IDisposable
 
         foreach (var extra in rules.ExtraAlgorithms)
         {
-            if (!_checksums.Exists(hasher => hasher.Algorithm == extra))
+            if (Find(extra) is null)
             {
                 _checksums.Add(new ChecksumHasher(extra));
             }
         }
 
-        (_md5, _isMd5Own) = FindOrMake(ChecksumAlgorithm.Md5);
+        _listedMd5 = Find(ChecksumAlgorithm.Md5);
+        _ownMd5 = _listedMd5 is null ? new BodyMd5(Md5Lanes.Shared, head.LengthBytes) : null;
         if (head.Sha256Hex is not null)
         {
-            (_sha256, _isSha256Own) = FindOrMake(ChecksumAlgorithm.Sha256);
+            _sha256 = Find(ChecksumAlgorithm.Sha256);
+            _isSha256Own = _sha256 is null;
+            _sha256 ??= new ChecksumHasher(ChecksumAlgorithm.Sha256);
         }
     }
 
-    public void Append(ReadOnlySpan<byte> bytes)
+    /// <summary>The bytes must stay unchanged until this completes.</summary>
+    public ValueTask AppendAsync(ReadOnlyMemory<byte> bytes)
     {
-        if (_isMd5Own)
-        {
-            _md5.Append(bytes);
-        }
-
         foreach (var hasher in _checksums)
         {
-            hasher.Append(bytes);
+            hasher.Append(bytes.Span);
         }
 
         if (_isSha256Own)
         {
-            _sha256!.Append(bytes);
+            _sha256!.Append(bytes.Span);
         }
+
+        return _ownMd5?.AppendAsync(bytes) ?? default;
     }
 
     /// <summary>Compares all digests, starting with the one whose error is most informative.</summary>
@@ -68,7 +68,8 @@ internal sealed class BodyHashes : IDisposable
     {
         CheckSha256();
         var md5 = new byte[Md5SizeBytes];
-        _md5.GetCurrent(md5);
+        _listedMd5?.GetCurrent(md5);
+        _ownMd5?.Finish(md5);
         var md5Base64 = Convert.ToBase64String(md5);
         if (_head.Md5Base64 is not null && _head.Md5Base64 != md5Base64)
         {
@@ -93,15 +94,22 @@ internal sealed class BodyHashes : IDisposable
 
     public void Dispose()
     {
-        _md5.Dispose();
+        _ownMd5?.Dispose();
         _checksums.ForEach(hasher => hasher.Dispose());
         _sha256?.Dispose();
     }
 
-    private (ChecksumHasher Hasher, bool IsOwn) FindOrMake(ChecksumAlgorithm algorithm)
+    private ChecksumHasher? Find(ChecksumAlgorithm algorithm)
     {
-        var found = _checksums.Find(hasher => hasher.Algorithm == algorithm);
-        return (found ?? new ChecksumHasher(algorithm), found is null);
+        foreach (var hasher in _checksums)
+        {
+            if (hasher.Algorithm == algorithm)
+            {
+                return hasher;
+            }
+        }
+
+        return null;
     }
 
     private void CheckSha256()

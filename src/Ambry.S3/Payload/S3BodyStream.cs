@@ -127,14 +127,14 @@ public sealed class S3BodyStream : Stream
         base.Dispose(disposing);
     }
 
-    private void Accept(ReadOnlySpan<byte> bytes)
+    private ValueTask AcceptAsync(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.IsEmpty)
         {
             _digest = _lengthBytes >= _rules.LengthMinBytes
                 ? _hashes.Finish(_lengthBytes, _reader.TrailingChecksum)
                 : throw BodyErrors.TooLittle(_rules, _lengthBytes);
-            return;
+            return default;
         }
 
         _lengthBytes += bytes.Length;
@@ -143,6 +143,6 @@ public sealed class S3BodyStream : Stream
             throw BodyErrors.TooMuch(_rules, _lengthBytes);
         }
 
-        _hashes.Append(bytes);
+        return _hashes.AppendAsync(bytes);
     }
 }
