@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.S3.Requests;
 
 namespace Ambry.S3.Auth;
@@ -7,11 +8,15 @@ namespace Ambry.S3.Auth;
 /// </summary>
 internal sealed class AuthParameters
 {
-    // The version 4 parameters plus a session token.
-    private const int UsualParameters = 7;
+    /// <summary>The parameters of every presigned URL. They need no dictionary.</summary>
+    private static readonly string[] UsualNames =
+    [
+        "X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date", "X-Amz-Expires", "X-Amz-SignedHeaders", "X-Amz-Signature",
+    ];
 
-    // Null for a request signed in a header.
-    private Dictionary<string, string>? _values;
+    // Both are null for a request signed in a header.
+    private string?[]? _usual;
+    private Dictionary<string, string>? _others;
 
     public AuthParameters(S3Request request)
     {
@@ -53,9 +58,24 @@ internal sealed class AuthParameters
         return (isPresigned, hasAccessKey && hasSignature);
     }
 
-    public string? this[string name] => _values?.GetValueOrDefault(name);
+    public string? this[string name] =>
+        IndexOfUsual(name) is >= 0 and var index ? _usual?[index] : _others?.GetValueOrDefault(name);
 
-    private bool Has(string name) => _values?.ContainsKey(name) ?? false;
+    private static int IndexOfUsual(ReadOnlySpan<char> name)
+    {
+        for (var index = 0; index < UsualNames.Length; index++)
+        {
+            if (name.Length == UsualNames[index].Length
+                && (name.SequenceEqual(UsualNames[index]) || Ascii.EqualsIgnoreCase(name, UsualNames[index])))
+            {
+                return index;
+            }
+        }
+
+        return -1;
+    }
+
+    private bool Has(string name) => this[name] is not null;
 
     private void Read(ReadOnlySpan<char> piece)
     {
@@ -68,11 +88,23 @@ internal sealed class AuthParameters
             return;
         }
 
-        var value = equals < 0 ? "" : Uri.UnescapeDataString(piece[(equals + 1)..]);
-        _values ??= new Dictionary<string, string>(UsualParameters, StringComparer.OrdinalIgnoreCase);
-        if (!_values.TryAdd(name.ToString(), value))
+        var raw = equals < 0 ? [] : piece[(equals + 1)..];
+        if (!TryAdd(name, raw.Contains('%') ? Uri.UnescapeDataString(raw) : raw.ToString()))
         {
             RepeatedName ??= name.ToString();
         }
+    }
+
+    private bool TryAdd(ReadOnlySpan<char> name, string value)
+    {
+        if (IndexOfUsual(name) is not (>= 0 and var index))
+        {
+            return (_others ??= new(StringComparer.OrdinalIgnoreCase)).TryAdd(name.ToString(), value);
+        }
+
+        _usual ??= new string?[UsualNames.Length];
+        var isNew = _usual[index] is null;
+        _usual[index] ??= value;
+        return isNew;
     }
 }

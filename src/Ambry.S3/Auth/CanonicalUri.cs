@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Ambry.S3.Requests;
 
 namespace Ambry.S3.Auth;
 
@@ -122,9 +123,7 @@ internal static class CanonicalUri
     {
         if (raw[0] == '%' && raw.Length >= 3 && char.IsAsciiHexDigit(raw[1]) && char.IsAsciiHexDigit(raw[2]))
         {
-            Span<byte> one = stackalloc byte[1];
-            Convert.FromHexString(raw.Slice(1, 2), one, out _, out _);
-            WriteByte(output, one[0], isQuery);
+            WriteByte(output, PercentEncoding.Escape(raw), isQuery);
             return 3;
         }
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Ambry.S3.Auth;
 
 /// <summary>The Credential of a signature: access key, then date, region, service and terminator.</summary>
@@ -29,8 +27,7 @@ internal readonly record struct CredentialScope(
         return true;
     }
 
-    public bool HasWellFormedDate =>
-        DateTime.TryParseExact(Date, "yyyyMMdd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+    public bool HasWellFormedDate => AmzDate.TryParseDay(Date, out _);
 
     /// <summary>The scope as in the string to sign, without the access key.</summary>
     public override string ToString() => $"{Date}/{Region}/{Service}/{Terminator}";

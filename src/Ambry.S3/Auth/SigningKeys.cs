@@ -59,7 +59,7 @@ internal sealed class SigningKeys(string region, int capacity)
     public static bool IsSignature(byte[] key, ReadOnlySpan<byte> stringToSign, string provided)
     {
         Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(key, stringToSign, signature);
+        ThreadHmac.Compute(key, stringToSign, signature);
         Span<byte> expected = stackalloc byte[2 * HMACSHA256.HashSizeInBytes];
         Convert.TryToHexStringLower(signature, expected, out _);
 

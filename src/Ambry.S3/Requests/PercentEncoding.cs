@@ -55,7 +55,8 @@ public static class PercentEncoding
 
     private static bool ContainsForeign(ReadOnlySpan<char> raw) => raw.ContainsAnyExceptInRange('!', '~');
 
-    private static byte Escape(ReadOnlySpan<char> raw)
+    /// <summary>The byte of the escape at the start of the text.</summary>
+    internal static byte Escape(ReadOnlySpan<char> raw)
     {
         if (raw.Length < 3 || !char.IsAsciiHexDigit(raw[1]) || !char.IsAsciiHexDigit(raw[2]))
         {
