@@ -35,7 +35,7 @@ internal sealed class ChunkWriter(
             ClusterView view = services.Map.Current;
             while (true)
             {
-                PartitionChoice choice = chooser.Pick(view, tried);
+                using PartitionChoice choice = chooser.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax);
                 if (choice.Partition is not { } partition)
                 {
                     error = tried.Count == 0 ? choice.Error : error;

@@ -5,9 +5,9 @@ namespace Ambry.Router;
 
 /// <summary>
 /// Assigns partitions to new chunks in shuffled rounds: each is chosen once, in random order, before any repeats.
-/// Partitions thus stay within one chunk of each other per gateway, and gateways are uncorrelated. Partitions whose
-/// local replicas are all up are preferred; without any, the next best grade is used. Thread safe; <c>_gate</c> guards
-/// everything.
+/// Partitions thus stay within one chunk of each other per gateway, and gateways are uncorrelated. Concurrent small
+/// blobs are the exception: see <see cref="SyncGroup"/>. Partitions whose local replicas are all up are preferred;
+/// without any, the next best grade is used. Thread safe; <c>_gate</c> guards everything.
 /// </summary>
 internal sealed class PartitionChooser(RouterServices services)
 {
@@ -21,6 +21,7 @@ internal sealed class PartitionChooser(RouterServices services)
     private ClusterView? _view;
     private Partition[] _candidates = [];
     private Grade[] _grades = [];
+    private SyncGroup[] _groups = [];
     private int[] _deck = [];
     private int _dealt;
     private int _seenChanges;
@@ -39,16 +40,17 @@ internal sealed class PartitionChooser(RouterServices services)
     /// <summary>
     /// Picks a partition that is not excluded, or returns why there is none: all are sealed or have too few replicas.
     /// </summary>
-    public PartitionChoice Pick(ClusterView view, IReadOnlyList<PartitionId> excluded)
+    /// <param name="isSmall">Whether the blob should share a sync. The caller then disposes the choice.</param>
+    public PartitionChoice Pick(ClusterView view, IReadOnlyList<PartitionId> excluded, bool isSmall = false)
     {
         lock (_gate)
         {
             Refresh(view);
             for (Grade grade = Grade.AllUp; grade <= Grade.QuorumEligible; grade++)
             {
-                if (Deal(grade, excluded) is { } partition)
+                if (Deal(grade, excluded) is { } dealt)
                 {
-                    return new PartitionChoice(partition, RouterError.None);
+                    return isSmall ? JoinLocked(dealt, excluded) : new(_candidates[dealt], RouterError.None);
                 }
             }
 
@@ -80,6 +82,20 @@ internal sealed class PartitionChooser(RouterServices services)
         Log.PartitionSealed(services.Logger, partition);
     }
 
+    private PartitionChoice JoinLocked(int dealt, IReadOnlyList<PartitionId> excluded)
+    {
+        SyncGroup group = _groups[dealt];
+        if (!group.IsOpen
+            || _grades[group.Current] != _grades[dealt]
+            || excluded.Contains(_candidates[group.Current].Id))
+        {
+            group.MoveTo(dealt);
+        }
+
+        group.Enter();
+        return new PartitionChoice(_candidates[group.Current], RouterError.None, group);
+    }
+
     private RouterError GetShortageLocked() => Array.Exists(_grades, grade => grade == Grade.TooFew)
         ? RouterError.Unavailable
         : RouterError.InsufficientCapacity;
@@ -97,6 +113,7 @@ internal sealed class PartitionChooser(RouterServices services)
             _candidates = view.Partitions
                 .Where(p => p.State != PartitionState.ReadOnly && p.LocalReplicas.Count > 0).ToArray();
             _grades = new Grade[_candidates.Length];
+            _groups = SyncGroup.Of(_candidates);
             _deck = Enumerable.Range(0, _candidates.Length).ToArray();
             _dealt = 0;
         }
@@ -149,9 +166,9 @@ internal sealed class PartitionChooser(RouterServices services)
 
     /// <summary>
     /// One Fisher-Yates step among this grade's partitions not yet chosen in the round; other grades stay eligible.
-    /// Starts a new round if none is left.
+    /// Starts a new round if none is left. Returns the index of the partition.
     /// </summary>
-    private Partition? Deal(Grade grade, IReadOnlyList<PartitionId> excluded)
+    private int? Deal(Grade grade, IReadOnlyList<PartitionId> excluded)
     {
         int at = Find(grade, excluded);
         if (at < 0 && _dealt > 0)
@@ -168,7 +185,7 @@ internal sealed class PartitionChooser(RouterServices services)
         }
 
         (_deck[_dealt], _deck[at]) = (_deck[at], _deck[_dealt]);
-        return _candidates[_deck[_dealt++]];
+        return _deck[_dealt++];
     }
 
     private int Find(Grade grade, IReadOnlyList<PartitionId> excluded)
@@ -191,4 +208,9 @@ internal sealed class PartitionChooser(RouterServices services)
 }
 
 /// <param name="Error">Why there is no partition.</param>
-internal readonly record struct PartitionChoice(Partition? Partition, RouterError Error);
+/// <param name="Group">Counts the blob as being written until the choice is disposed, once.</param>
+internal readonly record struct PartitionChoice(Partition? Partition, RouterError Error, SyncGroup? Group = null)
+    : IDisposable
+{
+    public void Dispose() => Group?.Leave();
+}

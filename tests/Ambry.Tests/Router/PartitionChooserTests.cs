@@ -33,6 +33,61 @@ public class PartitionChooserTests
     }
 
     [Fact]
+    public void Concurrent_small_blobs_share_a_partition_for_a_while_and_fill_all_in_the_end()
+    {
+        ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, 4);
+        var chooser = new PartitionChooser(Services(view));
+
+        var rows = Enumerable.Range(0, 100 * SyncGroup.BlobsInARow)
+            .Select(_ => chooser.Pick(view, [], isSmall: true).Partition!.Id.Value)
+            .Chunk(SyncGroup.BlobsInARow)
+            .ToList();
+
+        rows.ShouldAllBe(row => row.Distinct().Count() == 1);
+        Spread([.. rows.Select(row => row[0])], 4).ShouldBeLessThan(0.6);
+    }
+
+    [Fact]
+    public void Small_blobs_one_after_the_other_are_dealt_like_large_ones()
+    {
+        ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, Partitions);
+        var chooser = new PartitionChooser(Services(view));
+        var dealt = new HashSet<PartitionId>();
+        for (int i = 0; i < Partitions; i++)
+        {
+            using PartitionChoice choice = chooser.Pick(view, [], isSmall: true);
+            dealt.Add(choice.Partition!.Id).ShouldBeTrue();
+        }
+    }
+
+    [Fact]
+    public void Sharing_a_partition_leaves_the_load_of_each_node_as_it_is()
+    {
+        ClusterView view = RouterWorld.CreateView(Nodes, 3, Partitions);
+        var chooser = new PartitionChooser(Services(view));
+
+        var written = Enumerable.Range(0, Partitions).Select(_ => chooser.Pick(view, [], isSmall: true).Partition!);
+
+        written.SelectMany(partition => partition.Replicas).CountBy(replica => replica.Node).ShouldBe(
+            view.Partitions.SelectMany(partition => partition.Replicas).CountBy(replica => replica.Node),
+            ignoreOrder: true);
+    }
+
+    [Fact]
+    public void A_small_blob_does_not_follow_others_into_a_partition_that_refused()
+    {
+        ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, 4);
+        var chooser = new PartitionChooser(Services(view));
+        PartitionId first = chooser.Pick(view, [], isSmall: true).Partition!.Id;
+
+        PartitionId second = chooser.Pick(view, [first], isSmall: true).Partition!.Id;
+        chooser.MarkSealed(second);
+
+        second.ShouldNotBe(first);
+        chooser.Pick(view, [], isSmall: true).Partition!.Id.ShouldNotBe(second);
+    }
+
+    [Fact]
     public void A_hundred_thousand_puts_spread_within_a_percent_also_while_a_node_is_down()
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, Partitions);
