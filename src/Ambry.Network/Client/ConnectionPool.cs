@@ -6,8 +6,9 @@ namespace Ambry.Network;
 /// The connections to one peer for one size class of requests, opened on demand. A call takes a permit on the least
 /// loaded one and queues if all are full. A full queue yields Busy. Thread safe; state guarded by <c>_gate</c>.
 /// </summary>
+/// <param name="sharedCalls">A connection with fewer calls takes the next too: they then share system calls.</param>
 internal sealed class ConnectionPool(
-    Func<Task<ClientConnection?>> dial, int connections, int callsPerConnection, int maxWaiting)
+    Func<Task<ClientConnection?>> dial, int connections, int callsPerConnection, int maxWaiting, int sharedCalls = 1)
 {
     private readonly Lock _gate = new();
     private readonly PoolSlot[] _slots = [.. Enumerable.Range(0, connections).Select(_ => new PoolSlot())];
@@ -25,7 +26,7 @@ internal sealed class ConnectionPool(
         PoolWaiter permit;
         lock (_gate)
         {
-            PoolSlot best = _slots.MinBy(slot => slot.Calls)!;
+            PoolSlot best = ChooseLocked();
             if (best.Calls < callsPerConnection)
             {
                 best.Calls++;
@@ -152,6 +153,17 @@ internal sealed class ConnectionPool(
         }
 
         permit.Give(null);
+    }
+
+    private PoolSlot ChooseLocked()
+    {
+        PoolSlot best = _slots[0];
+        for (int i = 1; i < _slots.Length && best.Calls >= sharedCalls; i++)
+        {
+            best = _slots[i].Calls < best.Calls ? _slots[i] : best;
+        }
+
+        return best;
     }
 
     /// <summary>All connections, including draining ones that still await responses.</summary>

@@ -33,7 +33,8 @@ internal sealed class PeerChannel
             () => dialer.DialAsync(peer),
             options.SmallConnections,
             options.SmallRequestsPerConnection,
-            options.MaxWaitingPerPeer);
+            options.MaxWaitingPerPeer,
+            sharedCalls: Math.Max(1, options.SmallRequestsPerConnection / 2));
         _bulk = new ConnectionPool(
             () => dialer.DialAsync(peer),
             options.BulkConnections,

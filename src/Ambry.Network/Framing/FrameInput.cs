@@ -37,6 +37,9 @@ internal sealed class FrameInput(Stream stream, int maxBodyLength, TimeProvider 
     /// <summary>Whether all received bytes have been consumed.</summary>
     public bool IsEmpty => _start == _end;
 
+    /// <summary>Whether this many bytes can be read without waiting.</summary>
+    public bool Holds(int bytes) => _end - _start >= bytes;
+
     /// <summary>Seeds the buffer with bytes already read from the stream. Valid only before the first read.</summary>
     public void Begin(ReadOnlySpan<byte> received)
     {

@@ -9,6 +9,14 @@ namespace Ambry.Network;
 /// <param name="broken">Called once, when writing failed.</param>
 internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exception> broken)
 {
+    /// <summary>
+    /// How long a writer lets other waiting work run first, which may queue more frames. A system call and the wake-up
+    /// of the peer cost more than the rest of a small request.
+    /// </summary>
+    private static readonly TimeSpan GatherMax = TimeSpan.FromMicroseconds(200);
+
+    private const int GatherTurnsMax = 32;
+
     private readonly Lock _gate = new();
     private readonly List<OutgoingFrame> _queue = [];
     private readonly List<OutgoingFrame> _batch = [];
@@ -48,7 +56,7 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
         }
         else if (isWriter)
         {
-            _ = WriteAsync();
+            _ = WriteAsync(gathers: !frame.IsBulk);
         }
     }
 
@@ -72,7 +80,7 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
 
         if (isWriter)
         {
-            _ = WriteAsync();
+            _ = WriteAsync(gathers: false);
         }
     }
 
@@ -124,10 +132,16 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
         return true;
     }
 
-    private async Task WriteAsync()
+    private async Task WriteAsync(bool gathers)
     {
         try
         {
+            long begun = time.GetTimestamp();
+            for (int turn = 0; gathers && MayGather(turn, begun); turn++)
+            {
+                await Task.Yield();
+            }
+
             while (TryTakeBatch())
             {
                 await WriteBatchAsync().ConfigureAwait(false);
@@ -140,6 +154,10 @@ internal sealed class FrameOutput(FrameSink sink, TimeProvider time, Action<Exce
             broken(exception);
         }
     }
+
+    /// <summary>An idle process sends at once.</summary>
+    private bool MayGather(int turn, long begun) =>
+        turn < GatherTurnsMax && ThreadPool.PendingWorkItemCount > 0 && time.GetElapsedTime(begun) < GatherMax;
 
     /// <summary>Returns false if the queue is empty; another sender may then become the writer.</summary>
     private bool TryTakeBatch()

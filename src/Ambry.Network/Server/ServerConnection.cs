@@ -301,10 +301,16 @@ internal sealed partial class ServerConnection : IDisposable
 
     private async ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(RequestPermit permit, int length, uint checksum)
     {
-        _output.Resume();
         try
         {
-            await _gate.TakeAsync(length, _gone.Token).ConfigureAwait(false);
+            // Responses must not be held during a wait: they may hold the bytes that it waits for.
+            ValueTask room = _gate.TakeAsync(length, _gone.Token);
+            if (!room.IsCompleted || !_input.Holds(length))
+            {
+                _output.Resume();
+            }
+
+            await room.ConfigureAwait(false);
             permit.Hold(length);
             Memory<byte> content = Memory<byte>.Empty;
             if (length > 0)

@@ -33,6 +33,23 @@ public sealed class ClientLimitTests
         (await slow.InTimeAsync()).ShouldBe(PeerError.None);
     }
 
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(5, 2)]
+    public async Task Small_requests_share_a_connection_until_it_is_half_full(int requests, int connections)
+    {
+        await using var kit = new NetworkKit();
+        TcpPeerClient client = kit.Client(options => options with { SmallRequestsPerConnection = 8 });
+        using var gate = new RequestGate(kit);
+
+        Task<PeerError>[] calls = [.. Enumerable.Range(1, requests).Select(number => DeleteAsync(client, kit, number))];
+        await gate.EnteredAsync(requests);
+
+        kit.Listener.ConnectionCount.ShouldBe(connections);
+        gate.Open();
+        (await Task.WhenAll(calls).InTimeAsync()).ShouldAllBe(error => error == PeerError.None);
+    }
+
     [Fact]
     public async Task A_request_is_given_up_at_its_limit_and_not_before()
     {

@@ -54,6 +54,21 @@ public sealed class ListenerTests
     }
 
     [Fact]
+    public async Task An_answer_does_not_wait_for_the_content_of_the_next_request()
+    {
+        await using var kit = new NetworkKit();
+        using RawPeer peer = await kit.ConnectAsync();
+        PutBlobRequest put = NetworkKit.Blob(1, 100);
+        byte[] start = [.. MapRequest, .. RawPeer.Sealed(BlobCodec.EncodePut(put), 6), .. put.Content.Span[..99]];
+
+        await peer.SendAsync(start);
+        (await peer.ReceiveAsync())!.Value.Header.CorrelationId.ShouldBe(5u);
+
+        await peer.SendAsync(put.Content[99..]);
+        (await peer.ReceiveAsync())!.Value.Header.CorrelationId.ShouldBe(6u);
+    }
+
+    [Fact]
     public async Task A_put_whose_head_is_none_is_refused_and_the_connection_closed()
     {
         await using var kit = new NetworkKit();
