@@ -55,7 +55,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
             {
                 int done = await _runOnce(_stop.Token);
                 failures = 0;
-                if (done == 0 || _interval.PausesAfterWork)
+                if (_interval.PausesAfter(done))
                 {
                     await Task.Delay(_interval.Pause, _time, _stop.Token);
                 }

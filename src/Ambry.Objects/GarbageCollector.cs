@@ -15,7 +15,7 @@ namespace Ambry.Objects;
 public sealed class GarbageCollector
 {
     /// <summary>Items of one page: bounds memory and the acknowledgement.</summary>
-    private const int PageItems = 256;
+    public const int PageItems = 256;
 
     /// <summary>Pages per shard and run, which bounds how long the other shards wait.</summary>
     private const int PagesMax = 4;
@@ -23,7 +23,7 @@ public sealed class GarbageCollector
     /// <summary>
     /// Concurrent items share disk syncs. Sequential processing would fall behind concurrent clients.
     /// </summary>
-    private const int InFlight = 16;
+    private const int InFlight = 32;
 
     private readonly IMetadataStore _metadata;
     private readonly IBlobRouter _router;

@@ -26,6 +26,12 @@ internal static class S3Component
     /// <summary>The poll interval of an empty garbage queue; no request waits for it.</summary>
     private static readonly LoopInterval QueueInterval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(1));
 
+    /// <summary>
+    /// A few items wait for more. Collecting them as they come costs a scan, a sync and a log entry for every handful.
+    /// </summary>
+    private static readonly LoopInterval GarbageInterval =
+        LoopInterval.WhenFewerThan(GarbageCollector.PageItems, TimeSpan.FromSeconds(1));
+
     /// <summary>Uploads are abandoned after days.</summary>
     private static readonly LoopInterval SweepInterval = LoopInterval.AfterEveryRun(TimeSpan.FromHours(1));
 
@@ -78,7 +84,7 @@ internal static class S3Component
         Func<CancellationToken, ValueTask<int>> runOnce,
         TimeProvider time,
         ILoggerFactory logs) =>
-        parts.Drive("reclaim", runOnce, QueueInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
+        parts.Drive("reclaim", runOnce, GarbageInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
 
     /// <summary>Runs the workers that delete the blobs of failed puts and that monitor write availability.</summary>
     public static void DriveDiscards(ComponentLifetime parts, BlobRouter router, TimeProvider time, ILogger logger)

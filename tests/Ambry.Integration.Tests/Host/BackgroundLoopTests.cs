@@ -30,6 +30,17 @@ public sealed class BackgroundLoopTests
     }
 
     [Fact]
+    public async Task Work_in_bulk_pauses_after_a_small_run()
+    {
+        var done = new Queue<int>([10, 11, 9, 10]);
+        await using var loop = new BackgroundLoop(
+            "worker", _ => ValueTask.FromResult(done.Dequeue()), LoopInterval.WhenFewerThan(10, Pause), _time, _logger);
+
+        (await _time.NextAsync()).DueTime.ShouldBe(Pause);
+        done.ShouldBe([10]);
+    }
+
+    [Fact]
     public async Task Loops_of_one_owner_stop_together_though_one_waits_for_the_other()
     {
         using var stopping = new CancellationTokenSource();

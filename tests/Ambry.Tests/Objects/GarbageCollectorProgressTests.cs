@@ -94,7 +94,7 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
 
         var run = _garbageCollector.RunOnceAsync(default).AsTask();
 
-        _router.Deleted.Count.ShouldBe(16);
+        _router.Deleted.Count.ShouldBe(32);
         sync.SetResult();
         (await run).ShouldBe(40);
     }
