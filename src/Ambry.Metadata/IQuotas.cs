@@ -13,6 +13,9 @@ public interface IQuotas
     /// <summary>Reads the counters, with every acknowledged write. Null until the existing data is counted.</summary>
     ValueTask<UsageReport?> ReadAsync(CancellationToken token);
 
+    /// <summary>Reads the counters of one bucket. Null if it has no limits.</summary>
+    ValueTask<UsageLine?> FindLimitedAsync(BucketRecord bucket, CancellationToken token);
+
     /// <summary>Replaces a bucket's limits; counts first if necessary. They bind every write on return.</summary>
     ValueTask SetAsync(BucketRecord bucket, Quota quota, CancellationToken token);
 

@@ -3,7 +3,7 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>Creates, configures, lists and deletes buckets. Thread safe.</summary>
-internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock clock)
+internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock clock, IQuotas? quotas)
 {
     public async ValueTask<Outcome<BucketRecord>> CreateBucketAsync(
         CreateBucketRequest request, CancellationToken token)
@@ -19,6 +19,9 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
         var record = await metadata.FindRecordAsync(bucket, token);
         return record is null ? ObjectError.NoSuchBucket : record;
     }
+
+    public ValueTask<UsageLine?> FindUsageAsync(BucketRecord bucket, CancellationToken token) =>
+        quotas?.FindLimitedAsync(bucket, token) ?? default;
 
     public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
         BucketRecord bucket, string name, CancellationToken token) =>

@@ -31,6 +31,10 @@ public interface IObjectStore
     ValueTask<ObjectError> SetAccountSettingAsync(
         string owner, string name, ReadOnlyMemory<byte>? value, CancellationToken token);
 
+    /// <summary>Reads a bucket's usage and limits; null if it has no limits. Never cached.</summary>
+    /// <exception cref="IOException">A shard is unavailable.</exception>
+    ValueTask<UsageLine?> FindUsageAsync(BucketRecord bucket, CancellationToken token);
+
     /// <summary>By name, in ordinal order.</summary>
     ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token);
 

@@ -26,17 +26,19 @@ public sealed class ObjectStore : IObjectStore
     private readonly MultipartUploads _uploads;
 
     /// <param name="options">Null for the defaults.</param>
+    /// <param name="quotas">Null if usage cannot be read.</param>
     public ObjectStore(
         IMetadataStore metadata,
         IBlobRouter router,
         IIdSource ids,
         TimeProvider time,
         ILogger<ObjectStore> logger,
-        ObjectStoreOptions? options = null)
+        ObjectStoreOptions? options = null,
+        IQuotas? quotas = null)
     {
         var clock = new ObjectClock(time);
         var locks = new LockClock(time, logger);
-        _buckets = new BucketOperations(metadata, clock);
+        _buckets = new BucketOperations(metadata, clock, quotas);
         _reads = new ObjectReads(metadata, router, logger);
         var pending = new PendingBlobs(metadata, router, clock, logger, options ?? new ObjectStoreOptions());
         var shared = new SharedBlobs(metadata, clock, logger);
@@ -53,6 +55,9 @@ public sealed class ObjectStore : IObjectStore
 
     public ValueTask<Outcome<BucketRecord>> FindBucketAsync(BucketRef bucket, CancellationToken token) =>
         _buckets.FindBucketAsync(bucket, token);
+
+    public ValueTask<UsageLine?> FindUsageAsync(BucketRecord bucket, CancellationToken token) =>
+        _buckets.FindUsageAsync(bucket, token);
 
     public ValueTask<ReadOnlyMemory<byte>?> FindBucketSettingAsync(
         BucketRecord bucket, string name, CancellationToken token) =>

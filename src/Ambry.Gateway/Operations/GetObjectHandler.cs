@@ -9,14 +9,21 @@ namespace Ambry.Gateway.Operations;
 /// <summary>
 /// GET on an object. The first block is read before 200 is sent; a later failure can only abort the connection.
 /// </summary>
-internal sealed class GetObjectHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
+internal sealed class GetObjectHandler(IObjectStore store, ObjectEncryption encryption, VeeamObjects veeam)
+    : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObject;
 
     public async Task HandleAsync(S3Call call)
     {
         ObjectHeaders.CheckOverrides(call);
-        var source = (await store.FindTargetAsync(call)).Require(call);
+        var found = await store.FindTargetAsync(call);
+        if (found.Error == ObjectError.NoSuchKey && await veeam.TryAnswerAsync(call))
+        {
+            return;
+        }
+
+        var source = found.Require(call);
         source = source.WithDataKey(await encryption.UnlockAsync(call, source));
         var selection = ObjectSelection.Of(call, source);
         if (selection.Length == 0)

@@ -7,14 +7,21 @@ using Ambry.S3.Operations;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>HEAD on an object: the GET response without a body, also for ranges and parts.</summary>
-internal sealed class HeadObjectHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
+internal sealed class HeadObjectHandler(IObjectStore store, ObjectEncryption encryption, VeeamObjects veeam)
+    : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.HeadObject;
 
     public async Task HandleAsync(S3Call call)
     {
         ObjectHeaders.CheckOverrides(call);
-        var source = (await store.FindTargetAsync(call)).Require(call);
+        var found = await store.FindTargetAsync(call);
+        if (found.Error == ObjectError.NoSuchKey && await veeam.TryAnswerAsync(call))
+        {
+            return;
+        }
+
+        var source = found.Require(call);
         encryption.Describe(call, source);
         ObjectHeaders.Apply(call, source, ObjectSelection.Of(call, source));
     }

@@ -17,6 +17,7 @@ internal sealed class OperationHandlers
         IObjectStore store, AccountBlocks accounts, GatewayOptions options, Cors cors, TimeProvider time)
     {
         var encryption = new ObjectEncryption(store, options);
+        var veeam = new VeeamObjects(store, time);
         IOperationHandler[] handlers =
         [
             .. OfAccess(store, accounts, options),
@@ -39,7 +40,7 @@ internal sealed class OperationHandlers
             new GetBucketLocationHandler(store, options),
             new GetBucketTaggingHandler(store),
             new GetBucketVersioningHandler(store),
-            new GetObjectHandler(store, encryption),
+            new GetObjectHandler(store, encryption, veeam),
             new GetObjectAttributesHandler(store, encryption),
             new GetObjectLockConfigurationHandler(store),
             new GetObjectRetentionHandler(store),
@@ -47,7 +48,7 @@ internal sealed class OperationHandlers
             new GetBucketEncryptionHandler(store),
             new GetObjectTaggingHandler(store),
             new HeadBucketHandler(store, options),
-            new HeadObjectHandler(store, encryption),
+            new HeadObjectHandler(store, encryption, veeam),
             new ListBucketsHandler(store, options),
             new ListMultipartUploadsHandler(store),
             new ListObjectVersionsHandler(store),
@@ -57,6 +58,7 @@ internal sealed class OperationHandlers
             new PostObjectHandler(store, options, time, encryption),
             new PutBucketCorsHandler(store, options),
             new PutBucketEncryptionHandler(store, options, encryption),
+            new PutBucketLifecycleConfigurationHandler(store),
             new PutBucketTaggingHandler(store, options),
             new PutBucketVersioningHandler(store, options),
             new PutObjectHandler(store, options, time, encryption),
@@ -94,7 +96,6 @@ internal sealed class OperationHandlers
         new GetPublicAccessBlockHandler(store),
         new PutAccountPublicAccessBlockHandler(accounts, options),
         new PutBucketAclHandler(store, options),
-            new PutBucketLifecycleConfigurationHandler(store),
         new PutBucketOwnershipControlsHandler(store, options),
         new PutBucketPolicyHandler(store, accounts, options),
         new PutObjectAclHandler(store, options),

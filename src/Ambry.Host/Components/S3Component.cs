@@ -52,7 +52,13 @@ internal static class S3Component
     {
         (TimeProvider time, ILoggerFactory logs) = (setup.Time, setup.Logs);
         ObjectsMetrics? metrics = setup.Meters is null ? null : new ObjectsMetrics(setup.Meters);
-        var objects = new ObjectStore(metadataStore, setup.Router, setup.Ids, time, logs.CreateLogger<ObjectStore>());
+        var objects = new ObjectStore(
+            metadataStore,
+            setup.Router,
+            setup.Ids,
+            time,
+            logs.CreateLogger<ObjectStore>(),
+            quotas: metadataStore.Quotas);
         var gateway = parts.Own(new S3Gateway(objects, setup.Accounts, time, setup.Ids, logs, setup.Options));
         var garbageCollector = new GarbageCollector(
             metadataStore,

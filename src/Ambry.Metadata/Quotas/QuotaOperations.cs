@@ -52,6 +52,21 @@ internal sealed class QuotaOperations(
         }
     }
 
+    public async ValueTask<UsageLine?> FindLimitedAsync(BucketRecord bucket, CancellationToken token)
+    {
+        // A limit is set only after the existing data is counted.
+        var scope = QuotaScope.Of(bucket.Id);
+        var quota = Quota.Of((await shards.All[0].ReadAccountAsync(scope, token)).Round.Limit);
+        if (quota == default)
+        {
+            return null;
+        }
+
+        var accounts = await Task.WhenAll(
+            shards.ShardsOf(bucket).Select(shard => shard.ReadAccountAsync(scope, token)));
+        return new UsageLine(bucket.Name, bucket.Owner, Usage.Sum(accounts.Select(account => account.Used)), quota);
+    }
+
     public async ValueTask SetAsync(BucketRecord bucket, Quota quota, CancellationToken token)
     {
         await CountAsync(token);

@@ -20,8 +20,9 @@ internal sealed class GatewayStore
         var ids = new RandomIdSource();
         _router = new InMemoryBlobRouter(ids, time);
         Metadata = new ModelMetadataStore(shardCount: 4, bucketShards: 0);
+        var quotas = (shards as ShardedMetadataStore)?.Quotas;
         Objects = FaultyObjectStore.Wrap(
-            new ObjectStore(shards ?? Metadata, _router, ids, time, NullLogger<ObjectStore>.Instance));
+            new ObjectStore(shards ?? Metadata, _router, ids, time, NullLogger<ObjectStore>.Instance, quotas: quotas));
         _faults = (FaultyObjectStore)Objects;
     }
 
