@@ -65,6 +65,18 @@ public sealed class BenchTests
         }
     }
 
+    /// <summary>The case compares every byte that it reads.</summary>
+    [Fact]
+    public async Task A_large_object_is_uploaded_and_read_back()
+    {
+        string ambry = Built("src/Ambry.Host", "ambry");
+        (int exit, string output) = await RunAsync(
+            "growth", "--quick", "--only", "object", "--dir", Path.GetTempPath(), "--binary", ambry);
+
+        exit.ShouldBe(0, output);
+        output.ShouldContain("| object | 0.10 GB, read and compared |");
+    }
+
     /// <summary>The cases fail by themselves when a request fails or a deleted version is listed.</summary>
     [Theory]
     [InlineData("parts", "32 listings at once, with / without")]

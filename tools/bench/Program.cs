@@ -13,6 +13,6 @@ var root = new RootCommand(
 {
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
-    ChildCommand.Create(), MetadataChildCommand.Create(),
+    S3Command.CreateGrowth(), ChildCommand.Create(), MetadataChildCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();

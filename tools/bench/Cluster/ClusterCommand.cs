@@ -16,6 +16,11 @@ internal static class ClusterCommand
         DefaultValueFactory = _ => ".",
     };
 
+    private static readonly Option<string?> Baseline = new("--baseline")
+    {
+        Description = "A folder with ambry.dll and ambryctl.dll of another build, for the case 'throughput'.",
+    };
+
     private static readonly Option<bool> Quick = BenchOptions.Quick();
 
     private static readonly Option<string[]> Only = BenchOptions.Only(Cases.Select(one => one.Name));
@@ -32,7 +37,7 @@ internal static class ClusterCommand
     {
         var command = new Command("cluster", "A cluster of real processes: figures, targets, met or not.")
         {
-            Dir, Repository, Quick, Only, Rounds, Seconds,
+            Dir, Repository, Baseline, Quick, Only, Rounds, Seconds,
         };
         command.SetAction(async (parsed, token) =>
         {
@@ -47,7 +52,10 @@ internal static class ClusterCommand
                 quick,
                 quick ? 1 : parsed.GetValue(Rounds),
                 TimeSpan.FromSeconds(quick ? 1 : parsed.GetValue(Seconds)),
-                new Report());
+                new Report())
+            {
+                Baseline = parsed.GetValue(Baseline) is { } baseline ? Path.GetFullPath(baseline) : null,
+            };
             await RunAsync(chosen, context, token);
             return 0;
         });

@@ -9,6 +9,9 @@ namespace Ambry.Bench.Cluster;
 internal sealed record ClusterContext(
     string Repository, string Folder, bool IsQuick, int Rounds, TimeSpan Length, Report Report)
 {
+    /// <summary>A folder with another build to compare with.</summary>
+    public string? Baseline { get; init; }
+
     public string NewFolder(string name) =>
         Directory.CreateDirectory(Path.Combine(Folder, name)).FullName;
 }

@@ -12,13 +12,14 @@ internal sealed class LocalCluster : IAsyncDisposable
     private readonly string _script;
     private readonly string _folder;
 
-    private LocalCluster(string script, string folder, S3Target target, Uri admin, int gatewayProcess)
+    private LocalCluster(string script, string folder, S3Target target, Uri admin, int gatewayProcess, int[] nodes)
     {
         _script = script;
         _folder = folder;
         Target = target;
         Admin = admin;
         GatewayProcess = gatewayProcess;
+        NodeProcesses = nodes;
     }
 
     public S3Target Target { get; }
@@ -29,8 +30,17 @@ internal sealed class LocalCluster : IAsyncDisposable
     /// <summary>The process id of the gateway.</summary>
     public int GatewayProcess { get; }
 
+    /// <summary>The process ids of the nodes, which hold the content and the metadata.</summary>
+    public IReadOnlyList<int> NodeProcesses { get; }
+
+    /// <param name="binaries">A folder with another build; null for the repository's.</param>
     public static async Task<LocalCluster> StartAsync(
-        string repository, string folder, int nodes, CancellationToken token, bool build = true)
+        string repository,
+        string folder,
+        int nodes,
+        CancellationToken token,
+        bool build = true,
+        string? binaries = null)
     {
         string script = Path.Combine(repository, "tools", "local-cluster");
         string listen = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{FreePort()}");
@@ -38,7 +48,7 @@ internal sealed class LocalCluster : IAsyncDisposable
             script,
             [
                 "start", "--nodes", nodes.ToString(CultureInfo.InvariantCulture), "--dir", folder, "--listen", listen,
-                .. build ? Array.Empty<string>() : ["--no-build"],
+                .. binaries is not null ? ["--bin", binaries] : build ? Array.Empty<string>() : ["--no-build"],
             ],
             token);
         using var keys = JsonDocument.Parse(
@@ -52,7 +62,9 @@ internal sealed class LocalCluster : IAsyncDisposable
         var gateway = list.RootElement.EnumerateArray()
             .First(node => node.GetProperty("role").GetString()!.Contains("gateway", StringComparison.Ordinal));
         var admin = new Uri($"http://{gateway.GetProperty("admin").GetString()}");
-        return new LocalCluster(script, folder, target, admin, gateway.GetProperty("pid").GetInt32());
+        int process = gateway.GetProperty("pid").GetInt32();
+        var others = list.RootElement.EnumerateArray().Select(node => node.GetProperty("pid").GetInt32());
+        return new LocalCluster(script, folder, target, admin, process, [.. others.Except([process])]);
     }
 
     public static int FreePort()

@@ -1,73 +1,92 @@
+using Ambry.Bench.S3;
+
 namespace Ambry.Bench.Cluster;
 
 /// <summary>
-/// Compares PUT and GET of small and large objects through a cluster's gateway with a single unreplicated process,
-/// alternating within one run. All three replicas share one disk here, so a disk-bound PUT load reaches a third.
+/// Compares PUT and GET through a cluster's gateway with a single unreplicated process, in alternating rounds, and
+/// divides the processor time among the roles. All three replicas share one disk here. Needs wrk.
 /// </summary>
 internal sealed class ThroughputCase : IClusterCase
 {
-    private const string Bucket = "bench";
-
-    private static readonly Load[] Loads =
-    [
-        new("4 KiB", 4096, 32, 2000),
-        new("4 MiB", 4 * 1024 * 1024, 4, 32),
-    ];
+    private const int Nodes = 3;
 
     public string Name => "throughput";
 
     public async Task RunAsync(ClusterContext context, CancellationToken token)
     {
-        await using var single = await SingleNode.StartAsync(
-            SingleNode.BinaryOf(context.Repository), context.NewFolder("single"), token);
+        var loads = new S3Context(
+            SingleNode.BinaryOf(context.Repository),
+            context.Folder,
+            context.Rounds,
+            context.Length,
+            context.Length,
+            Keys: 0,
+            context.Report);
+        loads = context.IsQuick ? loads with { WarmUp = context.Length } : loads;
         await using var cluster =
-            await LocalCluster.StartAsync(context.Repository, context.NewFolder("cluster"), 3, token);
-        await Buckets.CreateAsync(single.Target, Bucket, token);
-        await Buckets.CreateAsync(cluster.Target, Bucket, token);
-        foreach (var load in Loads)
+            await LocalCluster.StartAsync(context.Repository, context.NewFolder("cluster"), Nodes, token);
+        await using var single = await loads.StartAsync("single", token);
+        await using var baseline = context.Baseline is null
+            ? null
+            : await LocalCluster.StartAsync(
+                context.Repository, context.NewFolder("baseline"), Nodes, token, binaries: context.Baseline);
+        await Comparison.FillAsync(single.Target, token);
+        Subject[] subjects = [loads.Measured(single) with { Name = "1 process" }, await FillAsync(cluster, token)];
+        subjects = baseline is null
+            ? subjects
+            : [.. subjects, await FillAsync(baseline, token) with { Name = "baseline" }];
+        var gets = Comparison.Gets.Where(load => load.Shape.Name is "GET 4 KiB" or "GET 1 MiB");
+        foreach (var load in gets.Concat(Comparison.Puts))
         {
-            foreach (string operation in (string[])["put", "get"])
+            // Large requests run little code that the small ones have not optimized.
+            foreach (var subject in load.Shape.Name.EndsWith("KiB", StringComparison.Ordinal) ? subjects : [])
             {
-                await CompareAsync(context, load, operation, single.Target, cluster.Target, token);
+                await Comparison.OptimizeAsync(loads, load, subject, token);
+            }
+
+            Report(context, await Comparison.RunAsync(loads, load, subjects, token));
+        }
+    }
+
+    private static async Task<Subject> FillAsync(LocalCluster cluster, CancellationToken token)
+    {
+        await Buckets.CreateAsync(cluster.Target, S3Context.Bucket, token);
+        await Comparison.FillAsync(cluster.Target, token);
+        var signer = new UrlSigner(cluster.Target, TimeProvider.System.GetUtcNow());
+        return new Subject($"{Nodes} nodes", cluster.Target.Endpoint, cluster.GatewayProcess, signer)
+        {
+            Nodes = cluster.NodeProcesses,
+        };
+    }
+
+    /// <param name="rows">Of the single process, the cluster and, if there is one, the baseline.</param>
+    private void Report(ClusterContext context, IReadOnlyList<LoadRow> rows)
+    {
+        foreach (var row in rows)
+        {
+            string name = $"{row.Load}, {row.Server}";
+            context.Report.Add(Name, name, "/s", row.Samples.Select(sample => sample.Result.PerSecond));
+            context.Report.Add(
+                Name,
+                row == rows[0] ? $"{name}, processor time" : $"{name}, processor time of the gateway",
+                "µs",
+                row.Samples.Select(sample => sample.Processor));
+            if (row != rows[0])
+            {
+                var ofNodes = row.Samples.Select(sample => sample.NodeProcessor);
+                context.Report.Add(Name, $"{name}, processor time of all nodes", "µs", ofNodes);
+            }
+
+            if (row != rows[1])
+            {
+                context.Report.Add(
+                    Name, $"{row.Load}, {rows[1].Server} / {row.Server}", "×", Comparison.Ratios(rows[1], row));
+            }
+
+            if (row.Samples.Sum(sample => sample.Result.Errors) is > 0 and long errors)
+            {
+                context.Report.Note($"{name}: {errors} errors.");
             }
         }
     }
-
-    private static async Task CompareAsync(
-        ClusterContext context, Load load, string operation, S3Target single, S3Target cluster, CancellationToken token)
-    {
-        List<LoadResult> alone = [];
-        List<LoadResult> together = [];
-        for (int round = 0; round < context.Rounds; round++)
-        {
-            alone.Add(await RunAsync(context, load, operation, single, token));
-            together.Add(await RunAsync(context, load, operation, cluster, token));
-        }
-
-        string name = $"{operation} {load.Name}";
-        context.Report.Add("throughput", $"{name}, 1 process", "/s", alone.Select(r => r.PerSecond));
-        context.Report.Add("throughput", $"{name}, 3 nodes", "/s", together.Select(r => r.PerSecond));
-        context.Report.Add("throughput", $"{name}, 3 nodes, p50", "ms", together.Select(r => r.At(0.5)));
-        context.Report.Add("throughput", $"{name}, 3 nodes, p99", "ms", together.Select(r => r.At(0.99)));
-        context.Report.Add(
-            "throughput",
-            $"{name}, 3 nodes / 1 process",
-            "×",
-            alone.Zip(together, (one, three) => three.PerSecond / one.PerSecond));
-    }
-
-    private static async Task<LoadResult> RunAsync(
-        ClusterContext context, Load load, string operation, S3Target target, CancellationToken token)
-    {
-        var run = new S3Load(target, Bucket, operation, load.SizeBytes, load.Keys, TimeProvider.System);
-        var result = await run.RunAsync(load.Connections, context.Length, token);
-        if (result.Errors > 0)
-        {
-            context.Report.Note($"{operation} {load.Name} at {target}: {result.Errors} errors.");
-        }
-
-        return result;
-    }
-
-    private sealed record Load(string Name, int SizeBytes, int Connections, int Keys);
 }

@@ -15,6 +15,8 @@ internal sealed class PeersCase : IS3Case
 
     public async Task RunAsync(S3Context context, CancellationToken token)
     {
+        context = context.IsOneCore ? context with { Binary = await BindAsync(context, token) } : context;
+        await FirstListings.MeasureAsync(context, Name, token);
         await using var node = await context.StartAsync("ambry", token);
         await using var nginx = await Nginx.TryStartAsync(context.NewFolder("nginx"), token);
         var servers = new List<PeerProcess>();
@@ -41,11 +43,28 @@ internal sealed class PeersCase : IS3Case
             {
                 await CompareAsync(context, load, writers, [], token);
             }
+
+            await CompareWithDiskAsync(context, usual[0], token);
         }
         finally
         {
             await Task.WhenAll(servers.Select(server => server.DisposeAsync().AsTask()));
         }
+    }
+
+    /// <summary>Returns a script that runs ambry on one core. 4 MiB is the youngest generation of 8 MiB of cache.
+    /// </summary>
+    private static async Task<string> BindAsync(S3Context context, CancellationToken token)
+    {
+        string script = Path.Combine(context.Folder, "one-core");
+        string binary = context.Binary.Replace("'", "'\\''", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(
+            script,
+            $"#!/bin/sh\nunset DOTNET_GCgen0size\nDOTNET_GCgen0MaxBudget=400000 exec taskset -c 0 '{binary}' \"$@\"\n",
+            token);
+        await PeerProcess.RunAsync(["chmod", "+x", script], token);
+        context.Report.Note("ambry is bound to one core, with a youngest generation of 4 MiB. The peers are not.");
+        return script;
     }
 
     private static async Task<List<IPeer>> FindAsync(Report report, CancellationToken token)
@@ -103,12 +122,46 @@ internal sealed class PeersCase : IS3Case
     private async Task CompareAsync(
         S3Context context, ComparedLoad load, Subject[] stores, Subject[] files, CancellationToken token)
     {
+        await Comparison.OptimizeAsync(context, load, stores[0], token);
         var rows = await Comparison.RunAsync(context, load, [.. stores, .. files], token);
-        var best = rows.Take(stores.Length).Skip(1).MaxBy(row => row.PerSecond);
-        foreach (var other in rows.Skip(stores.Length).Prepend(best).OfType<LoadRow>())
+        if (rows.Take(stores.Length).Skip(1).MaxBy(row => row.PerSecond) is { } best)
         {
-            string name = other == best ? $"the fastest peer, {other.Server}" : other.Server;
-            context.Report.Add(Name, $"{load.Shape.Name} / {name}", "×", Comparison.Ratios(rows[0], other));
+            context.Report.Add(
+                Name,
+                $"{load.Shape.Name} / the fastest peer, {best.Server}",
+                "×",
+                Comparison.Ratios(rows[0], best),
+                Target.Above(context.IsOneCore ? 1 : load.OfPeers));
         }
+
+        foreach (var other in rows.Skip(stores.Length))
+        {
+            Target? target = context.IsOneCore ? null : Target.Above(load.OfNginx);
+            context.Report.Add(
+                Name, $"{load.Shape.Name} / {other.Server}", "×", Comparison.Ratios(rows[0], other), target);
+        }
+    }
+
+    private async Task CompareWithDiskAsync(S3Context context, Subject ambry, CancellationToken token)
+    {
+        var (load, folder) = (Comparison.MiddlePuts, context.NewFolder("dd"));
+        List<(double Puts, double Disk)> rounds = [];
+        for (int round = 0; round < context.Rounds; round++)
+        {
+            await Tools.SyncAsync(token);
+            string name = Path.Combine(folder, $"{round}-");
+            double files = await DiskCopies.CountAsync(context.Length, number => $"{name}{number}", token);
+            var once = context with { Rounds = 1, Loads = [] };
+            var row = (await S3Loads.RunAsync(once, load.Shape, load.Asks, token, ambry))[0];
+            rounds.Add((row.PerSecond, files * DiskCopies.Mebibytes));
+        }
+
+        context.Report.Add(Name, "dd conv=fdatasync, new files", "MiB/s", rounds.Select(round => round.Disk));
+        context.Report.Add(
+            Name,
+            $"{load.Shape.Name} / dd",
+            "×",
+            rounds.Select(round => round.Puts / round.Disk),
+            context.IsOneCore ? null : Target.Above(0.8));
     }
 }

@@ -10,24 +10,29 @@ internal static class Comparison
     /// <summary>The objects that the read loads need.</summary>
     public static readonly IReadOnlyList<ObjectSet> Stored =
     [
-        new("4 KiB", 4 << 10, Count: 1000, Connections: 32),
-        new("64 KiB", 64 << 10, Count: 200, Connections: 32),
-        new("1 MiB", 1 << 20, Count: 50, Connections: 32),
-        new("64 MiB", 64 << 20, Count: 2, Connections: 4),
+        new("4 KiB", 4 << 10, Count: 1000, Connections: 32, OfNginx: 0.6),
+        new("64 KiB", 64 << 10, Count: 200, Connections: 32, OfNginx: 0.6),
+        new("1 MiB", 1 << 20, Count: 50, Connections: 32, OfNginx: 0.7),
+        new("64 MiB", 64 << 20, Count: 2, Connections: 4, OfNginx: 0.9),
     ];
 
     public static IEnumerable<ComparedLoad> Gets => Stored.Select(set => new ComparedLoad(
-        new LoadShape($"GET {set.Size}", set.Connections), Names.Ask("GET", set.Folder, set.Count)));
+        new LoadShape($"GET {set.Size}", set.Connections),
+        Names.Ask("GET", set.Folder, set.Count),
+        OfNginx: set.OfNginx));
 
     public static ComparedLoad List => new(
         new LoadShape("LIST 1,000 keys", 32),
-        [new Ask("GET", $"/{S3Context.Bucket}", $"list-type=2&prefix={ListedFolder}%2F")]);
+        [new Ask("GET", $"/{S3Context.Bucket}", $"list-type=2&prefix={ListedFolder}%2F")],
+        OfPeers: 4);
 
-    public static IReadOnlyList<ComparedLoad> Puts =>
-    [
-        new(new LoadShape("PUT 4 KiB", 32, 4 << 10), Names.Ask("PUT", "small", 20_000)),
-        new(new LoadShape("PUT 1 MiB", 32, 1 << 20), Names.Ask("PUT", "middle", 100)),
-    ];
+    public static ComparedLoad SmallPuts =>
+        new(new LoadShape("PUT 4 KiB", 32, 4 << 10), Names.Ask("PUT", "small", 20_000), OfPeers: 6);
+
+    public static ComparedLoad MiddlePuts =>
+        new(new LoadShape("PUT 1 MiB", 32, 1 << 20), Names.Ask("PUT", "middle", 100), OfPeers: 3);
+
+    public static IReadOnlyList<ComparedLoad> Puts => [SmallPuts, MiddlePuts];
 
     public static async Task FillAsync(S3Target target, CancellationToken token)
     {
@@ -47,15 +52,22 @@ internal static class Comparison
         return await S3Loads.RunAsync(context, load.Shape, load.Asks, token, subjects);
     }
 
+    /// <summary>Gives the runtime the time to optimize a load's code, which the other servers do not need.</summary>
+    public static Task OptimizeAsync(S3Context context, ComparedLoad load, Subject ambry, CancellationToken token) =>
+        S3Loads.RunAsync(
+            context with { Rounds = 1, Loads = [], Length = context.WarmUp }, load.Shape, load.Asks, token, ambry);
+
     /// <summary>The ratio of two rates in each round.</summary>
     public static IEnumerable<double> Ratios(LoadRow row, LoadRow other) =>
         row.Samples.Zip(other.Samples, (a, b) => a.Result.PerSecond / b.Result.PerSecond);
 }
 
-internal sealed record ComparedLoad(LoadShape Shape, IReadOnlyList<Ask> Asks);
+/// <param name="OfPeers">The target, as a multiple of the fastest other S3 server's rate.</param>
+/// <param name="OfNginx">The target, as a multiple of nginx's rate.</param>
+internal sealed record ComparedLoad(LoadShape Shape, IReadOnlyList<Ask> Asks, double OfPeers = 1, double OfNginx = 0);
 
 /// <summary>Objects of one size, and the number of connections that read them.</summary>
-internal sealed record ObjectSet(string Size, int Bytes, int Count, int Connections)
+internal sealed record ObjectSet(string Size, int Bytes, int Count, int Connections, double OfNginx)
 {
     public string Folder { get; } = Size.Replace(" ", "", StringComparison.Ordinal);
 

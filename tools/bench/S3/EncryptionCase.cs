@@ -22,13 +22,13 @@ internal sealed class EncryptionCase : IS3Case
         await Filling.PutAsync(encrypted.Target, paths, S3Loads.Content(Bytes), token);
         foreach (string method in (string[])["GET", "PUT"])
         {
-            var rows = await S3Loads.RunAsync(
-                context,
+            var load = new ComparedLoad(
                 new LoadShape($"{method} 1 MiB", Connections, method == "PUT" ? Bytes : 0),
-                Names.Ask(method, Name, Objects),
-                token,
-                context.Measured(plain),
-                context.Measured(encrypted) with { Name = "ambry, SSE-S3" });
+                Names.Ask(method, Name, Objects));
+            Subject[] subjects = [context.Measured(plain), context.Measured(encrypted) with { Name = "ambry, SSE-S3" }];
+            await Comparison.OptimizeAsync(context, load, subjects[0], token);
+            await Comparison.OptimizeAsync(context, load, subjects[1], token);
+            var rows = await Comparison.RunAsync(context, load, subjects, token);
             var ratios = Comparison.Ratios(rows[1], rows[0]);
             context.Report.Add(Name, $"{method} 1 MiB, with SSE-S3 / without", "×", ratios, Target.Above(0.85));
         }

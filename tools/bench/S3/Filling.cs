@@ -11,20 +11,29 @@ internal static class Filling
     private const int RequestsALine = 100_000;
 
     /// <summary>Puts each path once.</summary>
-    public static Task PutAsync(S3Target target, IEnumerable<string> paths, byte[] content, CancellationToken token) =>
-        SendAsync(target, HttpMethod.Put, paths, content, token);
+    public static Task PutAsync(
+        S3Target target,
+        IEnumerable<string> paths,
+        byte[] content,
+        CancellationToken token,
+        int connections = Connections) => SendAsync(target, HttpMethod.Put, paths, content, connections, token);
 
     /// <summary>Deletes each path once.</summary>
     public static Task DeleteAsync(S3Target target, IEnumerable<string> paths, CancellationToken token) =>
-        SendAsync(target, HttpMethod.Delete, paths, null, token);
+        SendAsync(target, HttpMethod.Delete, paths, null, Connections, token);
 
     private static async Task SendAsync(
-        S3Target target, HttpMethod method, IEnumerable<string> paths, byte[]? content, CancellationToken token)
+        S3Target target,
+        HttpMethod method,
+        IEnumerable<string> paths,
+        byte[]? content,
+        int connections,
+        CancellationToken token)
     {
         var signer = target.ToSigner();
-        using var handler = new SocketsHttpHandler { MaxConnectionsPerServer = Connections, UseProxy = false };
+        using var handler = new SocketsHttpHandler { MaxConnectionsPerServer = connections, UseProxy = false };
         using var http = new HttpMessageInvoker(handler);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Connections, CancellationToken = token };
+        var options = new ParallelOptions { MaxDegreeOfParallelism = connections, CancellationToken = token };
         int done = 0;
         await Parallel.ForEachAsync(paths, options, async (path, stop) =>
         {

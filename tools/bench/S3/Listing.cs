@@ -2,9 +2,16 @@ using System.Xml.Linq;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>Lists all keys of a bucket, page by page.</summary>
+/// <summary>Lists the keys of a bucket.</summary>
 internal static class Listing
 {
+    /// <summary>The request for the 1,000 keys after an object.</summary>
+    public static Ask PageAfter(string path)
+    {
+        string after = path[(S3Context.Bucket.Length + 2)..].Replace("/", "%2F", StringComparison.Ordinal);
+        return new Ask("GET", $"/{S3Context.Bucket}", $"list-type=2&max-keys=1000&start-after={after}");
+    }
+
     public static async Task<int> CountAsync(S3Target target, string bucket, CancellationToken token)
     {
         using var handler = new SocketsHttpHandler { UseProxy = false };

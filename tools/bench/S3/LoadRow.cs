@@ -7,7 +7,9 @@ namespace Ambry.Bench.S3;
 /// <param name="Processor">Server CPU time per request, in microseconds.</param>
 /// <param name="Allocated">Bytes allocated per request; 0 when not measured.</param>
 /// <param name="Resident">The server's resident memory at the end, in MiB.</param>
-internal sealed record LoadSample(WrkResult Result, double Processor, double Allocated, double Resident);
+/// <param name="NodeProcessor">The same as <paramref name="Processor"/> for the nodes behind a gateway.</param>
+internal sealed record LoadSample(
+    WrkResult Result, double Processor, double Allocated, double Resident, double NodeProcessor);
 
 /// <summary>One load on one server: the median of one sample per round.</summary>
 internal sealed record LoadRow(string Load, string Server, int Connections)

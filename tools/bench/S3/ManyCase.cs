@@ -80,13 +80,7 @@ internal sealed class ManyCase : IS3Case
     private static Ask[] Pages(int keys)
     {
         var random = new Random(1);
-        return [.. Enumerable.Range(0, 200).Select(_ => PageAfter(random.Next(Math.Max(1, keys - 1000))))];
-    }
-
-    private static Ask PageAfter(int number)
-    {
-        string key = Names.Of(Folder, number)[(S3Context.Bucket.Length + 2)..];
-        string after = key.Replace("/", "%2F", StringComparison.Ordinal);
-        return new Ask("GET", $"/{S3Context.Bucket}", $"list-type=2&max-keys=1000&start-after={after}");
+        var numbers = Enumerable.Range(0, 200).Select(_ => random.Next(Math.Max(1, keys - 1000)));
+        return [.. numbers.Select(number => Listing.PageAfter(Names.Of(Folder, number)))];
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Bench.Engine;
 
 namespace Ambry.Bench.S3;
@@ -14,7 +13,7 @@ internal sealed class PutCase : IS3Case
 
     private const int SmallBytes = 4 << 10;
     private const int PartBytes = 8 << 20;
-    private const int LargeBytes = 64 << 20;
+    private const int LargeBytes = DiskCopies.Mebibytes << 20;
 
     public string Name => "put";
 
@@ -74,8 +73,8 @@ internal sealed class PutCase : IS3Case
         {
             // Keep the files until the end: their freed pages would favour the next writer.
             string name = Path.Combine(folder, $"{round}-");
-            double one = await CountCopiesAsync(context, _ => name, token);
-            double many = await CountCopiesAsync(context, number => $"{name}{number}", token);
+            double one = await DiskCopies.CountAsync(context.Length, _ => name, token);
+            double many = await DiskCopies.CountAsync(context.Length, number => $"{name}{number}", token);
             var once = context with { Rounds = 1 };
             var row = (await S3Loads.RunAsync(once, load, [new Ask("PUT", Names.Of("large", 0))], token, ambry))[0];
             toOne.Add(row.PerSecond / one);
@@ -86,21 +85,5 @@ internal sealed class PutCase : IS3Case
         context.Report.Add(
             Name, "PUT 64 MiB, 4 connections / dd conv=fdatasync, new files", "×", toNew, Target.Above(0.7));
         context.Report.Add(Name, "PUT 64 MiB, 4 connections / dd conv=fdatasync, one file", "×", toOne);
-    }
-
-    /// <summary>The number of 64 MiB copies per second.</summary>
-    private static async Task<double> CountCopiesAsync(
-        S3Context context, Func<int, string> nameOf, CancellationToken token)
-    {
-        string[] arguments = ["if=/dev/zero", "bs=1M", "count=64", "conv=fdatasync", "status=none"];
-        long start = TimeProvider.System.GetTimestamp();
-        int count = 0;
-        for (; count == 0 || TimeProvider.System.GetElapsedTime(start) < context.Length; count++)
-        {
-            using var copy = Process.Start("dd", [$"of={nameOf(count)}", .. arguments]);
-            await copy.WaitForExitAsync(token);
-        }
-
-        return count / TimeProvider.System.GetElapsedTime(start).TotalSeconds;
     }
 }

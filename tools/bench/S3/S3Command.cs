@@ -1,11 +1,12 @@
 using System.CommandLine;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Engine;
+using Ambry.Bench.Growth;
 using Ambry.Bench.Peers;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>`bench s3` and `bench peers`: measure `ambry dev` against its budget and against other servers.</summary>
+/// <summary>`bench s3`, `peers` and `growth`: measure `ambry dev` against its budget and other servers.</summary>
 internal static class S3Command
 {
     private static readonly IS3Case[] Cases =
@@ -43,6 +44,23 @@ internal static class S3Command
         DefaultValueFactory = _ => 1_000_000,
     };
 
+    private static readonly Option<bool> OneCore = new("--one-core")
+    {
+        Description = "Bind ambry, but not the peers, to one core, with the heap of a processor with a small cache.",
+    };
+
+    private static readonly Option<int> GrownKeys = new("--keys")
+    {
+        Description = "Objects of the case 'keys'.",
+        DefaultValueFactory = _ => 10_000_000,
+    };
+
+    private static readonly Option<int> Gigabytes = new("--gigabytes")
+    {
+        Description = "The size of the object of the case 'object'.",
+        DefaultValueFactory = _ => 100,
+    };
+
     private static readonly Option<string?> Json = new("--json")
     {
         Description = "A file for the figures with all their samples.",
@@ -72,10 +90,34 @@ internal static class S3Command
     {
         var command = new Command("peers", "One process beside MinIO, SeaweedFS, Garage and nginx. Needs wrk.")
         {
-            Dir, Binary, Quick, Rounds, Seconds, Json,
+            Dir, Binary, Quick, Rounds, Seconds, OneCore, Json,
         };
-        command.SetAction(
-            (parsed, token) => RunAsync([new PeersCase()], ContextOf(parsed), parsed.GetValue(Json), token));
+        command.SetAction((parsed, token) => RunAsync(
+            [new PeersCase()],
+            ContextOf(parsed) with { IsOneCore = parsed.GetValue(OneCore) },
+            parsed.GetValue(Json),
+            token));
+        return command;
+    }
+
+    public static Command CreateGrowth()
+    {
+        var only = BenchOptions.Only(["keys", "object"]);
+        var command = new Command("growth", "Many keys and one large object, each beside a tenth of it. Needs wrk.")
+        {
+            Dir, Binary, Quick, only, Rounds, Seconds, GrownKeys, Gigabytes, Json,
+        };
+        command.SetAction((parsed, token) =>
+        {
+            bool quick = parsed.GetValue(Quick);
+            IS3Case[] cases =
+                [new KeysCase(), new ObjectCase(quick ? 100_000_000 : parsed.GetValue(Gigabytes) * 1_000_000_000L)];
+            return RunAsync(
+                cases.Where(one => parsed.GetValue(only) is not [_, ..] names || names.Contains(one.Name)),
+                ContextOf(parsed) with { Keys = quick ? 20_000 : parsed.GetValue(GrownKeys) },
+                parsed.GetValue(Json),
+                token);
+        });
         return command;
     }
 
@@ -83,7 +125,7 @@ internal static class S3Command
     {
         bool quick = parsed.GetValue(Quick);
         var length = TimeSpan.FromSeconds(quick ? 1 : parsed.GetValue(Seconds));
-        return new S3Context(
+        var context = new S3Context(
             Path.GetFullPath(parsed.GetValue(Binary) ?? SingleNode.BinaryOf(".")),
             Path.GetFullPath(Path.Combine(parsed.GetValue(Dir)!, $"bench-s3-{Environment.ProcessId}")),
             quick ? 1 : parsed.GetValue(Rounds),
@@ -91,6 +133,7 @@ internal static class S3Command
             quick || parsed.GetResult(Seconds) is { Implicit: false } ? Longer(length, LongLengthMin) : LongLength,
             Keys: 0,
             new Report());
+        return quick ? context with { WarmUp = length } : context;
     }
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
@@ -98,7 +141,7 @@ internal static class S3Command
     private static async Task RunAsync(
         IEnumerable<IS3Case> cases, S3Context context, string? json, CancellationToken token)
     {
-        if (!Tools.IsInstalled("wrk"))
+        if (cases.Any(one => one is not ObjectCase) && !Tools.IsInstalled("wrk"))
         {
             throw new InvalidOperationException("wrk is not installed; Debian has it as the package wrk.");
         }

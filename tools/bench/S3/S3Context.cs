@@ -20,6 +20,12 @@ internal sealed record S3Context(
     /// <summary>Another `ambry` to compare with.</summary>
     public string? Baseline { get; init; }
 
+    /// <summary>How long a load runs before the runtime has optimized its code.</summary>
+    public TimeSpan WarmUp { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>Whether <see cref="Binary"/> is bound to one core, where only the peers are its measure.</summary>
+    public bool IsOneCore { get; init; }
+
     public string NewFolder(string name) => Directory.CreateDirectory(Path.Combine(Folder, name)).FullName;
 
     /// <summary>A fresh `ambry dev` with an empty bucket.</summary>
@@ -51,4 +57,7 @@ internal sealed record Subject(string Name, Uri Endpoint, int ProcessId, UrlSign
 {
     /// <summary>The admin listener that reports allocations; null for other servers.</summary>
     public Uri? Admin { get; init; }
+
+    /// <summary>The processes behind a gateway.</summary>
+    public IReadOnlyList<int> Nodes { get; init; } = [];
 }

@@ -53,6 +53,7 @@ internal static class S3Loads
         using var admin = subject.Admin is { } endpoint ? new NodeAdmin(endpoint) : null;
         double allocated = await AllocatedAsync(admin, token);
         var before = ProcessUse.Of(subject.ProcessId);
+        double nodesBefore = MicrosecondsOf(subject.Nodes);
         var result = await Wrk.RunAsync(
             subject.Endpoint, targets, BodyOf(folder), connections, context.Length, token);
         var after = ProcessUse.Of(subject.ProcessId);
@@ -61,8 +62,12 @@ internal static class S3Loads
             result,
             (after.Processor - before.Processor).TotalMicroseconds / requests,
             (await AllocatedAsync(admin, token) - allocated) / requests,
-            after.ResidentMebibytes);
+            after.ResidentMebibytes,
+            (MicrosecondsOf(subject.Nodes) - nodesBefore) / requests);
     }
+
+    private static double MicrosecondsOf(IEnumerable<int> processes) =>
+        processes.Sum(process => ProcessUse.Of(process).Processor.TotalMicroseconds);
 
     private static async Task<double> AllocatedAsync(NodeAdmin? admin, CancellationToken token) =>
         admin is null ? 0 : (await admin.ReadAsync(token)).AllocatedBytes;

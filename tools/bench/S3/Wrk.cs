@@ -6,10 +6,12 @@ namespace Ambry.Bench.S3;
 /// <summary>Runs the load generator wrk on one thread; it takes little CPU from the server under test.</summary>
 internal static class Wrk
 {
-    // A single request is built once. With many, each is built when it is sent, because keeping a body for each would
-    // exhaust memory. Each body begins with its own number, because some servers store equal content only once.
+    // A single request is built once. Each of many PUTs begins its body with its own number, because some servers store
+    // equal content only once. Joining a head and a megabyte would cost wrk more than sending them, so head and number
+    // are written into one string in place. wrk copies that string before it asks for the next.
     private const string Script = """
-        local heads, index = {}, 0
+        local ffi = require("ffi")
+        local heads, index, requests = {}, 0, {}
 
         local function read(path)
           local file = assert(io.open(path, "rb"))
@@ -30,12 +32,19 @@ internal static class Wrk
           end
 
           if #heads > 1 then
-            local rest, sent = body:sub(17), os.time() % 100000 * 100000000
+            local sent = os.time() % 100000 * 100000000
             request = function()
               index = index % #heads + 1
-              local one = heads[index]
+              local head, put = heads[index][1], heads[index][2]
+              if not put then
+                return head
+              end
+
               sent = sent + 1
-              return one[2] and one[1] .. string.format("%016.0f", sent):sub(1, #body) .. rest or one[1]
+              requests[#head] = requests[#head] or string.rep(" ", #head) .. body
+              local start = head .. string.format("%016.0f", sent):sub(1, #body)
+              ffi.copy(ffi.cast("char *", requests[#head]), start, #start)
+              return requests[#head]
             end
           end
         end
