@@ -103,7 +103,11 @@ public sealed class AppendLog : IAppendLog
         options.Validate();
         logger ??= NullLogger.Instance;
         RecoveredLog recovered = await new LogRecovery(disk, folder, options, from, logger).RunAsync(token);
-        return new AppendLog(disk, folder, options, recovered, time, logger);
+        var log = new AppendLog(disk, folder, options, recovered, time, logger);
+
+        // Logs that open later must not take the room for this one's new tail.
+        await log._loop.Begun;
+        return log;
     }
 
     /// <remarks>

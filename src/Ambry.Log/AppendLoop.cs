@@ -23,6 +23,7 @@ internal sealed class AppendLoop
     private readonly LogWriter _writer;
     private readonly AppendQueue _queue;
     private readonly TimeProvider _time;
+    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Only the loop uses these fields.
     private readonly List<PendingAppend> _batch = [];
@@ -57,6 +58,9 @@ internal sealed class AppendLoop
         _usedTailBytes = recovered.TailOffset;
     }
 
+    /// <summary>Completes when the loop has taken the disk space that it needs at its start, or has failed.</summary>
+    public Task Begun => _begun.Task;
+
     public long DurableLsn => Volatile.Read(ref _durableLsn);
 
     public long SyncedLsn => Volatile.Read(ref _syncedLsn);
@@ -84,6 +88,7 @@ internal sealed class AppendLoop
         try
         {
             await LeaveCopyOnWriteTailAsync();
+            _begun.SetResult();
             while (await _queue.Reader.WaitToReadAsync(CancellationToken.None))
             {
                 await ServeQueueAsync();
@@ -95,6 +100,10 @@ internal sealed class AppendLoop
         catch (Exception fault) when (fault is not OperationCanceledException)
         {
             Fail(fault);
+        }
+        finally
+        {
+            _begun.TrySetResult();
         }
     }
 
