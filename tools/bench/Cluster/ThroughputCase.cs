@@ -38,8 +38,7 @@ internal sealed class ThroughputCase : IClusterCase
         var gets = Comparison.Gets.Where(load => load.Shape.Name is "GET 4 KiB" or "GET 1 MiB");
         foreach (var load in gets.Concat(Comparison.Puts))
         {
-            // Large requests run little code that the small ones have not optimized.
-            foreach (var subject in load.Shape.Name.EndsWith("KiB", StringComparison.Ordinal) ? subjects : [])
+            foreach (var subject in subjects)
             {
                 await Comparison.OptimizeAsync(loads, load, subject, token);
             }

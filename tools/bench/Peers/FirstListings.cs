@@ -31,10 +31,6 @@ internal static class FirstListings
         string early = $"{load.Shape.Name}, the first {context.WarmUp.TotalSeconds} s";
         context.Report.Add(name, early, "/s", rounds.Select(round => round.First));
         context.Report.Add(
-            name,
-            $"{early} / the next",
-            "×",
-            rounds.Select(round => round.First / round.Later),
-            context.IsOneCore ? null : Target.Above(0.8));
+            name, $"{early} / the next", "×", rounds.Select(round => round.First / round.Later), Target.Above(0.8));
     }
 }

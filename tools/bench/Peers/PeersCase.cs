@@ -16,7 +16,7 @@ internal sealed class PeersCase : IS3Case
     public async Task RunAsync(S3Context context, CancellationToken token)
     {
         context = context.IsOneCore ? context with { Binary = await BindAsync(context, token) } : context;
-        await FirstListings.MeasureAsync(context, Name, token);
+        await (context.IsOneCore ? Task.CompletedTask : FirstListings.MeasureAsync(context, Name, token));
         await using var node = await context.StartAsync("ambry", token);
         await using var nginx = await Nginx.TryStartAsync(context.NewFolder("nginx"), token);
         var servers = new List<PeerProcess>();

@@ -19,7 +19,10 @@ internal static class Comparison
     public static IEnumerable<ComparedLoad> Gets => Stored.Select(set => new ComparedLoad(
         new LoadShape($"GET {set.Size}", set.Connections),
         Names.Ask("GET", set.Folder, set.Count),
-        OfNginx: set.OfNginx));
+        OfNginx: set.OfNginx)
+    {
+        HasNewCode = set == Stored[0],
+    });
 
     public static ComparedLoad List => new(
         new LoadShape("LIST 1,000 keys", 32),
@@ -30,7 +33,10 @@ internal static class Comparison
         new(new LoadShape("PUT 4 KiB", 32, 4 << 10), Names.Ask("PUT", "small", 20_000), OfPeers: 6);
 
     public static ComparedLoad MiddlePuts =>
-        new(new LoadShape("PUT 1 MiB", 32, 1 << 20), Names.Ask("PUT", "middle", 100), OfPeers: 3);
+        new(new LoadShape("PUT 1 MiB", 32, 1 << 20), Names.Ask("PUT", "middle", 100), OfPeers: 3)
+        {
+            HasNewCode = false,
+        };
 
     public static IReadOnlyList<ComparedLoad> Puts => [SmallPuts, MiddlePuts];
 
@@ -53,9 +59,11 @@ internal static class Comparison
     }
 
     /// <summary>Gives the runtime the time to optimize a load's code, which the other servers do not need.</summary>
-    public static Task OptimizeAsync(S3Context context, ComparedLoad load, Subject ambry, CancellationToken token) =>
-        S3Loads.RunAsync(
-            context with { Rounds = 1, Loads = [], Length = context.WarmUp }, load.Shape, load.Asks, token, ambry);
+    public static Task OptimizeAsync(S3Context context, ComparedLoad load, Subject ambry, CancellationToken token)
+    {
+        var once = context with { Rounds = 1, Loads = [], Length = context.WarmUp };
+        return load.HasNewCode ? S3Loads.RunAsync(once, load.Shape, load.Asks, token, ambry) : Task.CompletedTask;
+    }
 
     /// <summary>The ratio of two rates in each round.</summary>
     public static IEnumerable<double> Ratios(LoadRow row, LoadRow other) =>
@@ -64,7 +72,11 @@ internal static class Comparison
 
 /// <param name="OfPeers">The target, as a multiple of the fastest other S3 server's rate.</param>
 /// <param name="OfNginx">The target, as a multiple of nginx's rate.</param>
-internal sealed record ComparedLoad(LoadShape Shape, IReadOnlyList<Ask> Asks, double OfPeers = 1, double OfNginx = 0);
+internal sealed record ComparedLoad(LoadShape Shape, IReadOnlyList<Ask> Asks, double OfPeers = 1, double OfNginx = 0)
+{
+    /// <summary>False for a load that follows one with the same requests in another size.</summary>
+    public bool HasNewCode { get; init; } = true;
+}
 
 /// <summary>Objects of one size, and the number of connections that read them.</summary>
 internal sealed record ObjectSet(string Size, int Bytes, int Count, int Connections, double OfNginx)
