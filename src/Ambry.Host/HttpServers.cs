@@ -41,7 +41,7 @@ internal static class HttpServers
         {
             kestrel.AddServerHeader = false;
             configure(kestrel);
-            Listen(kestrel, address, listen => Secure(listen, certificate, places));
+            Listen(kestrel, address, listen => AddLayers(listen, certificate, places));
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, TransportPools>();
         builder.Services.Configure<SocketTransportOptions>(sockets =>
@@ -121,7 +121,8 @@ internal static class HttpServers
         return !passed.IsCancellationRequested;
     }
 
-    private static void Secure(ListenOptions listen, ListenerCertificate? certificate, ConnectionLimits? limits)
+    /// <summary>Adds the layers between the socket and HTTP: direct output or TLS, and the connection limit.</summary>
+    private static void AddLayers(ListenOptions listen, ListenerCertificate? certificate, ConnectionLimits? limits)
     {
         if (certificate is null)
         {
@@ -146,18 +147,18 @@ internal static class HttpServers
         listen.Use(next => connection => ConnectionPlaces.BeginAsync(connection, next));
     }
 
-    private static void Listen(KestrelServerOptions kestrel, ListenAddress address, Action<ListenOptions> secure)
+    private static void Listen(KestrelServerOptions kestrel, ListenAddress address, Action<ListenOptions> layers)
     {
         switch (address.Host)
         {
             case "localhost":
-                kestrel.ListenLocalhost(address.Port, secure);
+                kestrel.ListenLocalhost(address.Port, layers);
                 break;
             case "*":
-                kestrel.ListenAnyIP(address.Port, secure);
+                kestrel.ListenAnyIP(address.Port, layers);
                 break;
             default:
-                kestrel.Listen(IPAddress.Parse(address.Host.Trim('[', ']')), address.Port, secure);
+                kestrel.Listen(IPAddress.Parse(address.Host.Trim('[', ']')), address.Port, layers);
                 break;
         }
     }

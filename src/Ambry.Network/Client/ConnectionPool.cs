@@ -3,8 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.Network;
 
 /// <summary>
-/// The connections to one peer for one size class of requests, opened on demand. A call takes a permit on the least
-/// loaded one and queues if all are full. A full queue yields Busy. Thread safe; state guarded by <c>_gate</c>.
+/// The connections to one peer for one size class of requests, opened on demand. A call takes a permit on the first
+/// one that is lightly loaded, else on the least loaded, and queues if all are full. A full queue yields Busy. Thread
+/// safe; state guarded by <c>_gate</c>.
 /// </summary>
 /// <param name="sharedCalls">A connection with fewer calls takes the next too: they then share system calls.</param>
 internal sealed class ConnectionPool(

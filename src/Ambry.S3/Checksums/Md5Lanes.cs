@@ -2,8 +2,8 @@ namespace Ambry.S3.Checksums;
 
 /// <summary>
 /// Hashes the pieces of concurrent uploads together, eight in a vector; see ADR 0031. A piece waits in the thread
-/// pool's queue while other uploads add theirs, so the lanes fill as the processors get busy. Thread safe:
-/// <c>_gate</c> guards the queue and the count of runners.
+/// pool's queue while other uploads add theirs, so the lanes fill as the processors get busy. An upload waits for
+/// its piece, so the open uploads bound the queue. Thread safe: <c>_gate</c> guards the queue and the count of runners.
 /// </summary>
 /// <param name="isBusy">Whether other work waits for a processor.</param>
 internal sealed class Md5Lanes(int processors, Func<bool> isBusy)

@@ -11,7 +11,7 @@ internal readonly record struct Md5Words<T>(T A, T B, T C, T D);
 
 /// <summary>
 /// The compression function of MD5. Each step needs the result of the one before, so one message leaves most of a core
-/// idle, and eight messages in a vector take about as long as one. For little-endian processors. Pure.
+/// idle, and eight messages in a vector take 1.5 times as long as one. For little-endian processors. Pure.
 /// </summary>
 internal static class Md5Rounds
 {
