@@ -1,5 +1,4 @@
 using Ambry.Testing;
-using Shouldly;
 using Xunit;
 
 namespace Ambry.Tests.Samples;
