@@ -22,6 +22,9 @@ internal sealed class FileDiskFile(
 
     public bool OverwritesInPlace => !copiesOnWrite || Ask(LibC.OverwritesInPlace);
 
+    // The mount option max_inline is 2,048 by default, and less than a block at most.
+    public int InPlaceBytesMin => copiesOnWrite ? 4096 : 0;
+
     public long LengthBytes => Ask(RandomAccess.GetLength);
 
     public SafeFileHandle? HoldHandle() => file.Enter();

@@ -62,6 +62,12 @@ public interface IDiskFile : IDisposable
     bool OverwritesInPlace => true;
 
     /// <summary>
+    /// The length from which <see cref="OverwritesInPlace"/> holds. btrfs keeps a shorter file inside its metadata,
+    /// even a preallocated one, and needs free space for the next write to it.
+    /// </summary>
+    int InPlaceBytesMin => 0;
+
+    /// <summary>
     /// Reserves space without changing the length, if the file system supports that. Also unshares blocks that the file
     /// shares with a copy.
     /// </summary>

@@ -32,6 +32,9 @@ internal sealed class AppendLoop
     private DiskFullException? _unrepaired;
     private long _repairedAt;
 
+    // The last time that the disk had no room to leave a copy-on-write tail; null if it had.
+    private long? _stayedAt;
+
     // Other threads read or set these fields.
     private volatile bool _flushDue;
     private volatile bool _recount;
@@ -88,6 +91,7 @@ internal sealed class AppendLoop
         try
         {
             await LeaveCopyOnWriteTailAsync();
+            await _writer.PadTailAsync();
             _begun.SetResult();
             while (await _queue.Reader.WaitToReadAsync(CancellationToken.None))
             {
@@ -128,6 +132,7 @@ internal sealed class AppendLoop
             _writer.Recount();
         }
 
+        await RetryLeavingTailAsync();
         if (_gathersMore)
         {
             // Lets the callers of the last batch append again, so that the next sync covers all of them. With 32
@@ -135,6 +140,13 @@ internal sealed class AppendLoop
             await Task.Yield();
         }
 
+        await GatherAsync();
+        await CommitAsync(_options.Mode != DurabilityMode.Interval || _flushDue || _syncs.Count > 0);
+    }
+
+    /// <summary>Moves requests from the queue into the batch until it is full.</summary>
+    private async ValueTask GatherAsync()
+    {
         while (!BatchIsFull() && _queue.Reader.TryRead(out PendingAppend? append))
         {
             if (append == PendingAppend.WakeUp)
@@ -165,8 +177,6 @@ internal sealed class AppendLoop
                 _writer.Gather(append);
             }
         }
-
-        await CommitAsync(_options.Mode != DurabilityMode.Interval || _flushDue || _syncs.Count > 0);
     }
 
     /// <summary>
@@ -175,6 +185,7 @@ internal sealed class AppendLoop
     /// </summary>
     private async ValueTask LeaveCopyOnWriteTailAsync()
     {
+        _stayedAt = null;
         if (_writer.IsReadOnly || !_writer.IsTailToBeLeft)
         {
             return;
@@ -188,8 +199,26 @@ internal sealed class AppendLoop
         }
         catch (DiskFullException)
         {
-            // The log stays in the current segment while that has room.
+            _stayedAt = _time.GetTimestamp();
+        }
+    }
+
+    /// <summary>
+    /// Leaves a copy-on-write tail before the disk is full again. It waits for ample room, because a failed allocation
+    /// briefly takes all free space from the other logs.
+    /// </summary>
+    private async ValueTask RetryLeavingTailAsync()
+    {
+        if (_stayedAt is not { } stayedAt || _time.GetElapsedTime(stayedAt) < RepairPause)
+        {
             return;
+        }
+
+        _stayedAt = _time.GetTimestamp();
+        if (_disk.FreeBytes >= _options.SegmentBytes + Math.Max(_options.SegmentBytes, _options.HeadroomBytes))
+        {
+            await CommitAsync(sync: true);
+            await LeaveCopyOnWriteTailAsync();
         }
     }
 

@@ -234,6 +234,31 @@ internal sealed class LogWriter(
         {
             left.Release();
         }
+
+        await PadTailAsync();
+    }
+
+    /// <summary>
+    /// Extends a very short tail with zeros, so that it takes appends on a full disk. Losing the zeros is harmless.
+    /// </summary>
+    public async ValueTask PadTailAsync()
+    {
+        IDiskFile file = _tail.File;
+        if (file.InPlaceBytesMin == 0 || IsReadOnly || file.LengthBytes is var length && length >= file.InPlaceBytesMin)
+        {
+            return;
+        }
+
+        try
+        {
+            var zeros = Zeros.AsMemory(0, file.InPlaceBytesMin - (int)length);
+            await file.WriteAsync(length, [zeros], CancellationToken.None);
+        }
+        catch (DiskFullException)
+        {
+            // Appends are refused until there is room.
+            return;
+        }
     }
 
     /// <summary>
@@ -270,6 +295,7 @@ internal sealed class LogWriter(
         {
             await _tail.File.WriteAndSyncAsync(_offset, [mark], CancellationToken.None);
             CutZeros(_tail, _offset + mark.Length);
+            await PadTailAsync();
         }
         catch (DiskFullException full) when (!full.IsOfSync)
         {

@@ -96,6 +96,8 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
 
         public bool OverwritesInPlace => file.OverwritesInPlace;
 
+        public int InPlaceBytesMin => file.InPlaceBytesMin;
+
         public SafeFileHandle? HoldHandle() => file.HoldHandle();
 
         public void LetHandleGo() => file.LetHandleGo();

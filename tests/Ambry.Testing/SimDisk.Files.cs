@@ -22,6 +22,10 @@ public sealed partial class SimDisk
             }
         }
 
+        public bool OverwritesInPlace => !disk.CopiedPaths.Contains(path);
+
+        public int InPlaceBytesMin => disk.InPlaceBytesMin;
+
         public bool TryReadCached(long offset, Memory<byte> destination, out int count)
         {
             count = 0;
@@ -76,7 +80,7 @@ public sealed partial class SimDisk
         public ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token)
         {
             token.ThrowIfCancellationRequested();
-            byte[] bytes = Join(parts);
+            byte[] bytes = GatheredWrite.Join(parts);
             lock (disk._gate)
             {
                 ThrowIfUnusable();
@@ -94,7 +98,7 @@ public sealed partial class SimDisk
                     throw fault;
                 }
 
-                long grows = disk.CopiesOnWrite
+                long grows = disk.CopiesOnWrite || node.Current.Length < disk.InPlaceBytesMin
                     ? bytes.Length
                     : Math.Max(0, offset + bytes.Length - node.TakenBytes);
                 long free = disk.CapacityBytes - disk._tree.Files.Values.Sum(file => file.TakenBytes);
@@ -188,19 +192,6 @@ public sealed partial class SimDisk
         }
 
         public void Dispose() => _closed = true;
-
-        private static byte[] Join(IReadOnlyList<ReadOnlyMemory<byte>> parts)
-        {
-            byte[] bytes = new byte[parts.Sum(part => part.Length)];
-            int at = 0;
-            foreach (ReadOnlyMemory<byte> part in parts)
-            {
-                part.Span.CopyTo(bytes.AsSpan(at));
-                at += part.Length;
-            }
-
-            return bytes;
-        }
 
         private void ThrowIfUnusable()
         {

@@ -55,6 +55,12 @@ public sealed partial class SimDisk : IDisk
     /// </summary>
     public bool CopiesOnWrite { get; set; }
 
+    /// <summary>The files that report no <see cref="IDiskFile.OverwritesInPlace"/>, as copied ones on btrfs.</summary>
+    public HashSet<string> CopiedPaths { get; } = [];
+
+    /// <summary>Like btrfs: a write to a file that is shorter than this takes new room.</summary>
+    public int InPlaceBytesMin { get; set; }
+
     /// <summary>Reserved space counts as taken; else a reservation only looks whether it would fit.</summary>
     public bool KeepsReservations { get; set; }
 

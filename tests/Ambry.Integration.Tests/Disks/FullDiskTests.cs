@@ -26,9 +26,7 @@ public sealed class FullDiskTests
     [InlineData("btrfs, copied", "mkfs.btrfs -q", true)]
     public async Task Reads_and_deletes_are_answered_on_a_full_disk(string name, string format, bool isCopied)
     {
-        // A copy on btrfs needs room for new segments at its first start; see docs/operations/disks.md.
-        string size = name == "btrfs, copied" ? "3G" : "2G";
-        string mountIt = $"truncate -s {size} $1/img; {format} $1/img >&2; mount -o loop $1/img $1/mnt";
+        string mountIt = $"truncate -s 2G $1/img; {format} $1/img >&2; mount -o loop $1/img $1/mnt";
         using var mount = PrivateMount.TryCreate(mountIt, out string reason);
         Skip.If(mount is null, $"{name}: {reason}");
         string folder = Path.Combine(mount.Path, "data");

@@ -77,6 +77,51 @@ public sealed class LogFullDiskTests
         disk.Contents(Segment(1)).Length.ShouldBeLessThan(1000);
     }
 
+    [Theory]
+    [InlineData(DurabilityMode.Group)]
+    [InlineData(DurabilityMode.Interval)]
+    public async Task A_copied_tail_that_could_not_be_left_at_the_start_is_left_once_there_is_room(DurabilityMode mode)
+    {
+        var (disk, time) = (new SimDisk(), new FakeTimeProvider());
+        await (await Open(disk)).DisposeAsync();
+        disk.CopiedPaths.Add(Segment(0));
+        disk.CapacityBytes = disk.UsedBytes + 1000;
+        await using AppendLog log = await AppendLog.OpenAsync(disk, Folder, Options(mode), time, null, default);
+        (await log.AppendAsync(new LogAppend(1, Bytes(1, 10)), default)).Position.Segment.ShouldBe(0u);
+
+        disk.CapacityBytes = long.MaxValue;
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        (await log.AppendAsync(new LogAppend(1, Bytes(2, 10)), default)).Position.Segment.ShouldBe(1u);
+        await log.SyncAsync(default);
+        await using AppendLog after = await Open(disk.CrashedCopy(1));
+        (await ReadAll(after)).Select(record => record.Part0).ShouldBe([Bytes(1, 10), Bytes(2, 10)]);
+    }
+
+    [Theory]
+    [InlineData("new")]
+    [InlineData("rolled")]
+    [InlineData("closed")]
+    public async Task A_tail_that_is_too_short_to_have_a_block_still_takes_appends_on_a_full_disk(string tail)
+    {
+        var disk = new SimDisk { InPlaceBytesMin = 512, KeepsReservations = true };
+        AppendLog log = await Open(disk);
+        if (tail == "rolled")
+        {
+            await log.AppendAsync(new LogAppend(1, Bytes(1, 10)), default);
+            await log.SealTailAsync(default);
+        }
+
+        await (tail == "closed" ? log.DisposeAsync() : default);
+        disk.CapacityBytes = disk.UsedBytes;
+        await using AppendLog open = tail == "closed" ? await Open(disk) : log;
+
+        await open.AppendAsync(new LogAppend(1, Bytes(2, 10)), default);
+
+        await using AppendLog after = await Open(disk.CrashedCopy(1));
+        (await ReadAll(after))[^1].Part0.ShouldBe(Bytes(2, 10));
+    }
+
     [Fact]
     public async Task A_sync_without_room_leaves_the_outcome_open_and_ends_the_log()
     {
