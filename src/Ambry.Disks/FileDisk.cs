@@ -59,6 +59,12 @@ public sealed class FileDisk : IDisk, IDisposable
 
     public string Name => _root;
 
+    /// <summary>
+    /// Whether a small read may wait for the device on the caller's thread. The first read finds out whether the file
+    /// system can read from the page cache alone.
+    /// </summary>
+    public bool ReadsMayBlock => !_cached.IsOn;
+
     public long FreeBytes => Space(drive => drive.AvailableFreeSpace);
 
     public long TotalBytes => Space(drive => drive.TotalSize);

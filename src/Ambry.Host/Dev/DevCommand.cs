@@ -5,6 +5,7 @@ using Ambry.Access;
 using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
+using Ambry.Host.Connections;
 using Ambry.Host.Encryption;
 using Ambry.Host.Serving;
 using Ambry.Host.Sessions;
@@ -208,6 +209,7 @@ internal static class DevCommand
         bool isNewStore = !DevFolder.HoldsStore(options.DataFolder);
         var process = new ServerProcess(options)
         {
+            ServesInline = SocketThreads.TryStartOnePerCore(),
             OnReady = (node, startup) => Console.Out.WriteAsync(Banner.Render(
                 options, node.Secrets.Root!, startup, isTerminal: !Console.IsOutputRedirected, isNewStore)),
         };

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.CommandLine;
 using Ambry.Host.Configuration;
+using Ambry.Host.Connections;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Protocol;
@@ -48,6 +49,7 @@ internal static class MinioCommand
         bool isQuiet = parsed.GetValue(MinioFlags.Quiet);
         var process = new ServerProcess(options)
         {
+            ServesInline = SocketThreads.TryStartOnePerCore(),
             OnReady = (_, startup) => Console.Out.WriteAsync(
                 isQuiet ? "" : $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).\n{Describe(options)}"),
         };

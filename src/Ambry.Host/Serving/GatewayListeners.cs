@@ -22,6 +22,9 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     /// <summary>Receives the S3 listener's own log; null for the console.</summary>
     public ILoggerProvider? LogOutput { get; init; }
 
+    /// <summary>Whether short reads may run on the socket threads; see <see cref="InlineRequests"/>.</summary>
+    public bool ServesInline { get; init; }
+
     /// <summary>The address that the started S3 listener is bound to, with the port chosen for port 0.</summary>
     public Uri S3Url =>
         new(_listeners.Select(listener => listener.Server).OfType<WebApplication>().First().Urls.First());
@@ -37,6 +40,13 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
             await StartupBuckets.CreateAsync(s3, node, logs, token);
             RequestDelegate gateway = node.Gateway!.InvokeAsync;
             RequestDelegate answer = Middleware is { } first ? context => first(context, gateway) : gateway;
+
+            // A full console blocks the thread that logs.
+            if (ServesInline && level > LogLevel.Debug && !s3.LogsRequests)
+            {
+                answer = new InlineRequests(answer, () => !node.ReadsMayBlock, TimeProvider.System).InvokeAsync;
+            }
+
             WebApplication app = Add(s3.Listen, certificate, S3Component.Places, answer);
             await HttpServers.StartAsync(app, s3.Listen, options.NameOf(ServerSettings.S3Listen), token);
         }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Ambry.Disks;
 using Ambry.Gateway;
@@ -42,6 +43,7 @@ internal sealed class ServerNode : IAsyncDisposable
 
     /// <summary>Null for `ambry dev`, which has no peers.</summary>
     private NodeNetwork? _network;
+    private ImmutableArray<FileDisk> _disks = [];
 
     private ServerNode(NodeContext node)
     {
@@ -79,6 +81,9 @@ internal sealed class ServerNode : IAsyncDisposable
     /// <summary>Null until the S3 gateway is open, or without one.</summary>
     public NodeKms? Kms { get; private set; }
 
+    /// <summary>See <see cref="FileDisk.ReadsMayBlock"/>; true if it holds for any disk.</summary>
+    public bool ReadsMayBlock => _disks.Any(static disk => disk.ReadsMayBlock);
+
     /// <summary>The id generator.</summary>
     public IIdSource Ids => _node.Ids;
 
@@ -102,7 +107,7 @@ internal sealed class ServerNode : IAsyncDisposable
         IMeterFactory? meters,
         CancellationToken token) => Opening.RunAsync(
         new ServerNode(new NodeContext(options, logs, meters)),
-        (node, opening) => node.OpenComponentsAsync(layer, opening),
+        (node, opening) => node.OpenComponentsAsync(disk => layer(node.Remember(disk)), opening),
         options.DataFolder,
         token);
 
@@ -173,6 +178,12 @@ internal sealed class ServerNode : IAsyncDisposable
             var poller = new ClusterMapPoller(Maps, _network.Client, _options.Node, _node.Ids);
             _node.Drive("cluster map", poller.RunOnceAsync, MapInterval);
         }
+    }
+
+    private FileDisk Remember(FileDisk disk)
+    {
+        ImmutableInterlocked.Update(ref _disks, disks => disks.Contains(disk) ? disks : disks.Add(disk));
+        return disk;
     }
 
     private FileDisk LockFolder()

@@ -27,6 +27,9 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <summary>Called once clients are served, with the duration of the start. Null logs the addresses.</summary>
     public Func<ServerNode, TimeSpan, Task>? OnReady { get; init; }
 
+    /// <summary>See <see cref="GatewayListeners.ServesInline"/>.</summary>
+    public bool ServesInline { get; init; }
+
     /// <summary>Serves until SIGTERM or SIGINT, and returns the exit code.</summary>
     public Task<int> RunAsync(CancellationToken token) => ProcessLife.RunAsync(
         ServeAsync,
@@ -93,6 +96,7 @@ internal sealed class ServerProcess(ServerOptions options)
 
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
+                ServesInline = ServesInline,
                 Middleware = options.Minio is null
                     ? null
                     : new MinioRoutes(options, node, readiness, metrics).InvokeAsync,
