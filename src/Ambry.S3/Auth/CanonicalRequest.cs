@@ -6,6 +6,10 @@ namespace Ambry.S3.Auth;
 /// <summary>The canonical request, as UTF-8 in pooled memory. Immutable until disposed.</summary>
 internal sealed class CanonicalRequest : IDisposable
 {
+    /// <summary>Setting up a new hash takes OpenSSL longer than hashing a request.</summary>
+    [ThreadStatic]
+    private static IncrementalHash? _threadHash;
+
     // Fits most requests; grows for long queries.
     private readonly PooledText _text = new(1_024);
 
@@ -38,7 +42,13 @@ internal sealed class CanonicalRequest : IDisposable
     public void WriteHash(PooledText output)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(_text.Written, hash);
+
+        // The state is taken out meanwhile, so that an exception cannot leave half a text in it.
+        var state = _threadHash ?? IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        _threadHash = null;
+        state.AppendData(_text.Written);
+        state.GetHashAndReset(hash);
+        _threadHash = state;
         Convert.TryToHexStringLower(hash, output.GetSpan(2 * hash.Length), out var length);
         output.Advance(length);
     }
