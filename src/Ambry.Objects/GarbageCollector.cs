@@ -130,7 +130,9 @@ public sealed class GarbageCollector
         // Advance the cursor first, so that a failure cannot repeat this page.
         shard.AfterSequence = isMore ? items[^1].Sequence : 0;
         var finished = new List<ulong>(items.Count);
-        foreach (var batch in items.Chunk(InFlight))
+
+        // A batch takes one sync for each partition that it touches.
+        foreach (var batch in items.OrderBy(item => item.DeleteBlob?.Partition.Value).Chunk(InFlight))
         {
             await (_rate?.SpendAsync(batch.Length, token) ?? ValueTask.CompletedTask);
             bool[] done = await Task.WhenAll(batch.Select(item => TryFinishAsync(shard, item, token)));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
@@ -41,6 +42,30 @@ public sealed class GarbageCollectorTests
         world.Routing.Time.Advance(TimeSpan.FromMinutes(10));
         (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(1);
         world.LiveBlobs.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task The_blobs_of_one_partition_are_deleted_together_so_that_they_share_syncs()
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        for (int i = 0; i <= 100; i++)
+        {
+            await world.PutWellAsync("k", [1]);
+        }
+
+        var deleted = new ConcurrentQueue<BlobId>();
+        world.Routing.Peers.FaultBefore = call =>
+        {
+            deleted.Enqueue(call.Id);
+            return PeerError.None;
+        };
+
+        (await world.GarbageCollector.RunOnceAsync(default)).ShouldBe(100);
+
+        var partitions = deleted.Distinct().Select(id => id.Partition).ToList();
+        int runs = 1 + partitions.Zip(partitions.Skip(1)).Count(pair => pair.First != pair.Second);
+        runs.ShouldBe(partitions.Distinct().Count());
+        runs.ShouldBeGreaterThan(1);
     }
 
     [Fact]
