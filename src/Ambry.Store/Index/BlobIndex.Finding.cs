@@ -158,9 +158,11 @@ internal sealed partial class BlobIndex
         IndexSnapshot view = View;
         foreach (IndexFile file in view.Files.Where(file => file.LastLsn > lsn))
         {
+            // One more than fits shows whether the file has a rest.
+            int wanted = Math.Min(left, file.Count) + 1;
             IndexEntry[] entries = [];
             if (!await TryReadAsync(
-                file, async held => entries = await held.ReadSinceAsync(lsn, token), budget, token))
+                file, async held => entries = await held.ReadSinceAsync(lsn, wanted, token), budget, token))
             {
                 return null;
             }

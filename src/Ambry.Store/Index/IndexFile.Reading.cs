@@ -72,9 +72,17 @@ internal sealed partial class IndexFile
 
     /// <summary>All entries above an LSN, in LSN order. Reads the whole file.</summary>
     /// <exception cref="IndexDamageException">A page is damaged.</exception>
-    public async ValueTask<IndexEntry[]> ReadSinceAsync(long lsn, CancellationToken token)
+    public ValueTask<IndexEntry[]> ReadSinceAsync(long lsn, CancellationToken token) =>
+        ReadSinceAsync(lsn, Count, token);
+
+    /// <summary>
+    /// The first entries above an LSN, in LSN order: all, or between once and twice the wanted number. Reads the whole
+    /// file, but holds only that many.
+    /// </summary>
+    /// <exception cref="IndexDamageException">A page is damaged.</exception>
+    public async ValueTask<IndexEntry[]> ReadSinceAsync(long lsn, int wanted, CancellationToken token)
     {
-        var entries = new List<IndexEntry>(lsn < FirstLsn ? Count : 0);
+        var entries = new FirstEntries(lsn, wanted, (int)Math.Clamp(LastLsn - lsn, 0, Count));
         byte[] buffer = ArrayPool<byte>.Shared.Rent(PagesPerRead * IndexPage.Bytes);
         try
         {
@@ -83,7 +91,7 @@ internal sealed partial class IndexFile
                 int pages = Math.Min(PagesPerRead, _header.Pages - first);
                 Memory<byte> bytes = buffer.AsMemory(0, pages * IndexPage.Bytes);
                 await ReadPagesAsync(first, bytes, token);
-                DecodeSince(lsn, first, bytes.Span, entries);
+                DecodeInto(entries, first, bytes.Span);
             }
         }
         finally
@@ -91,7 +99,7 @@ internal sealed partial class IndexFile
             ArrayPool<byte>.Shared.Return(buffer);
         }
 
-        return InOrder(entries);
+        return InOrder(entries.Kept);
     }
 
     /// <summary>Rereads and verifies every byte.</summary>
@@ -128,13 +136,14 @@ internal sealed partial class IndexFile
             ? entry
             : throw Damage("an entry is malformed under a valid checksum");
 
-    private void DecodeSince(long lsn, int firstPage, ReadOnlySpan<byte> bytes, List<IndexEntry> entries)
+    private void DecodeInto(FirstEntries entries, int firstPage, ReadOnlySpan<byte> bytes)
     {
         for (int page = firstPage; !bytes.IsEmpty; page++, bytes = bytes[IndexPage.Bytes..])
         {
             for (int i = 0; i < EntriesIn(page); i++)
             {
-                if (BinaryPrimitives.ReadInt64LittleEndian(bytes[((i * IndexEntry.EncodedLength) + LsnOffset)..]) > lsn)
+                int at = (i * IndexEntry.EncodedLength) + LsnOffset;
+                if (entries.Wants(BinaryPrimitives.ReadInt64LittleEndian(bytes[at..])))
                 {
                     entries.Add(Decode(bytes, i));
                 }
