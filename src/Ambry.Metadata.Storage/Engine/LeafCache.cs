@@ -6,8 +6,12 @@ namespace Ambry.Metadata.Storage.Engine;
 /// </summary>
 internal sealed class LeafCache(long bytesMax)
 {
+    /// <summary>A refused leaf must be asked for again within this fraction of the cache's size.</summary>
+    private const int WindowsPerCache = 8;
+
     private readonly List<Entry> _ring = [];
     private long _bytes;
+    private long _refusals;
     private int _hand;
 
     /// <summary>Any thread may read this.</summary>
@@ -28,6 +32,22 @@ internal sealed class LeafCache(long bytesMax)
         while (_bytes > bytesMax && _ring.Count > 1)
         {
             EvictOne();
+        }
+    }
+
+    /// <summary>
+    /// Adds the leaf of a look-up if there is room, or if it was refused shortly before. Random look-ups in a large
+    /// bucket would otherwise evict hot leaves, and fill the heap's oldest generation with leaves that are read once.
+    /// </summary>
+    public void Offer(LeafRef leaf, SortedBlock run)
+    {
+        if (_bytes + run.MemoryBytes <= bytesMax || _refusals - leaf.RefusedAt <= _ring.Count / WindowsPerCache)
+        {
+            Add(leaf, run);
+        }
+        else
+        {
+            leaf.RefusedAt = ++_refusals;
         }
     }
 

@@ -28,6 +28,9 @@ internal sealed class LeafRef(int id, ReadOnlyMemory<byte> lowerBound)
     /// <summary>The position in the cache's ring. Engine thread only.</summary>
     public int CacheSlot { get; set; } = -1;
 
+    /// <summary>The cache's count of refusals when it last refused this leaf. Engine thread only.</summary>
+    public long? RefusedAt { get; set; }
+
     public SortedBlock? Cached
     {
         get

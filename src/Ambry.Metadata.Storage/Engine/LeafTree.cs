@@ -19,18 +19,27 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
 
     public long CacheBytes => _cache.Bytes;
 
+    /// <summary>For a scan, whose next page is likely to begin in a leaf of this one.</summary>
     public SortedBlock Fetch(LeafRef leaf)
     {
-        if (leaf.Cached is { } cached)
+        var run = leaf.Cached;
+        if (run is null)
         {
-            return cached;
+            _cache.Add(leaf, run = Load(leaf));
         }
 
-        options.Metrics.LeafRead();
-        var run = Store.LoadLeaf(leaf.Id);
-        leaf.Filter ??= LeafFilter.Of(run);
-        leaf.Fences ??= FenceKeys.Of(run);
-        _cache.Add(leaf, run);
+        return run;
+    }
+
+    /// <summary>For a look-up; see <see cref="LeafCache.Offer"/>.</summary>
+    public SortedBlock FetchOnce(LeafRef leaf)
+    {
+        var run = leaf.Cached;
+        if (run is null)
+        {
+            _cache.Offer(leaf, run = Load(leaf));
+        }
+
         return run;
     }
 
@@ -68,6 +77,15 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
     {
         CloseLite();
         Pages.Dispose();
+    }
+
+    private SortedBlock Load(LeafRef leaf)
+    {
+        options.Metrics.LeafRead();
+        var run = Store.LoadLeaf(leaf.Id);
+        leaf.Filter ??= LeafFilter.Of(run);
+        leaf.Fences ??= FenceKeys.Of(run);
+        return run;
     }
 
     private void CloseLite()

@@ -215,7 +215,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
 
     private ReadOnlyMemory<byte>? GetOnThread(ReadOnlyMemory<byte> key)
     {
-        ShardReader.TryGet(_memtables.View, key, _leaves.Fetch, out var value);
+        ShardReader.TryGet(_memtables.View, key, _leaves.FetchOnce, out var value);
         return value;
     }
 

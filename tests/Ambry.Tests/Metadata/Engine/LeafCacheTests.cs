@@ -1,0 +1,67 @@
+using Ambry.Metadata.Storage.Engine;
+using Shouldly;
+using Xunit;
+
+namespace Ambry.Tests.Metadata.Engine;
+
+public sealed class LeafCacheTests
+{
+    private const int Capacity = 80;
+
+    private static readonly SortedBlock Block =
+        SortedBlock.Decode(SortedBlockWriter.Encode(BlockKind.Leaf, 0, []), BlockKind.Leaf, 0);
+
+    private readonly LeafCache _cache = new(Capacity * Block.MemoryBytes);
+
+    [Fact]
+    public void Leaves_that_are_read_once_fill_the_cache_and_then_evict_nothing()
+    {
+        var first = OfferNew(Capacity);
+
+        var later = OfferNew(10 * Capacity);
+
+        first.ShouldAllBe(leaf => leaf.Cached != null);
+        later.ShouldAllBe(leaf => leaf.Cached == null);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(Capacity / 8, true)]
+    [InlineData((Capacity / 8) + 1, false)]
+    public void A_full_cache_takes_a_leaf_that_is_asked_for_again_soon(int othersBetween, bool isTaken)
+    {
+        OfferNew(Capacity);
+        var leaf = OfferNew(1)[0];
+        OfferNew(othersBetween);
+
+        _cache.Offer(leaf, Block);
+
+        (leaf.Cached is not null).ShouldBe(isTaken);
+        _cache.Bytes.ShouldBe(Capacity * Block.MemoryBytes);
+    }
+
+    [Fact]
+    public void A_new_set_of_hot_leaves_replaces_the_old_one()
+    {
+        OfferNew(Capacity);
+        var hot = OfferNew(Capacity / 2);
+        var random = new Random(1);
+
+        for (int i = 0; i < 20 * hot.Count; i++)
+        {
+            if (hot[random.Next(hot.Count)] is { Cached: null } missed)
+            {
+                _cache.Offer(missed, Block);
+            }
+        }
+
+        hot.ShouldAllBe(leaf => leaf.Cached != null);
+    }
+
+    private List<LeafRef> OfferNew(int count)
+    {
+        List<LeafRef> leaves = [.. Enumerable.Range(0, count).Select(id => new LeafRef(id, default))];
+        leaves.ForEach(leaf => _cache.Offer(leaf, Block));
+        return leaves;
+    }
+}
