@@ -38,6 +38,7 @@ internal sealed class LeafStore : IDisposable
             // Never collate by culture or case. S3 keys are stored as bytes, but LiteDB's own names use this setting.
             Collation = Collation.Binary,
         });
+        _ = LitePageCache.TryShrink(_lite);
         _lite.Pragma(Pragmas.CHECKPOINT, 0);
     }
 
