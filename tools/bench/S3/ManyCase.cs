@@ -31,9 +31,9 @@ internal sealed class ManyCase : IS3Case
             Name, $"LIST, p50 of {context.Keys:N0} / of {few:N0}", "×", [most / least], Target.Below(1.5));
 
         await OverwriteAsync(context, node, token);
-        double resident = ProcessUse.Of(node.ProcessId).ResidentMebibytes;
+        double resident = ProcessUse.Of(node.ProcessId).ResidentMebibytes * (1 << 20) / 1e6;
         context.Report.Add(
-            Name, $"{context.Keys:N0} objects, resident under load", "MiB", [resident], Target.Below(400));
+            Name, $"{context.Keys:N0} objects, resident under load", "MB", [resident], Target.Below(400));
         await RestartAsync(context, node, folder, token);
     }
 
