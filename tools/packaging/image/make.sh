@@ -2,12 +2,13 @@
 # runs during the build, so any machine can build both architectures.
 IMAGE_USER=10001
 
-# The base layer: the libraries that .NET needs, and sh and curl for health checks.
+# The base layer: the libraries that .NET needs, and sh and curl for health checks. The OpenSSL of Debian 13 decrypts
+# with AVX-512, which that of Debian 12 does not.
 make_base_layer() {
   mmdebstrap --quiet --variant=extract --architectures="$debian_arch" --format=tar \
-    --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3,ca-certificates,curl,busybox \
+    --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3t64,ca-certificates,curl,busybox \
     --extract-hook="sh $here/image/trim.sh \"\$1\" $IMAGE_USER" \
-    bookworm "$1" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
+    trixie "$1" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
 }
 
 make_programs_layer() {
