@@ -9,7 +9,7 @@ namespace Ambry.Tests.Metadata.Engine;
 public sealed class LitePageCacheTests
 {
     [Fact]
-    public void The_cache_stays_below_five_megabytes_while_twenty_pass_through_it()
+    public void The_cache_stays_below_five_megabytes_while_twenty_are_read()
     {
         using var engine = new LiteEngine(new EngineSettings { DataStream = new MemoryStream() });
         LitePageCache.TryShrink(engine).ShouldBeTrue();
@@ -18,6 +18,12 @@ public sealed class LitePageCacheTests
         {
             engine.Insert("leaf", [new BsonDocument { ["_id"] = id, ["p"] = new byte[100_000] }], BsonAutoId.Int32);
             engine.Checkpoint();
+        }
+
+        for (int id = 1; id <= 200; id++)
+        {
+            using IBsonDataReader leaf = engine.Query("leaf", new Query { Where = { Query.EQ("_id", id) } });
+            leaf.Read().ShouldBeTrue();
         }
 
         using IBsonDataReader status = engine.Query("$database", new Query());
