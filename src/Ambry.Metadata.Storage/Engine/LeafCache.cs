@@ -9,6 +9,9 @@ internal sealed class LeafCache(long bytesMax)
     /// <summary>A refused leaf must be asked for again within this fraction of the cache's size.</summary>
     private const int WindowsPerCache = 8;
 
+    /// <summary>One in this many is taken anyway, so that a long cycle of leaves gets in too.</summary>
+    private const int RefusalsPerException = 32;
+
     private readonly List<Entry> _ring = [];
     private long _bytes;
     private long _refusals;
@@ -41,13 +44,15 @@ internal sealed class LeafCache(long bytesMax)
     /// </summary>
     public void Offer(LeafRef leaf, SortedBlock run)
     {
-        if (_bytes + run.MemoryBytes <= bytesMax || _refusals - leaf.RefusedAt <= _ring.Count / WindowsPerCache)
+        if (_bytes + run.MemoryBytes <= bytesMax
+            || _refusals - leaf.RefusedAt <= _ring.Count / WindowsPerCache
+            || ++_refusals % RefusalsPerException == 0)
         {
             Add(leaf, run);
         }
         else
         {
-            leaf.RefusedAt = ++_refusals;
+            leaf.RefusedAt = _refusals;
         }
     }
 

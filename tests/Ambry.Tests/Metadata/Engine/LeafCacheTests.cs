@@ -14,14 +14,14 @@ public sealed class LeafCacheTests
     private readonly LeafCache _cache = new(Capacity * Block.MemoryBytes);
 
     [Fact]
-    public void Leaves_that_are_read_once_fill_the_cache_and_then_evict_nothing()
+    public void Leaves_that_are_read_once_fill_the_cache_and_then_evict_little()
     {
         var first = OfferNew(Capacity);
 
         var later = OfferNew(10 * Capacity);
 
-        first.ShouldAllBe(leaf => leaf.Cached != null);
-        later.ShouldAllBe(leaf => leaf.Cached == null);
+        later.Count(leaf => leaf.Cached is not null).ShouldBe(25);
+        first.Count(leaf => leaf.Cached is not null).ShouldBe(Capacity - 25);
     }
 
     [Theory]
@@ -40,16 +40,18 @@ public sealed class LeafCacheTests
         _cache.Bytes.ShouldBe(Capacity * Block.MemoryBytes);
     }
 
-    [Fact]
-    public void A_new_set_of_hot_leaves_replaces_the_old_one()
+    [Theory]
+    [InlineData(false, 20)]
+    [InlineData(true, 200)]
+    public void A_new_set_of_hot_leaves_replaces_the_old_one(bool isCycle, int passes)
     {
         OfferNew(Capacity);
         var hot = OfferNew(Capacity / 2);
         var random = new Random(1);
 
-        for (int i = 0; i < 20 * hot.Count; i++)
+        for (int i = 0; i < passes * hot.Count; i++)
         {
-            if (hot[random.Next(hot.Count)] is { Cached: null } missed)
+            if (hot[isCycle ? i % hot.Count : random.Next(hot.Count)] is { Cached: null } missed)
             {
                 _cache.Offer(missed, Block);
             }
