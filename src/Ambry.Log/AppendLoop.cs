@@ -236,6 +236,7 @@ internal sealed class AppendLoop
             _unrepaired = null;
             PublishSynced();
             await LeaveCopyOnWriteTailAsync();
+            await _writer.PadTailAsync();
             return true;
         }
         catch (DiskFullException full) when (!full.IsOfSync)
