@@ -25,6 +25,12 @@ internal static class HttpServers
     /// </summary>
     internal const int ReadAheadBytesMax = 128 * 1024;
 
+    /// <summary>
+    /// Kestrel credits no time for bytes that go through a response's BodyWriter, so each flush gets only the grace
+    /// period, by default 5 s. A full socket wakes its writer after up to 300 KiB have left. This allows 1 KiB/s.
+    /// </summary>
+    private static readonly MinDataRate ResponseRateMin = new(bytesPerSecond: 240, TimeSpan.FromMinutes(5));
+
     /// <param name="certificate">Null for a listener without TLS.</param>
     /// <param name="places">Null for no limit.</param>
     /// <param name="logOutput">Null for the console.</param>
@@ -40,6 +46,7 @@ internal static class HttpServers
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
+            kestrel.Limits.MinResponseDataRate = ResponseRateMin;
             configure(kestrel);
             Listen(kestrel, address, listen => AddLayers(listen, certificate, places));
         });

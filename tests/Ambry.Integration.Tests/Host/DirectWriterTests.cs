@@ -79,6 +79,22 @@ public sealed class DirectWriterTests
         (await ended.Task.WaitAsync(Limit)).ShouldBeAssignableTo<OperationCanceledException>().ShouldNotBeNull();
     }
 
+    /// <summary>Kestrel keeps its own clock. With its defaults, it resets the connection after about 7 s.</summary>
+    [Fact]
+    public async Task A_client_that_takes_nothing_for_ten_seconds_still_gets_its_download()
+    {
+        var ended = new TaskCompletionSource<Exception?>();
+        await using WebApplication app = await StartAsync(
+            async context => ended.SetResult(await Record.ExceptionAsync(() => SendAsync(context))));
+        await using NetworkStream client = await ConnectAsync(app);
+        await client.WriteAsync(Request(Content.Length));
+
+        await Assert.ThrowsAsync<TimeoutException>(() => ended.Task.WaitAsync(TimeSpan.FromSeconds(10)));
+
+        byte[] received = await ReadAsync(client, Content.Length, pieceBytes: 1_000_000);
+        received.AsSpan().SequenceEqual(Content).ShouldBeTrue();
+    }
+
     private static byte[] MakeContent()
     {
         byte[] content = new byte[5_000_003];
