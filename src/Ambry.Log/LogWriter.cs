@@ -12,6 +12,12 @@ internal sealed class LogWriter(
     /// <summary>Records per gathered write. At up to six buffers each, they take only a few system calls.</summary>
     public const int MaxBatchRecords = 1024;
 
+    /// <summary>
+    /// After a large commit, zeros begin with this small commit in a row. A delete between large records would
+    /// otherwise write zeros that the next record replaces at once.
+    /// </summary>
+    public const int CommitsBeforeZeros = 8;
+
     private static readonly byte[] Zeros = new byte[64 * 1024];
 
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];
@@ -21,6 +27,7 @@ internal sealed class LogWriter(
     private long _writtenTo = recovered.TailOffset;
     private long _offset = recovered.TailOffset;
     private long _zeroedTo;
+    private int _commitsWithoutZeros;
 
     // The end of possible fragments of records that a full disk refused. The next write overwrites them.
     private long _refusedTo;
@@ -182,7 +189,10 @@ internal sealed class LogWriter(
     /// </summary>
     private void AddZerosAhead(long from)
     {
-        if (_offset <= _zeroedTo || GatheredBytes > options.ZeroAheadBytes / 4)
+        _commitsWithoutZeros = GatheredBytes > options.ZeroAheadBytes / 4
+            ? CommitsBeforeZeros
+            : Math.Max(0, _commitsWithoutZeros - 1);
+        if (_offset <= _zeroedTo || _commitsWithoutZeros > 0)
         {
             return;
         }

@@ -51,6 +51,23 @@ public sealed class LogZeroAheadTests
     }
 
     [Fact]
+    public async Task After_a_large_commit_zeros_wait_for_a_row_of_small_ones()
+    {
+        var disk = new SimDisk();
+        await using AppendLog log = await Open(disk, Options(zeroAheadBytes: Ahead));
+        await log.AppendAsync(new LogAppend(1, Bytes(1, Ahead)), default);
+        List<long> zeros = [];
+
+        for (int i = 0; i < LogWriter.CommitsBeforeZeros; i++)
+        {
+            AppendedRecord small = await log.AppendAsync(new LogAppend(1, Bytes(2, 128)), default);
+            zeros.Add(disk.Contents(Segment(0)).Length - (small.Position.Offset + 64 + 128));
+        }
+
+        zeros.ShouldBe([0, 0, 0, 0, 0, 0, 0, Ahead]);
+    }
+
+    [Fact]
     public async Task Zeros_end_with_the_segment_and_the_next_one_gets_its_own()
     {
         var disk = new SimDisk();
