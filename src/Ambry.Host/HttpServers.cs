@@ -99,13 +99,46 @@ internal static class HttpServers
         }
         catch (IOException fault) when (fault.InnerException is AddressInUseException)
         {
-            throw new StartupException(
-                $"{address.Host}:{address.Port} is in use; choose another with {option} HOST:PORT.", fault);
+            throw InUse(address, option, fault);
         }
         catch (SocketException fault)
         {
-            throw new StartupException(
-                $"cannot listen at {address.Host}:{address.Port} ({fault.Message}); see {option}.", fault);
+            throw Unusable(address, option, fault);
+        }
+    }
+
+    /// <summary>
+    /// Binds an address for a moment. It does not listen: a script that waits for the port would take that for the
+    /// server, and its connection would be reset.
+    /// </summary>
+    /// <inheritdoc cref="StartAsync"/>
+    public static void CheckAddress(ListenAddress address, string option)
+    {
+        IPAddress[] hosts = address.Host switch
+        {
+            "localhost" => [IPAddress.Loopback, IPAddress.IPv6Loopback],
+            "*" => [IPAddress.Any, IPAddress.IPv6Any],
+            _ => [IPAddress.Parse(address.Host.Trim('[', ']'))],
+        };
+        List<SocketException> faults = [];
+        foreach (IPAddress host in hosts)
+        {
+            try
+            {
+                SocketTransportOptions.CreateDefaultBoundListenSocket(new IPEndPoint(host, address.Port)).Dispose();
+            }
+            catch (SocketException fault)
+            {
+                faults.Add(fault.SocketErrorCode == SocketError.AddressAlreadyInUse
+                    ? throw InUse(address, option, fault)
+                    : fault);
+            }
+        }
+
+        // A machine may lack one version of IP.
+        if (faults.Count == hosts.Length)
+        {
+            throw Unusable(address, option, faults[0]);
         }
     }
 
@@ -127,6 +160,12 @@ internal static class HttpServers
 
         return !passed.IsCancellationRequested;
     }
+
+    private static StartupException InUse(ListenAddress address, string option, Exception cause) =>
+        new($"{address.Host}:{address.Port} is in use; choose another with {option} HOST:PORT.", cause);
+
+    private static StartupException Unusable(ListenAddress address, string option, Exception cause) =>
+        new($"cannot listen at {address.Host}:{address.Port} ({cause.Message}); see {option}.", cause);
 
     /// <summary>Adds the layers between the socket and HTTP: direct output or TLS, and the connection limit.</summary>
     private static void AddLayers(ListenOptions listen, ListenerCertificate? certificate, ConnectionLimits? limits)

@@ -79,6 +79,33 @@ public sealed class RestartTests
             $"ambry: 127.0.0.1:{ambry.Port} is in use; choose another with --listen HOST:PORT.");
     }
 
+    [Fact]
+    public async Task At_a_first_start_the_first_connection_that_is_accepted_is_answered()
+    {
+        await using var parent = new AmbryProcess();
+        await using var ambry = new AmbryProcess(Path.Combine(parent.DataFolder, "new"));
+        Task started = ambry.StartAsync();
+        using var client = new HttpClient();
+
+        HttpStatusCode? status = null;
+        while (status is null && !started.IsFaulted)
+        {
+            try
+            {
+                using HttpResponseMessage response = await client.GetAsync(ambry.Endpoint);
+                status = response.StatusCode;
+            }
+            catch (HttpRequestException refused) when (
+                refused.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
+            {
+                continue;
+            }
+        }
+
+        await started;
+        status.ShouldBe(HttpStatusCode.Forbidden);
+    }
+
     [Theory]
     [InlineData("--durability", "sometimes")]
     [InlineData("--admin", "nowhere")]

@@ -1,6 +1,5 @@
 using Ambry.Disks;
 using Ambry.Host.Configuration;
-using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Dev;
 
@@ -11,7 +10,7 @@ internal static class DevFolder
 
     /// <summary>Tries the S3 address early, so that a failing first start creates no folder or keys.</summary>
     /// <exception cref="StartupException">The path is a file, or the address is in use.</exception>
-    public static async Task CheckFirstStartAsync(ServerOptions options, CancellationToken token)
+    public static void CheckFirstStart(ServerOptions options)
     {
         if (Directory.Exists(options.DataFolder))
         {
@@ -23,9 +22,7 @@ internal static class DevFolder
             throw new StartupException($"--data: {options.DataFolder} is a file; it must be a folder.");
         }
 
-        ListenAddress address = options.S3!.Listen;
-        await using var trial = HttpServers.Create(address with { IsSecure = false }, _ => { }, LogLevel.None);
-        await HttpServers.StartAsync(trial, address, options.NameOf(ServerSettings.S3Listen), token);
+        HttpServers.CheckAddress(options.S3!.Listen, options.NameOf(ServerSettings.S3Listen));
     }
 
     /// <exception cref="StartupException">The disk is too small for a new store.</exception>

@@ -81,7 +81,7 @@ internal sealed class ServerProcess(ServerOptions options)
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
         {
-            await DevFolder.CheckFirstStartAsync(options, stop);
+            DevFolder.CheckFirstStart(options);
         }
 
         bool drained;
