@@ -136,13 +136,22 @@ internal sealed class DiskSync(SafeFileHandle handle, string path) : DiskCall
 }
 
 /// <summary>A write and the fdatasync after it.</summary>
+/// <param name="direct">Null writes everything through the page cache.</param>
 internal sealed class DiskWriteAndSync(
-    SafeFileHandle handle, string path, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts) : DiskCall
+    FileHandle file,
+    SafeFileHandle handle,
+    long offset,
+    IReadOnlyList<ReadOnlyMemory<byte>> parts,
+    DirectWrites? direct) : DiskCall
 {
     protected override int Make(byte[] piece)
     {
-        DiskWrite.Write(handle, path, offset, parts);
-        DiskSync.Sync(handle, path);
+        if (direct is null || !direct.Suits(parts) || !direct.TryWrite(file, handle, offset, parts, piece))
+        {
+            DiskWrite.Write(handle, file.Path, offset, parts);
+        }
+
+        DiskSync.Sync(handle, file.Path);
         return 0;
     }
 }

@@ -19,6 +19,7 @@ public sealed class FileDisk : IDisk, IDisposable
 {
     private readonly string _root;
     private readonly CachedReads _cached = new();
+    private readonly DirectWrites? _direct;
     private readonly DiskThreads _readers;
     private readonly DiskThreads _writers;
     private readonly FileHandles _handles;
@@ -45,13 +46,15 @@ public sealed class FileDisk : IDisk, IDisposable
         Guard(_root, DiskPermissions.MakeRoot);
         _permissions = DiskPermissions.Of(_root);
         _copiesOnWrite = OperatingSystem.IsLinux() && LibC.IsOnBtrfs(_root);
+        _direct = options.WritesDirectly && LibC.TakesDirectWrites(_root) ? new DirectWrites() : null;
         string name = Path.GetFileName(_root);
         (TimeProvider time, int queued) = (options.Time, options.QueuedCallsMax);
         int reads = options.ReadThreads;
         _readers = new DiskThreads(
             $"{name} reads", reads, reads, DiskRead.PieceBytes, queued, options.ReadLimit, time);
+        int pieceBytes = _direct is null ? 0 : DirectWrites.BufferBytes;
         _writers = new DiskThreads(
-            $"{name} writes", options.WriteThreads, hungMax: 1, pieceBytes: 0, queued, options.WriteLimit, time);
+            $"{name} writes", options.WriteThreads, hungMax: 1, pieceBytes, queued, options.WriteLimit, time);
     }
 
     /// <summary>How many files and connections the process may have open at once.</summary>
@@ -104,7 +107,7 @@ public sealed class FileDisk : IDisk, IDisposable
             _files.Add(file!);
         }
 
-        return new FileDiskFile(file!, _cached, _readers, _writers, _copiesOnWrite, OnClosed);
+        return new FileDiskFile(file!, _cached, _direct, _readers, _writers, _copiesOnWrite, OnClosed);
     }
 
     public void Rename(string from, string to)

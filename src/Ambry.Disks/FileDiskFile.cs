@@ -11,6 +11,7 @@ namespace Ambry.Disks;
 internal sealed class FileDiskFile(
     FileHandle file,
     CachedReads cached,
+    DirectWrites? direct,
     DiskThreads readers,
     DiskThreads writers,
     bool copiesOnWrite,
@@ -51,6 +52,8 @@ internal sealed class FileDiskFile(
             file.Exit();
         }
     }
+
+    public bool MayBeCached(long offset) => TryReadCached(offset, new byte[1], out _) || !cached.IsOn;
 
     /// <remarks>Cached data of any length is copied on the caller's thread. A disk thread reads the rest.</remarks>
     public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)
@@ -107,7 +110,7 @@ internal sealed class FileDiskFile(
         try
         {
             long writes = file.WritesSoFar;
-            await writers.RunToEndAsync(new DiskWriteAndSync(handle, file.Path, offset, parts));
+            await writers.RunToEndAsync(new DiskWriteAndSync(file, handle, offset, parts, direct));
             file.OnSynced(writes);
             isDurable = true;
         }

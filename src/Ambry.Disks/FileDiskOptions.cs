@@ -16,6 +16,12 @@ public sealed record FileDiskOptions
     public int WriteThreads { get; init; } = 4;
 
     /// <summary>
+    /// Whether <see cref="IDiskFile.WriteAndSyncAsync"/> writes large parts past the page cache, on ext4 and XFS. Each
+    /// write thread then owns <see cref="DirectWrites.BufferBytes"/> of memory.
+    /// </summary>
+    public bool WritesDirectly { get; init; }
+
+    /// <summary>
     /// The queue size per kind of call, at about 150 bytes a call; further callers wait. A hard disk serves about this
     /// many reads in the time that a reader is willing to wait.
     /// </summary>

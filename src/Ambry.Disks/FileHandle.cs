@@ -68,6 +68,9 @@ internal sealed class FileHandle : IDisposable
         }
     }
 
+    /// <summary>Whether another descriptor certainly refers to this file, which may have been renamed.</summary>
+    public bool IsSameFile(SafeFileHandle other) => _identity != default && LibC.IdentityOf(other) == _identity;
+
     public void Exit() => Interlocked.Decrement(ref _users);
 
     /// <summary>

@@ -32,6 +32,9 @@ public interface IDiskFile : IDisposable
         return false;
     }
 
+    /// <summary>False if a read at this offset would certainly wait for the device.</summary>
+    bool MayBeCached(long offset) => true;
+
     /// <summary>Evicts synced data from the cache where possible, so that later reads reach the device.</summary>
     void DropCached()
     {

@@ -34,9 +34,20 @@ internal static class LibC
     private const nuint SetFlags = 0x40086602;
     private const int NoCopyOnWrite = 0x00800000;
     private const long Btrfs = 0x9123683E;
+    private const long Ext4 = 0xEF53;
+    private const long Xfs = 0x58465342;
     private const int ReadOnlyCloseOnExec = 0x80000;
+    private const int WriteOnlyCloseOnExec = 0x80001;
     private const int ExclusiveLock = 2;
     private const int LockWithoutWaiting = 4;
+
+    // O_DIRECT differs between architectures.
+    private static readonly int? Direct = RuntimeInformation.ProcessArchitecture switch
+    {
+        Architecture.X64 => 0x4000,
+        Architecture.Arm64 => 0x10000,
+        _ => null,
+    };
 
     /// <summary>
     /// Makes a file's data durable, and its length, but not its times: one journal commit less than fsync.
@@ -103,6 +114,25 @@ internal static class LibC
     /// </summary>
     public static bool IsOnBtrfs(string path) =>
         FileSystemStatus(path, out FileSystem system) == 0 && system.Type == Btrfs;
+
+    /// <summary>
+    /// Whether a folder is on ext4 or XFS. Both keep cached writes out of a file during a direct write, and drop the
+    /// cached pages that it replaces. Before Linux 5.16, a read at the end of an ext4 file could cache zeros meanwhile.
+    /// </summary>
+    public static bool TakesDirectWrites(string path) =>
+        OperatingSystem.IsLinux()
+        && Direct is not null
+        && FileSystemStatus(path, out FileSystem system) == 0
+        && (system.Type == Xfs || (system.Type == Ext4 && Environment.OSVersion.Version >= new Version(5, 16)));
+
+    /// <summary>Opens a file for writes that bypass the page cache. The handle is invalid after an error.</summary>
+    public static int OpenDirect(string path, out SafeFileHandle file)
+    {
+        int descriptor = Open(path, WriteOnlyCloseOnExec | Direct!.Value);
+        int error = descriptor < 0 ? Marshal.GetLastPInvokeError() : 0;
+        file = new SafeFileHandle(descriptor, ownsHandle: error == 0);
+        return error;
+    }
 
     /// <summary>Whether copy-on-write is disabled for a btrfs file.</summary>
     public static bool OverwritesInPlace(SafeFileHandle file)

@@ -110,8 +110,9 @@ internal sealed class BlobRequests(
         }
     }
 
+    /// <summary>Uncached content is left to the disk's threads, because sendfile would block a pool thread.</summary>
     private static PeerContent? ToContent(ContentLease lease, Admitted admitted) =>
-        lease.Error != PeerError.None || lease.Handle is not { } file
+        lease.Error != PeerError.None || !lease.MayBeCached || lease.Handle is not { } file
             ? null
             : new PeerContent(admitted.Holding(lease))
             {

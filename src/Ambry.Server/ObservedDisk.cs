@@ -105,6 +105,8 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         public bool TryReadCached(long offset, Memory<byte> destination, out int count) =>
             file.TryReadCached(offset, destination, out count);
 
+        public bool MayBeCached(long offset) => file.MayBeCached(offset);
+
         public void DropCached() => file.DropCached();
 
         // Avoids an async state machine for cache hits, which are nearly all reads. They do not indicate device health.

@@ -143,9 +143,17 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
     private async ValueTask<GetBlobResponse> FindAndReadAsync(GetBlobRequest request, CancellationToken token)
     {
         ReadableBlob blob = await FindReadableAsync(request, token);
-        return blob.Error == PeerError.None
-            ? await ReadOrReportAsync(blob, request, token)
-            : new GetBlobResponse(blob.Error);
+        try
+        {
+            return blob.Error == PeerError.None
+                ? await ReadAsync(blob, request, token)
+                : new GetBlobResponse(blob.Error);
+        }
+        catch (IOException fault) when (ErrorOfOneRecord(fault) is { } error)
+        {
+            OnNotRead(request.Id, blob.Put, error, fault);
+            return new GetBlobResponse(error);
+        }
     }
 
     private async ValueTask<PeerError> FindAndVerifyAsync(GetBlobRequest request, CancellationToken token)
@@ -220,9 +228,11 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         (int from, int to) = length == 0
             ? (0, 0)
             : BlockChecksums.BlocksAround(start, length, put.SizeBytes);
+        long fileOffset = hold.OffsetOf(put.Position, record.Header, ContentPart) + from;
         return new ContentLease(blob.Properties, await ReadMetadataAsync(record, token), hold)
         {
-            FileOffset = hold.OffsetOf(put.Position, record.Header, ContentPart) + from,
+            FileOffset = fileOffset,
+            MayBeCached = hold.MayBeCached(fileOffset, to - from),
             Length = to - from,
             RangeOffset = length == 0 ? 0 : start - from,
             RangeLength = length,
@@ -267,20 +277,6 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         return put is { } entry
             ? new ReadableBlob(PeerError.None, entry, expires ?? entry.ExpiresAtMillis)
             : new ReadableBlob(found.Kind == StoreRecordKind.Delete ? PeerError.Deleted : PeerError.Expired);
-    }
-
-    private async ValueTask<GetBlobResponse> ReadOrReportAsync(
-        ReadableBlob blob, GetBlobRequest request, CancellationToken token)
-    {
-        try
-        {
-            return await ReadAsync(blob, request, token);
-        }
-        catch (IOException fault) when (ErrorOfOneRecord(fault) is { } error)
-        {
-            OnNotRead(request.Id, blob.Put, error, fault);
-            return new GetBlobResponse(error);
-        }
     }
 
     /// <summary>

@@ -46,6 +46,9 @@ public sealed class ContentLease : IDisposable
     /// <summary>Leased bytes; 0 when the range is empty.</summary>
     public int Length { get; internal init; }
 
+    /// <summary>False if sending from <see cref="Handle"/> would certainly wait for the device.</summary>
+    public bool MayBeCached { get; internal init; }
+
     /// <summary>Leased bytes before the requested range.</summary>
     public int RangeOffset { get; internal init; }
 

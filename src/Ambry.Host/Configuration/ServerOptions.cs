@@ -73,6 +73,8 @@ internal sealed record ServerOptions
 
     public required DurabilityMode Durability { get; init; }
 
+    public bool CachesUploads { get; init; }
+
     public required long SegmentBytes { get; init; }
 
     public required bool ReserveSpace { get; init; }

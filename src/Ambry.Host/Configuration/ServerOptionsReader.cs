@@ -72,6 +72,7 @@ internal sealed class ServerOptionsReader
             PeerTls = ReadPeerTls(),
             Routes = _file.Get(ServerSettings.Routes)!,
             Durability = _file.Get(ServerSettings.Durability),
+            CachesUploads = _file.Get(ServerSettings.CacheUploads),
             SegmentBytes = _file.Get(ServerSettings.SegmentSize),
             ReserveSpace = _file.Get(ServerSettings.ReserveSpace),
             Storage = new StorageSettings(

@@ -273,6 +273,12 @@ internal static class ServerSettings
         false,
         "Whether a new replica allocates its whole capacity, so that a full disk cannot stop it.");
 
+    public static readonly SettingsKey<bool> CacheUploads = SettingsKeys.Switch(
+        "cacheUploads",
+        false,
+        "Whether content of 256 KiB or more is written through the page cache. Its first read is then faster, and "
+        + "uploads are slower.");
+
     public static readonly SettingsKey<TimeSpan> DeletedRetention = SettingsKeys.Duration(
         "deletedRetention", "7d", "0s", "3650d", "How long the space of deleted blobs is kept.");
 
@@ -391,7 +397,7 @@ internal static class ServerSettings
         HandleListen, HandleKey, HandleKeys, HandleKeyFile, HandleCertificate, HandleCertificateKey, HandleAccounts,
         HandlePublicUrl, HandleCorsOrigins, HandleCacheTtl, HandleSignedUrlTtl, HandleChunkTtl,
         ClusterSecretFile, ClusterSecretRequired, PeerCertificate, PeerKey, PeerAuthority, PeerRefused, Routes,
-        Durability, SegmentSize, ReserveSpace, DeletedRetention, CompactionRate, ScrubRate, HardDelete,
+        Durability, SegmentSize, ReserveSpace, CacheUploads, DeletedRetention, CompactionRate, ScrubRate, HardDelete,
         ReplicationMode, WorkersWithin, WorkersBetween, RateWithin, RateBetween,
         MetadataShards, MetadataBucketShards, MetadataBucketsPerOwner, MetadataDocumentsPerOwner, MetadataCache,
         MetadataElectionTimeout, MetadataMembers, RouterMemory, DrainLimit, LogLevel,

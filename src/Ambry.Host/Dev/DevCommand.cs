@@ -133,6 +133,11 @@ internal static class DevCommand
         ServerSettings.S3AbandonedUploadsAfter,
         "After how long without a new part a multipart upload is aborted, such as 7d; 0s for never.");
 
+    private static readonly Option<bool> CacheUploads = new(DevFlags.NameOf(ServerSettings.CacheUploads))
+    {
+        Description = "Write large uploads through the page cache: their first read is faster, and uploads are slower.",
+    };
+
     private static readonly Option<bool> HardDelete = new(DevFlags.NameOf(ServerSettings.HardDelete))
     {
         Description = "Overwrite deleted content with zeros once its retention is over.",
@@ -183,7 +188,7 @@ internal static class DevCommand
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
             TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin, IdentityFlags.AccessFile,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
-            AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete,
+            AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, CacheUploads,
             KeysWithoutTls, Vault, VaultToken, Verbose,
         };
         AddPairCheck(command, TlsCertificate, TlsKey);
@@ -316,6 +321,7 @@ internal static class DevCommand
             AdminTls = adminTls,
             AdminTokens = token is null ? [] : [AdminTokenSetting.First(token)],
             Durability = parsed.GetValue(Durability),
+            CachesUploads = parsed.GetValue(CacheUploads),
             SegmentBytes = ReadBytes(parsed, SegmentSize),
             Storage = new StorageSettings(
                 retention,

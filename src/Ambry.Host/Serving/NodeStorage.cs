@@ -64,9 +64,10 @@ internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, Func<F
     private IDisk OpenDisk(string mountPath)
     {
         string path = _options.IsDev ? mountPath.TrimStart('/') : mountPath;
+        var disk = new FileDiskOptions { WritesDirectly = !_options.CachesUploads };
         return Path.IsPathRooted(path) && !Directory.Exists(path)
             ? throw new DirectoryNotFoundException($"{path} is missing: a disk has to be mounted there.")
-            : layer(new FileDisk(Path.GetFullPath(path, _options.DataFolder)));
+            : layer(new FileDisk(Path.GetFullPath(path, _options.DataFolder), disk));
     }
 
     private async Task RegisterMountsAsync(MountRegister? mounts, ClusterView view, CancellationToken token)

@@ -63,6 +63,24 @@ public sealed class SendFileTests : IAsyncLifetime, IDisposable
     }
 
     [SkippableFact]
+    public async Task A_lease_of_content_that_left_the_page_cache_says_so()
+    {
+        using (var cached = await _store.OpenContentAsync(new GetBlobRequest(Id), default))
+        {
+            cached.MayBeCached.ShouldBeTrue();
+        }
+
+        Skip.If(_disk.ReadsMayBlock || !LibC.TakesDirectWrites(_root), "This file system may keep everything cached.");
+        string segment = Directory.GetFiles(Path.Combine(_root, "7", "log")).MaxBy(path => new FileInfo(path).Length)!;
+        using IDiskFile file = _disk.Open(Path.GetRelativePath(_root, segment), create: false);
+        file.DropCached();
+
+        using var cold = await _store.OpenContentAsync(new GetBlobRequest(Id), default);
+
+        cold.MayBeCached.ShouldBeFalse();
+    }
+
+    [SkippableFact]
     public async Task The_bytes_are_copied_by_the_kernel()
     {
         await using var trace = SendFileTrace.Start(_root);

@@ -18,6 +18,8 @@ internal sealed class FaultyFile(IDiskFile file, string path, FaultyDisk disk) :
 
     public bool OverwritesInPlace => file.OverwritesInPlace;
 
+    public bool MayBeCached(long offset) => file.MayBeCached(offset);
+
     public void DropCached() => file.DropCached();
 
     public async ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)

@@ -1,0 +1,76 @@
+using System.Globalization;
+using Ambry.Integration.Tests.Support;
+
+namespace Ambry.Integration.Tests.Disks;
+
+/// <summary>Large uploads on real file systems. Skipped where mounting is not allowed.</summary>
+public sealed class DirectUploadTests
+{
+    private const string Ext4 = "mkfs.ext4 -q -F -E nodiscard";
+    private const string Xfs = "mkfs.xfs -q";
+
+    private static readonly int[] Sizes = [300_001, 100, 1 << 20, 70_000, (4 << 20) + 1, 5, 262_144, 9_000_003];
+
+    [SkippableTheory]
+    [InlineData(Ext4, false)]
+    [InlineData(Ext4, true)]
+    [InlineData(Xfs, false)]
+    public async Task Large_content_stays_out_of_the_page_cache_unless_the_flag_asks(string format, bool isCached)
+    {
+        using PrivateMount mount = Mount(format);
+        await using var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
+        await ambry.StartAsync(isCached ? ["--cache-uploads"] : []);
+        var client = new SignedClient(ambry);
+        (await client.SendAsync("PUT", "/direct")).Status.ShouldBe(200);
+
+        (await client.SendAsync("PUT", "/direct/large", body: TestContent.Bytes(1, 16 << 20))).Status.ShouldBe(200);
+
+        const string Count = "find $1/mnt/data/disk0 -type f -exec fincore -nb -o RES {} +";
+        Skip.IfNot(mount.TryRun(Count, out string resident), resident);
+        long cachedBytes = resident.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Sum(line => long.Parse(line, CultureInfo.InvariantCulture));
+        (cachedBytes > 8 << 20).ShouldBe(isCached, $"{cachedBytes} bytes are cached");
+    }
+
+    [SkippableTheory]
+    [InlineData(Ext4)]
+    [InlineData(Xfs)]
+    public async Task Acknowledged_uploads_survive_a_file_system_that_stops_without_writing_its_cache(string format)
+    {
+        using PrivateMount mount = Mount(format);
+        Skip.IfNot(mount.TryRun("xfs_io -V", out string missing), missing);
+        await using var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
+        await ambry.StartAsync();
+        var client = new SignedClient(ambry);
+        (await client.SendAsync("PUT", "/direct")).Status.ShouldBe(200);
+        int[] numbers = [.. Enumerable.Range(0, 3 * Sizes.Length)];
+        RawResponse[] puts = await Task.WhenAll(
+            numbers.Select(number => client.SendAsync("PUT", PathOf(number), body: Content(number))));
+        puts.ShouldAllBe(put => put.Status == 200);
+
+        // As in a power cut, the journal and the dirty pages are lost.
+        mount.Run("xfs_io -x -c shutdown $1/mnt");
+        await ambry.KillAsync();
+        mount.Run("umount $1/mnt && mount -o loop $1/img $1/mnt");
+        await ambry.StartAsync();
+
+        foreach (int number in numbers)
+        {
+            RawResponse read = await client.SendAsync("GET", PathOf(number));
+            (read.Status, read.Body.AsSpan().SequenceEqual(Content(number))).ShouldBe((200, true), PathOf(number));
+        }
+    }
+
+    private static PrivateMount Mount(string format)
+    {
+        var mount = PrivateMount.TryCreate(
+            $"truncate -s 2G $1/img; {format} $1/img >&2; mount -o loop $1/img $1/mnt; mkdir $1/mnt/data",
+            out string reason);
+        Skip.If(mount is null, reason);
+        return mount;
+    }
+
+    private static string PathOf(int number) => string.Create(CultureInfo.InvariantCulture, $"/direct/{number}");
+
+    private static byte[] Content(int number) => TestContent.Bytes(number, Sizes[number % Sizes.Length]);
+}
