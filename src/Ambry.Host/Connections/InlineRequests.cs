@@ -13,17 +13,20 @@ namespace Ambry.Host.Connections;
 /// <param name="isAllowed">False when a read could block its thread.</param>
 internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed, TimeProvider time)
 {
-    /// <summary>
-    /// A client that sends requests ahead never lets its socket run empty. It gives up the thread after this many.
-    /// </summary>
+    /// <summary>The most requests that a turn has.</summary>
     internal const int TurnRequests = 64;
 
-    /// <summary>Beyond this, the saved switch is less than a twentieth of the request.</summary>
-    private static readonly TimeSpan QuickMax = TimeSpan.FromMicroseconds(250);
+    /// <summary>
+    /// A client that sends requests ahead never lets its socket run empty. It gives up the thread after this time. A
+    /// much shorter turn would also end whenever the kernel runs another process during a request.
+    /// </summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(4);
 
-    /// <summary>The requests that this thread may still serve in a row for <see cref="_lastSocket"/>.</summary>
+    private static readonly TimeSpan RequestCostMin = Turn / TurnRequests;
+
+    /// <summary>The time that this thread may still spend in a row on <see cref="_lastSocket"/>.</summary>
     [ThreadStatic]
-    private static int _turnLeft;
+    private static TimeSpan _turnLeft;
 
     [ThreadStatic]
     private static Socket? _lastSocket;
@@ -37,20 +40,21 @@ internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed,
 
         if (!ReferenceEquals(socket, _lastSocket))
         {
-            (_lastSocket, _turnLeft) = (socket, TurnRequests);
+            (_lastSocket, _turnLeft) = (socket, Turn);
         }
 
-        if (_turnLeft == 0 || !IsObjectRead(context))
+        if (_turnLeft <= TimeSpan.Zero || !IsObjectRead(context))
         {
-            _turnLeft = TurnRequests;
+            _turnLeft = Turn;
             SocketThreads.SetInline(socket, false);
             return Thread.CurrentThread.IsThreadPoolThread ? next(context) : MoveToPoolAsync(context);
         }
 
         long began = time.GetTimestamp();
         Task answer = next(context);
-        bool stays = answer.IsCompleted && time.GetElapsedTime(began) <= QuickMax && isAllowed();
-        _turnLeft = stays ? _turnLeft - 1 : 0;
+        TimeSpan took = time.GetElapsedTime(began);
+        bool stays = answer.IsCompleted && took < Turn && isAllowed();
+        _turnLeft = stays ? _turnLeft - (took > RequestCostMin ? took : RequestCostMin) : TimeSpan.Zero;
         SocketThreads.SetInline(socket, stays);
         return answer;
     }

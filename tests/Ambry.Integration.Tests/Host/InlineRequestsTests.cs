@@ -81,8 +81,9 @@ public sealed class InlineRequestsTests : IDisposable
     }
 
     [Theory]
-    [InlineData(250, InlineRequests.TurnRequests)]
-    [InlineData(251, 1)]
+    [InlineData(0, InlineRequests.TurnRequests)]
+    [InlineData(500, 8)]
+    [InlineData(4000, 1)]
     public async Task A_client_that_sends_requests_ahead_gives_up_the_thread_after_its_turn(int microseconds, int turn)
     {
         var requests = new InlineRequests(TakeTimeAsync, () => true, _time);
