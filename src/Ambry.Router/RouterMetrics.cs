@@ -72,7 +72,7 @@ internal sealed class RouterMetrics
     public void Finished(string operation, RouterError outcome, TimeSpan duration) => _duration.Record(
         duration.TotalSeconds,
         new KeyValuePair<string, object?>("operation", operation),
-        new KeyValuePair<string, object?>("outcome", outcome.ToString()));
+        new KeyValuePair<string, object?>("outcome", Enum.GetName(outcome)));
 
     public void Hedged(AttemptReason reason) =>
         _hedgesSent.Add(1, new KeyValuePair<string, object?>("reason", reason.ToString()));

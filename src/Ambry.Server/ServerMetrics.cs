@@ -71,12 +71,12 @@ public sealed class ServerMetrics
     internal void Unregister() => _node = null;
 
     internal void Served(PeerOperation operation, PeerError error, TimeSpan elapsed) =>
-        _duration.Record(elapsed.TotalSeconds, Operation(operation), new("error", error.ToString()));
+        _duration.Record(elapsed.TotalSeconds, Operation(operation), new("error", Enum.GetName(error)));
 
     internal void Refused(PeerOperation operation) => _refused.Add(1, Operation(operation));
 
     private static KeyValuePair<string, object?> Operation(PeerOperation operation) =>
-        new("operation", operation.ToString());
+        new("operation", Enum.GetName(operation));
 
     private IEnumerable<Measurement<long>> CountBy(Func<StorageNode, IEnumerable<string>> states) =>
         _node is not { } node

@@ -9,9 +9,11 @@ internal sealed class MetricSeries(KeyValuePair<string, object?>[] tags, bool ha
     public static readonly double[] Bounds =
         [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
-    private readonly Lock _gate = new();
-    private readonly long[] _buckets = hasBuckets ? new long[Bounds.Length + 1] : [];
-    private double _sum;
+    /// <summary>More stripes would cost memory in every series and rarely save a wait.</summary>
+    private static readonly int StripeCount = Math.Min(Environment.ProcessorCount, 16);
+
+    // Each processor writes its own stripe, so that requests share no cache line here. A gauge uses only the first.
+    private readonly Stripe?[] _stripes = new Stripe?[StripeCount];
 
     public bool Has(ReadOnlySpan<KeyValuePair<string, object?>> others)
     {
@@ -31,21 +33,9 @@ internal sealed class MetricSeries(KeyValuePair<string, object?>[] tags, bool ha
         return true;
     }
 
-    public void Add(double value)
-    {
-        lock (_gate)
-        {
-            _sum += value;
-        }
-    }
+    public void Add(double value) => OwnStripe().Add(bucket: 0, value);
 
-    public void Set(double value)
-    {
-        lock (_gate)
-        {
-            _sum = value;
-        }
-    }
+    public void Set(double value) => StripeAt(0).Set(value);
 
     public void Observe(double value)
     {
@@ -55,35 +45,35 @@ internal sealed class MetricSeries(KeyValuePair<string, object?>[] tags, bool ha
             bucket++;
         }
 
-        lock (_gate)
-        {
-            _buckets[bucket]++;
-            _sum += value;
-        }
+        OwnStripe().Add(bucket, value);
     }
 
     public void Write(StringBuilder text, string name)
     {
-        lock (_gate)
+        var buckets = new long[Bounds.Length + 1];
+        double sum = _stripes.Sum(stripe => stripe?.AddTo(buckets) ?? 0);
+        if (!hasBuckets)
         {
-            if (!hasBuckets)
-            {
-                Line(text, name, null, MetricsText.Number(_sum));
-                return;
-            }
-
-            long count = 0;
-            for (int i = 0; i < _buckets.Length; i++)
-            {
-                count += _buckets[i];
-                string bound = i < Bounds.Length ? MetricsText.Number(Bounds[i]) : "+Inf";
-                Line(text, $"{name}_bucket", bound, MetricsText.Number(count));
-            }
-
-            Line(text, $"{name}_sum", null, MetricsText.Number(_sum));
-            Line(text, $"{name}_count", null, MetricsText.Number(count));
+            Line(text, name, null, MetricsText.Number(sum));
+            return;
         }
+
+        long count = 0;
+        for (int i = 0; i < buckets.Length; i++)
+        {
+            count += buckets[i];
+            string bound = i < Bounds.Length ? MetricsText.Number(Bounds[i]) : "+Inf";
+            Line(text, $"{name}_bucket", bound, MetricsText.Number(count));
+        }
+
+        Line(text, $"{name}_sum", null, MetricsText.Number(sum));
+        Line(text, $"{name}_count", null, MetricsText.Number(count));
     }
+
+    private Stripe OwnStripe() => StripeAt(Thread.GetCurrentProcessorId() % StripeCount);
+
+    private Stripe StripeAt(int index) =>
+        _stripes[index] ?? LazyInitializer.EnsureInitialized(ref _stripes[index], static () => new Stripe());
 
     private void Line(StringBuilder text, string name, string? bound, string value)
     {
@@ -108,4 +98,43 @@ internal sealed class MetricSeries(KeyValuePair<string, object?>[] tags, bool ha
         .Replace("\\", "\\\\", StringComparison.Ordinal)
         .Replace("\"", "\\\"", StringComparison.Ordinal)
         .Replace("\n", "\\n", StringComparison.Ordinal);
+
+    /// <summary>A share of the measurements, guarded by <c>_gate</c>.</summary>
+    private sealed class Stripe
+    {
+        private readonly Lock _gate = new();
+        private readonly long[] _buckets = new long[Bounds.Length + 1];
+        private double _sum;
+
+        public void Add(int bucket, double value)
+        {
+            lock (_gate)
+            {
+                _buckets[bucket]++;
+                _sum += value;
+            }
+        }
+
+        public void Set(double value)
+        {
+            lock (_gate)
+            {
+                _sum = value;
+            }
+        }
+
+        /// <summary>Adds the counts to the given ones, and returns the sum of the values.</summary>
+        public double AddTo(long[] buckets)
+        {
+            lock (_gate)
+            {
+                for (int i = 0; i < buckets.Length; i++)
+                {
+                    buckets[i] += _buckets[i];
+                }
+
+                return _sum;
+            }
+        }
+    }
 }

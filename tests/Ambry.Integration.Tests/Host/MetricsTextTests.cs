@@ -27,6 +27,26 @@ public sealed class MetricsTextTests
     }
 
     [Fact]
+    public void Measurements_of_all_processors_add_up_in_one_series()
+    {
+        using var text = new MetricsText();
+        using var meter = new Meter("Ambry.Parallel");
+        Counter<long> count = meter.CreateCounter<long>("ambry.test.parallel");
+        Histogram<double> times = meter.CreateHistogram<double>("ambry.test.spread", "s");
+
+        Parallel.For(0, 100_000, _ =>
+        {
+            count.Add(3);
+            times.Record(0.5);
+        });
+
+        var series = Scrape.Parse(text.Render());
+        series["ambry_test_parallel_total"].ShouldBe(300_000);
+        series["ambry_test_spread_seconds_count"].ShouldBe(100_000);
+        series["ambry_test_spread_seconds_sum"].ShouldBe(50_000);
+    }
+
+    [Fact]
     public void Counters_gauges_and_histograms_are_written_as_prometheus_reads_them()
     {
         using var text = new MetricsText();
