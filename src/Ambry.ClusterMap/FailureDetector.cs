@@ -13,11 +13,16 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
     private readonly ConcurrentDictionary<Resource, ResourceState> _states = new();
     private int _changes;
 
+    // At least the number of states. The dictionary's IsEmpty takes one lock per processor when it is empty.
+    private int _statesMax;
+
     /// <summary>
     /// Changes whenever a resource goes down, recovers, or hands out its probe. The result of
     /// <see cref="Look(Replica)"/> changes only then or when a back-off ends.
     /// </summary>
     public int Changes => Volatile.Read(ref _changes);
+
+    private bool AreAllUp => Volatile.Read(ref _statesMax) == 0;
 
     /// <summary>
     /// Returns a replica's health. One caller per back-off gets <see cref="ReplicaHealth.Probe"/> and should send a
@@ -25,7 +30,7 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
     /// </summary>
     public ReplicaHealth Check(Replica replica)
     {
-        if (_states.IsEmpty)
+        if (AreAllUp)
         {
             return ReplicaHealth.Up;
         }
@@ -37,7 +42,7 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
 
     /// <summary>Returns a replica's health without taking the probe.</summary>
     public ReplicaHealth Look(Replica replica) =>
-        _states.IsEmpty ? ReplicaHealth.Up : Look(replica, time.GetTimestamp());
+        AreAllUp ? ReplicaHealth.Up : Look(replica, time.GetTimestamp());
 
     /// <summary>Whether a replica is up. Does not take the probe.</summary>
     public bool IsUp(Replica replica) => Look(replica) == ReplicaHealth.Up;
@@ -105,7 +110,14 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
 
     private void Fail(Resource resource, int threshold)
     {
-        ResourceState state = _states.GetOrAdd(resource, static _ => new ResourceState());
+        var added = new ResourceState();
+        Interlocked.Increment(ref _statesMax);
+        ResourceState state = _states.GetOrAdd(resource, added);
+        if (state != added)
+        {
+            Interlocked.Decrement(ref _statesMax);
+        }
+
         if (state.Fail(threshold, time.GetTimestamp(), ToTicks(options.BackoffFirst), ToTicks(options.BackoffMax)))
         {
             Interlocked.Increment(ref _changes);
@@ -114,8 +126,9 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
 
     private void Clear(Resource resource)
     {
-        if (!_states.IsEmpty && _states.TryRemove(resource, out _))
+        if (!AreAllUp && _states.TryRemove(resource, out _))
         {
+            Interlocked.Decrement(ref _statesMax);
             Interlocked.Increment(ref _changes);
         }
     }

@@ -9,12 +9,16 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
     private readonly Dictionary<BlobId, long> _addedAt = [];
     private readonly Queue<(BlobId Id, long AddedAt)> _order = new();
 
+    // Until then, readers need no lock.
+    private volatile bool _wasAddedTo;
+
     public void Add(BlobId id)
     {
         long now = time.GetTimestamp();
         lock (_gate)
         {
-            Trim();
+            Trim(now);
+            _wasAddedTo = true;
             _addedAt[id] = now;
             _order.Enqueue((id, now));
         }
@@ -22,6 +26,11 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
 
     public void Remove(BlobId id)
     {
+        if (!_wasAddedTo)
+        {
+            return;
+        }
+
         lock (_gate)
         {
             _addedAt.Remove(id);
@@ -30,6 +39,11 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
 
     public bool Contains(BlobId id)
     {
+        if (!_wasAddedTo)
+        {
+            return false;
+        }
+
         lock (_gate)
         {
             return _addedAt.Count > 0 && _addedAt.TryGetValue(id, out long at) && time.GetElapsedTime(at) < kept;
@@ -37,10 +51,10 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
     }
 
     /// <summary>Removes expired ids and makes room for one more.</summary>
-    private void Trim()
+    private void Trim(long now)
     {
         while (_order.TryPeek(out (BlobId Id, long AddedAt) oldest)
-            && (_order.Count >= capacity || time.GetElapsedTime(oldest.AddedAt) >= kept))
+            && (_order.Count >= capacity || time.GetElapsedTime(oldest.AddedAt, now) >= kept))
         {
             _order.Dequeue();
 
