@@ -24,6 +24,11 @@ internal static class ObjectHeaders
     /// <summary>Throws for an override that is not a valid header value. Called before the object is opened.</summary>
     public static void CheckOverrides(S3Call call)
     {
+        if (!HasOverrides(call))
+        {
+            return;
+        }
+
         foreach (var (parameter, _) in Overrides)
         {
             if (!call.Caller.IsOfAccount && call.Parameter(parameter) is not null)
@@ -46,8 +51,7 @@ internal static class ObjectHeaders
         foreach (var parameter in call.Target.Query.AsSpan())
         {
             var name = parameter.Name;
-            if (name.StartsWith("response-", StringComparison.Ordinal)
-                && !Array.Exists(Overrides, known => known.Parameter == name))
+            if (IsOverride(name) && !Array.Exists(Overrides, known => known.Parameter == name))
             {
                 throw new S3Exception(S3Errors.InvalidArgument)
                 {
@@ -100,8 +104,27 @@ internal static class ObjectHeaders
             headers["x-amz-mp-parts-count"] = source.Version.Parts.Count.ToString();
         }
 
-        ApplyOverrides(call);
+        if (HasOverrides(call))
+        {
+            ApplyOverrides(call);
+        }
+
         ApplyChecksum(call, source, selection);
+    }
+
+    private static bool IsOverride(string parameter) => parameter.StartsWith("response-", StringComparison.Ordinal);
+
+    private static bool HasOverrides(S3Call call)
+    {
+        foreach (var parameter in call.Target.Query.AsSpan())
+        {
+            if (IsOverride(parameter.Name))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static void ApplyOverrides(S3Call call)

@@ -53,15 +53,21 @@ internal sealed record ObjectMetadata(
 
     private static List<KeyValuePair<string, string>> ReadUser(S3Call call, int bytesMax)
     {
-        var metadata = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        SortedDictionary<string, string>? metadata = null;
         foreach (var field in call.Request.Headers.AsSpan())
         {
             if (field.Key.StartsWith(UserPrefix, StringComparison.OrdinalIgnoreCase))
             {
                 var name = CheckedName(field.Key[UserPrefix.Length..]).ToLowerInvariant();
                 var value = Checked(field.Key, field.Value);
+                metadata ??= new(StringComparer.Ordinal);
                 metadata[name] = metadata.TryGetValue(name, out var before) ? $"{before},{value}" : value;
             }
+        }
+
+        if (metadata is null)
+        {
+            return [];
         }
 
         var bytes = metadata.Sum(item => Encoding.UTF8.GetByteCount(item.Key) + Encoding.UTF8.GetByteCount(item.Value));

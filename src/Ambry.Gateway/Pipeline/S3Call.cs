@@ -45,7 +45,7 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
     /// <summary>Whether the request is known to belong to the S3 Control API.</summary>
     public bool IsControl => _request is not null && S3ControlRows.IsControl(_request, Target);
 
-    public CancellationToken Aborted => Http.RequestAborted;
+    public CancellationToken Aborted { get; } = http.RequestAborted;
 
     /// <summary>
     /// The request as operations see it, with a presigned URL's header parameters restored as headers.

@@ -17,13 +17,17 @@ internal static class ServerTiming
     {
         if (call.Http.Request.Headers.ContainsKey(AskHeader))
         {
-            call.Http.Response.OnStarting(() =>
-            {
-                Write(call, time, started);
-                return Task.CompletedTask;
-            });
+            WriteAtStart(call, time, started);
         }
     }
+
+    // A separate method, so that other requests allocate no closure.
+    private static void WriteAtStart(S3Call call, TimeProvider time, long started) =>
+        call.Http.Response.OnStarting(() =>
+        {
+            Write(call, time, started);
+            return Task.CompletedTask;
+        });
 
     private static void Write(S3Call call, TimeProvider time, long started)
     {

@@ -1,4 +1,3 @@
-using System.Text;
 using Ambry.S3.Requests;
 
 namespace Ambry.S3.Auth;
@@ -8,13 +7,7 @@ namespace Ambry.S3.Auth;
 /// </summary>
 internal sealed class AuthParameters
 {
-    /// <summary>The parameters of every presigned URL. They need no dictionary.</summary>
-    private static readonly string[] UsualNames =
-    [
-        "X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date", "X-Amz-Expires", "X-Amz-SignedHeaders", "X-Amz-Signature",
-    ];
-
-    // Both are null for a request signed in a header.
+    // Both are null for a request signed in a header. The first has the values of the PresignedNames.
     private string?[]? _usual;
     private Dictionary<string, string>? _others;
 
@@ -34,7 +27,24 @@ internal sealed class AuthParameters
         }
     }
 
-    public bool IsPresigned => Has("X-Amz-Algorithm") || Has("X-Amz-Credential") || Has("X-Amz-Signature");
+    /// <summary>Takes the same parameters from the request's parsed query.</summary>
+    public AuthParameters(S3Query query)
+    {
+        foreach (var parameter in query.AsSpan())
+        {
+            if (parameter.PresignedIndex >= 0 || IsOfSignature(parameter.RawName))
+            {
+                // The query's own decoding turns a plus into a space.
+                var value = parameter.RawValue.Contains('+', StringComparison.Ordinal)
+                    ? Uri.UnescapeDataString(parameter.RawValue)
+                    : parameter.Value;
+                Add(parameter.RawName, parameter.PresignedIndex, value);
+            }
+        }
+    }
+
+    public bool IsPresigned =>
+        (this[PresignedNames.Algorithm] ?? this[PresignedNames.Credential] ?? this[PresignedNames.Signature]) != null;
 
     /// <summary>Whether the URL is signed with Signature Version 2.</summary>
     public bool IsOldSigned => Has(OldSignature.AccessKeyName) && Has(OldSignature.SignatureName);
@@ -48,9 +58,8 @@ internal sealed class AuthParameters
         foreach (var parameter in query.AsSpan())
         {
             var name = parameter.RawName;
-            isPresigned |= name.Equals("X-Amz-Algorithm", StringComparison.OrdinalIgnoreCase)
-                || name.Equals("X-Amz-Credential", StringComparison.OrdinalIgnoreCase)
-                || name.Equals("X-Amz-Signature", StringComparison.OrdinalIgnoreCase);
+            isPresigned |= parameter.PresignedIndex
+                is PresignedNames.Algorithm or PresignedNames.Credential or PresignedNames.Signature;
             hasAccessKey |= name == OldSignature.AccessKeyName;
             hasSignature |= name == OldSignature.SignatureName;
         }
@@ -59,21 +68,14 @@ internal sealed class AuthParameters
     }
 
     public string? this[string name] =>
-        IndexOfUsual(name) is >= 0 and var index ? _usual?[index] : _others?.GetValueOrDefault(name);
+        PresignedNames.IndexOf(name) is >= 0 and var index ? this[index] : _others?.GetValueOrDefault(name);
 
-    private static int IndexOfUsual(ReadOnlySpan<char> name)
-    {
-        for (var index = 0; index < UsualNames.Length; index++)
-        {
-            if (name.Length == UsualNames[index].Length
-                && (name.SequenceEqual(UsualNames[index]) || Ascii.EqualsIgnoreCase(name, UsualNames[index])))
-            {
-                return index;
-            }
-        }
+    /// <param name="index">One of the <see cref="PresignedNames"/>.</param>
+    public string? this[int index] => _usual?[index];
 
-        return -1;
-    }
+    private static bool IsOfSignature(ReadOnlySpan<char> name) =>
+        name is OldSignature.AccessKeyName or OldSignature.SignatureName or OldSignature.ExpiresName
+        || name.StartsWith("X-Amz-", StringComparison.OrdinalIgnoreCase);
 
     private bool Has(string name) => this[name] is not null;
 
@@ -81,30 +83,22 @@ internal sealed class AuthParameters
     {
         var equals = piece.IndexOf('=');
         var name = equals < 0 ? piece : piece[..equals];
-        var isOld = name is OldSignature.AccessKeyName or OldSignature.SignatureName
-            or OldSignature.ExpiresName;
-        if (!isOld && !name.StartsWith("X-Amz-", StringComparison.OrdinalIgnoreCase))
+        if (IsOfSignature(name))
         {
-            return;
-        }
-
-        var raw = equals < 0 ? [] : piece[(equals + 1)..];
-        if (!TryAdd(name, raw.Contains('%') ? Uri.UnescapeDataString(raw) : raw.ToString()))
-        {
-            RepeatedName ??= name.ToString();
+            Add(name, PresignedNames.IndexOf(name), Uri.UnescapeDataString(equals < 0 ? [] : piece[(equals + 1)..]));
         }
     }
 
-    private bool TryAdd(ReadOnlySpan<char> name, string value)
+    private void Add(ReadOnlySpan<char> name, int presignedIndex, string value)
     {
-        if (IndexOfUsual(name) is not (>= 0 and var index))
+        if (presignedIndex >= 0 && (_usual ??= new string?[PresignedNames.Count])[presignedIndex] is null)
         {
-            return (_others ??= new(StringComparer.OrdinalIgnoreCase)).TryAdd(name.ToString(), value);
+            _usual[presignedIndex] = value;
         }
-
-        _usual ??= new string?[UsualNames.Length];
-        var isNew = _usual[index] is null;
-        _usual[index] ??= value;
-        return isNew;
+        else if (presignedIndex >= 0
+            || !(_others ??= new(StringComparer.OrdinalIgnoreCase)).TryAdd(name.ToString(), value))
+        {
+            RepeatedName ??= name.ToString();
+        }
     }
 }

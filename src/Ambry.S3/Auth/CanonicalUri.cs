@@ -12,11 +12,14 @@ internal static class CanonicalUri
 {
     private const string SignatureParameter = "X-Amz-Signature";
 
-    // The parameters of a presigned URL plus two for the operation.
-    private const int UsualParameters = 8;
+    // The parameters of a presigned URL plus those of a listing.
+    private const int UsualParameters = 16;
 
     private static readonly SearchValues<char> Unreserved =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~");
+
+    private static readonly SearchValues<char> UnreservedInPath =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/");
 
     public static void WritePath(PooledText output, ReadOnlySpan<char> rawPath)
     {
@@ -32,69 +35,58 @@ internal static class CanonicalUri
     /// <summary>Sorted by encoded name, then by encoded value; the signature itself is left out.</summary>
     public static void WriteQuery(PooledText output, ReadOnlySpan<char> rawQuery)
     {
-        if (rawQuery.IsEmpty)
-        {
-            return;
-        }
-
-        using var encoded = new PooledText(rawQuery.Length * 2);
-        var parameters = new List<Parameter>(UsualParameters);
+        // Nearly every client sends the parameters in the order it signed them, so they are written as they come.
+        var start = output.Length;
+        var isSorted = true;
+        var count = 0;
+        var piecesMax = rawQuery.Count('&') + 1;
+        var parameters = piecesMax <= UsualParameters
+            ? stackalloc Parameter[UsualParameters]
+            : new Parameter[piecesMax];
         foreach (var range in rawQuery.Split('&'))
         {
-            var piece = rawQuery[range];
-            if (!piece.IsEmpty)
+            if (TryWriteParameter(output, rawQuery[range], isFirst: count == 0) is { } written)
             {
-                ReadParameter(encoded, parameters, piece);
+                isSorted &= count == 0 || Compare(output.Written, parameters[count - 1], written) <= 0;
+                parameters[count++] = written;
             }
         }
 
-        var bytes = encoded.Written;
-        if (!AreSorted(bytes, parameters))
+        if (!isSorted)
         {
-            Sort(encoded, parameters);
+            RewriteSorted(output, start, parameters[..count]);
         }
+    }
 
-        for (var i = 0; i < parameters.Count; i++)
+    private static void RewriteSorted(PooledText output, int start, Span<Parameter> parameters)
+    {
+        using var unsorted = new PooledText(output.Length);
+        unsorted.Write(output.Written);
+        parameters.Sort((a, b) => Compare(unsorted.Written, a, b));
+        output.Advance(start - output.Length);
+        for (var i = 0; i < parameters.Length; i++)
         {
             output.Write(i == 0 ? ""u8 : "&"u8);
-            output.Write(bytes[parameters[i].Name]);
-            output.Write("="u8);
-            output.Write(bytes[parameters[i].Value]);
+            output.Write(unsorted.Written[parameters[i].Name.Start..parameters[i].Value.End]);
         }
     }
 
-    // Nearly every client sends the parameters in the order it signed them.
-    private static bool AreSorted(ReadOnlySpan<byte> bytes, List<Parameter> parameters)
-    {
-        for (var i = 1; i < parameters.Count; i++)
-        {
-            if (Compare(bytes, parameters[i - 1], parameters[i]) > 0)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    private static void Sort(PooledText encoded, List<Parameter> parameters) =>
-        parameters.Sort((a, b) => Compare(encoded.Written, a, b));
-
-    private static void ReadParameter(
-        PooledText encoded, List<Parameter> parameters, ReadOnlySpan<char> piece)
+    private static Parameter? TryWriteParameter(PooledText output, ReadOnlySpan<char> piece, bool isFirst)
     {
         var equals = piece.IndexOf('=');
         var name = equals < 0 ? piece : piece[..equals];
-        if (name.Equals(SignatureParameter, StringComparison.OrdinalIgnoreCase))
+        if (piece.IsEmpty || name.Equals(SignatureParameter, StringComparison.OrdinalIgnoreCase))
         {
-            return;
+            return null;
         }
 
-        var start = encoded.Length;
-        WriteReencoded(encoded, name, isQuery: true);
-        var middle = encoded.Length;
-        WriteReencoded(encoded, equals < 0 ? [] : piece[(equals + 1)..], isQuery: true);
-        parameters.Add(new Parameter(start..middle, middle..encoded.Length));
+        output.Write(isFirst ? ""u8 : "&"u8);
+        var start = output.Length;
+        WriteReencoded(output, name, isQuery: true);
+        var middle = output.Length;
+        output.Write("="u8);
+        WriteReencoded(output, equals < 0 ? [] : piece[(equals + 1)..], isQuery: true);
+        return new Parameter(start..middle, (middle + 1)..output.Length);
     }
 
     private static int Compare(ReadOnlySpan<byte> bytes, Parameter a, Parameter b)
@@ -108,7 +100,7 @@ internal static class CanonicalUri
     {
         while (!raw.IsEmpty)
         {
-            var plain = raw.IndexOfAnyExcept(Unreserved);
+            var plain = raw.IndexOfAnyExcept(isQuery ? Unreserved : UnreservedInPath);
             plain = plain < 0 ? raw.Length : plain;
             output.Advance(Encoding.ASCII.GetBytes(raw[..plain], output.GetSpan(plain + 1)));
             raw = raw[plain..];

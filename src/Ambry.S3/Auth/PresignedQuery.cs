@@ -17,12 +17,12 @@ internal static class PresignedQuery
             throw Fault($"{parameters.RepeatedName} is given more than once");
         }
 
-        CheckAlgorithm(Required(parameters, "X-Amz-Algorithm"));
-        var credential = Required(parameters, "X-Amz-Credential");
-        var signature = Required(parameters, "X-Amz-Signature");
-        var date = Required(parameters, "X-Amz-Date");
-        var signedHeaders = Required(parameters, "X-Amz-SignedHeaders");
-        var life = ReadLife(Required(parameters, "X-Amz-Expires"), lifeMax);
+        CheckAlgorithm(Required(parameters, PresignedNames.Algorithm));
+        var credential = Required(parameters, PresignedNames.Credential);
+        var signature = Required(parameters, PresignedNames.Signature);
+        var date = Required(parameters, PresignedNames.Date);
+        var signedHeaders = Required(parameters, PresignedNames.SignedHeaders);
+        var life = ReadLife(Required(parameters, PresignedNames.Expires), lifeMax);
         if (!CredentialScope.TryParse(credential, out var scope))
         {
             throw Fault(
@@ -80,9 +80,9 @@ internal static class PresignedQuery
         };
     }
 
-    private static string Required(AuthParameters parameters, string name)
+    private static string Required(AuthParameters parameters, int index)
     {
-        var value = parameters[name];
+        var value = parameters[index];
         return !string.IsNullOrEmpty(value)
             ? value
             : throw Fault(

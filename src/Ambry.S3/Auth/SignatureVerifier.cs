@@ -33,40 +33,16 @@ public sealed partial class SignatureVerifier
     /// <param name="virtualHostBucket">The bucket that the Host header names; null in path style.</param>
     /// <returns>Anonymous when the request carries no signature.</returns>
     /// <exception cref="S3Exception">The signature is incomplete, malformed, stale or wrong.</exception>
-    public async ValueTask<S3Authentication> AuthenticateAsync(
-        S3Request request, string? virtualHostBucket, CancellationToken token)
-    {
-        ArgumentNullException.ThrowIfNull(request);
-        var authorization = request.Headers["Authorization"];
-        var parameters = new AuthParameters(request);
-        if (authorization is not null && (parameters.IsPresigned || parameters.IsOldSigned))
-        {
-            throw AuthErrors.TwoMechanisms(authorization);
-        }
+    public ValueTask<S3Authentication> AuthenticateAsync(
+        S3Request request, string? virtualHostBucket, CancellationToken token) =>
+        AuthenticateAsync(request, new AuthParameters(request), virtualHostBucket, token);
 
-        if (authorization is not null && OldSignature.IsHeader(authorization))
-        {
-            return await VerifyOldHeaderAsync(request, authorization, virtualHostBucket, token);
-        }
-
-        if (authorization is not null)
-        {
-            var signed = AuthorizationHeader.Read(request, authorization);
-            CheckSkew(signed.Time, signed.Timestamp);
-            return await VerifyAsync(request, signed, token);
-        }
-
-        if (parameters.IsPresigned)
-        {
-            var (signed, life) = PresignedQuery.Read(request, parameters, _options.PresignedLifeMax);
-            CheckLife(signed, life);
-            return await VerifyAsync(request, signed, token);
-        }
-
-        return parameters.IsOldSigned
-            ? await VerifyOldUrlAsync(request, parameters, virtualHostBucket, token)
-            : ReadAnonymous(request, parameters);
-    }
+    /// <inheritdoc cref="AuthenticateAsync(S3Request, string, CancellationToken)"/>
+    /// <param name="target">The request's own target, whose query is then not parsed again.</param>
+    public ValueTask<S3Authentication> AuthenticateParsedAsync(
+        S3Request request, S3Target target, CancellationToken token) =>
+        AuthenticateAsync(
+            request, new AuthParameters(target.Query), target.IsVirtualHost ? target.Bucket : null, token);
 
     /// <summary>Checks the form of a version 4 Authorization header and of the headers that it needs.</summary>
     /// <exception cref="S3Exception">One of them is missing or malformed.</exception>
@@ -77,6 +53,39 @@ public sealed partial class SignatureVerifier
         {
             _ = ReadPayloadKind(AuthorizationHeader.Read(request, authorization).PayloadHash, isPresigned: false);
         }
+    }
+
+    private ValueTask<S3Authentication> AuthenticateAsync(
+        S3Request request, AuthParameters parameters, string? virtualHostBucket, CancellationToken token)
+    {
+        var authorization = request.Headers["Authorization"];
+        if (authorization is not null && (parameters.IsPresigned || parameters.IsOldSigned))
+        {
+            throw AuthErrors.TwoMechanisms(authorization);
+        }
+
+        if (authorization is not null && OldSignature.IsHeader(authorization))
+        {
+            return VerifyOldHeaderAsync(request, authorization, virtualHostBucket, token);
+        }
+
+        if (authorization is not null)
+        {
+            var signed = AuthorizationHeader.Read(request, authorization);
+            CheckSkew(signed.Time, signed.Timestamp);
+            return VerifyAsync(request, signed, token);
+        }
+
+        if (parameters.IsPresigned)
+        {
+            var (signed, life) = PresignedQuery.Read(request, parameters, _options.PresignedLifeMax);
+            CheckLife(signed, life);
+            return VerifyAsync(request, signed, token);
+        }
+
+        return parameters.IsOldSigned
+            ? VerifyOldUrlAsync(request, parameters, virtualHostBucket, token)
+            : ValueTask.FromResult(ReadAnonymous(request, parameters));
     }
 
     /// <summary>Partial credentials are an error: the client did not intend an anonymous request.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -5,12 +6,13 @@ namespace Ambry.S3.Auth;
 
 /// <summary>
 /// Derives and caches daily signing keys, which saves four HMACs per request. The cache is cleared when it reaches its
-/// capacity. Thread safe, guarded by <c>_gate</c>.
+/// capacity. Thread safe: only writers take <c>_gate</c>.
 /// </summary>
 internal sealed class SigningKeys(string region, int capacity)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string AccessKey, string Date), (S3Credential Credential, byte[] Key)> _keys = [];
+    private readonly ConcurrentDictionary<(string AccessKey, string Date), (S3Credential Credential, byte[] Key)> _keys
+        = [];
 
     /// <summary>Caches only the endpoint's own region: clients could fill the cache with other names.</summary>
     public byte[] Get(S3Credential credential, CredentialScope scope) =>
@@ -18,13 +20,10 @@ internal sealed class SigningKeys(string region, int capacity)
 
     public byte[] Get(S3Credential credential, string date)
     {
-        lock (_gate)
+        if (_keys.TryGetValue((credential.AccessKey, date), out var known)
+            && HasSameSecret(known.Credential, credential))
         {
-            if (_keys.TryGetValue((credential.AccessKey, date), out var known)
-                && HasSameSecret(known.Credential, credential))
-            {
-                return known.Key;
-            }
+            return known.Key;
         }
 
         var key = Derive(credential.Secret, date, region);

@@ -114,8 +114,9 @@ public static class S3OperationTable
             return false;
         }
 
-        foreach (var refinement in row.Refinements)
+        for (var i = 0; i < row.Refinements.Count; i++)
         {
+            var refinement = row.Refinements[i];
             var equals = refinement.IndexOf('=', StringComparison.Ordinal);
             var matches = equals < 0
                 ? query.Has(refinement)
@@ -138,6 +139,11 @@ public static class S3OperationTable
         string? found = null;
         foreach (var parameter in query.AsSpan())
         {
+            if (parameter.PresignedIndex >= 0)
+            {
+                continue;
+            }
+
             var name = parameter.Name;
             if (isListing && SubResources.Foreign.Contains(name)
                 && (parameter.Value.Length > 0 || query.Has("list-type") || query.Has("versions")))

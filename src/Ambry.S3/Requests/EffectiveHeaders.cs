@@ -45,7 +45,7 @@ public static class EffectiveHeaders
         S3Headers? headers = null;
         foreach (var parameter in query.AsSpan())
         {
-            if (IsMoved(parameter.Name, isOldSigned))
+            if (parameter.PresignedIndex < 0 && IsMoved(parameter.Name, isOldSigned))
             {
                 Add(headers ??= Copy(request.Headers), parameter.Name, parameter.Value);
             }

@@ -10,7 +10,11 @@ namespace Ambry.S3.Requests;
 /// </summary>
 public static class PercentEncoding
 {
-    private static readonly SearchValues<char> Special = SearchValues.Create("%+");
+    private const int StackBytesMax = 256;
+
+    /// <summary>The characters of a URI that stand for themselves.</summary>
+    private static readonly SearchValues<char> Literal = SearchValues.Create(
+        [.. Enumerable.Range('!', '~' - '!' + 1).Select(code => (char)code).Except("%+")]);
 
     /// <summary>Returns the decoded bytes, which are valid UTF-8.</summary>
     /// <exception cref="S3Exception">InvalidURI for a malformed escape, a character not allowed in a URI, or invalid
@@ -18,6 +22,25 @@ public static class PercentEncoding
     public static byte[] DecodeBytes(ReadOnlySpan<char> raw, bool plusIsSpace)
     {
         var bytes = new byte[raw.Length];
+        var length = Decode(raw, plusIsSpace, bytes);
+        return length == bytes.Length ? bytes : bytes[..length];
+    }
+
+    /// <summary>Returns the decoded text.</summary>
+    /// <exception cref="S3Exception">InvalidURI, as for <see cref="DecodeBytes"/>.</exception>
+    public static string Decode(string raw, bool plusIsSpace)
+    {
+        if (!raw.AsSpan().ContainsAnyExcept(Literal))
+        {
+            return raw;
+        }
+
+        var bytes = raw.Length <= StackBytesMax ? stackalloc byte[StackBytesMax] : new byte[raw.Length];
+        return Encoding.UTF8.GetString(bytes[..Decode(raw, plusIsSpace, bytes)]);
+    }
+
+    private static int Decode(ReadOnlySpan<char> raw, bool plusIsSpace, Span<byte> bytes)
+    {
         var length = 0;
         for (var i = 0; i < raw.Length; i++)
         {
@@ -38,22 +61,8 @@ public static class PercentEncoding
             }
         }
 
-        if (!Utf8.IsValid(bytes.AsSpan(0, length)))
-        {
-            throw new S3Exception(S3Errors.InvalidURI);
-        }
-
-        return length == bytes.Length ? bytes : bytes[..length];
+        return Utf8.IsValid(bytes[..length]) ? length : throw new S3Exception(S3Errors.InvalidURI);
     }
-
-    /// <summary>Returns the decoded text.</summary>
-    /// <exception cref="S3Exception">InvalidURI, as for <see cref="DecodeBytes"/>.</exception>
-    public static string Decode(string raw, bool plusIsSpace) =>
-        raw.AsSpan().ContainsAny(Special) || ContainsForeign(raw)
-            ? Encoding.UTF8.GetString(DecodeBytes(raw, plusIsSpace))
-            : raw;
-
-    private static bool ContainsForeign(ReadOnlySpan<char> raw) => raw.ContainsAnyExceptInRange('!', '~');
 
     /// <summary>The byte of the escape at the start of the text.</summary>
     internal static byte Escape(ReadOnlySpan<char> raw)

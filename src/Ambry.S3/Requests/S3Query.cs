@@ -7,7 +7,11 @@ namespace Ambry.S3.Requests;
 /// <param name="RawValue">As on the wire; empty when there is none.</param>
 /// <param name="Name">Decoded once.</param>
 /// <param name="Value">Decoded once; empty when there is none.</param>
-public readonly record struct S3QueryParameter(string RawName, string RawValue, string Name, string Value);
+public readonly record struct S3QueryParameter(string RawName, string RawValue, string Name, string Value)
+{
+    /// <summary>The raw name's place among <see cref="PresignedNames"/>; -1 for another name.</summary>
+    internal int PresignedIndex { get; } = PresignedNames.IndexOf(RawName);
+}
 
 /// <summary>
 /// The parameters of a request target, in order. Names are case-sensitive, as at AWS. A '+' means a space here, unlike
@@ -90,12 +94,14 @@ public sealed class S3Query
     private static S3QueryParameter ParseParameter(ReadOnlySpan<char> piece)
     {
         var equals = piece.IndexOf('=');
-        var rawName = (equals < 0 ? piece : piece[..equals]).ToString();
+        var name = equals < 0 ? piece : piece[..equals];
+        var known = PresignedNames.Find(name);
+        var rawName = known ?? name.ToString();
         var rawValue = equals < 0 ? "" : piece[(equals + 1)..].ToString();
         return new S3QueryParameter(
             rawName,
             rawValue,
-            PercentEncoding.Decode(rawName, plusIsSpace: true),
+            known ?? PercentEncoding.Decode(rawName, plusIsSpace: true),
             PercentEncoding.Decode(rawValue, plusIsSpace: true));
     }
 }

@@ -79,12 +79,12 @@ public sealed class S3Target
         }
 
         var query = question < 0 ? S3Query.Empty : S3Query.Parse(target.AsSpan(question + 1));
-        var bucket = VirtualHostBucket(host, domains);
+        var bucket = domains.Count == 0 ? null : VirtualHostBucket(host, domains);
         var isVirtualHost = bucket is not null;
-        var rawKey = rawPath[1..];
+        var rawKey = rawPath.AsSpan(1);
         if (bucket is null && rawKey.Length > 0)
         {
-            (bucket, rawKey) = SplitPath(rawKey);
+            bucket = TakeBucket(ref rawKey);
         }
 
         if (bucket is not null)
@@ -115,12 +115,12 @@ public sealed class S3Target
             : throw new S3Exception(S3Errors.InvalidURI);
     }
 
-    private static (string Bucket, string RawKey) SplitPath(string path)
+    private static string TakeBucket(ref ReadOnlySpan<char> path)
     {
-        var slash = path.IndexOf('/', StringComparison.Ordinal);
-        var rawBucket = slash < 0 ? path : path[..slash];
-        var rawKey = slash < 0 ? "" : path[(slash + 1)..];
-        return (PercentEncoding.Decode(rawBucket, plusIsSpace: false), rawKey);
+        var slash = path.IndexOf('/');
+        var rawBucket = (slash < 0 ? path : path[..slash]).ToString();
+        path = slash < 0 ? [] : path[(slash + 1)..];
+        return PercentEncoding.Decode(rawBucket, plusIsSpace: false);
     }
 
     private static string? VirtualHostBucket(string host, IReadOnlyList<string> domains)
@@ -177,7 +177,7 @@ public sealed class S3Target
         }
     }
 
-    private static byte[] DecodeKey(string rawKey) =>
+    private static byte[] DecodeKey(ReadOnlySpan<char> rawKey) =>
         CheckKey(PercentEncoding.DecodeBytes(rawKey, plusIsSpace: false));
 
     private static byte[] CheckKey(byte[] key)
