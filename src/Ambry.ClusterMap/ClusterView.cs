@@ -45,6 +45,9 @@ public sealed class ClusterView
 
     public IReadOnlyList<Partition> Partitions { get; }
 
+    /// <summary>Whether one node has all replicas.</summary>
+    public bool IsSingleNode => _replicasByNode.Count == 1;
+
     /// <summary>
     /// Partitions that accept new blobs and have a quorum of writable local replicas: two, or the only one.
     /// </summary>

@@ -36,7 +36,7 @@ internal sealed class PendingBlobs(
         ObjectBlobMetadata blobMetadata, long? lengthBytes, Func<ObjectBlobMetadata> describe) =>
         new(ObjectStore.Account, ObjectStore.Container, default, lengthBytes)
         {
-            ChunkMetadata = blobMetadata.ForChunk().Encode(),
+            DescribeChunks = () => blobMetadata.ForChunk().Encode(),
             Describe = () => describe().Encode(),
         };
 

@@ -149,9 +149,7 @@ public sealed class BlobRouter : IBlobRouter
         TimedAsync("undelete", _changes.UndeleteAsync(id, token));
 
     private static bool IsValid(PutBlobOptions options) =>
-        options.UserMetadata.Length <= BlobLimits.MaxUserMetadataBytes
-        && options.ChunkMetadata.Length <= BlobLimits.MaxUserMetadataBytes
-        && options.SizeHint is null or >= 0;
+        options.UserMetadata.Length <= BlobLimits.MaxUserMetadataBytes && options.SizeHint is null or >= 0;
 
     private async ValueTask<RouterError> TimedAsync(string operation, ValueTask<RouterError> pending)
     {

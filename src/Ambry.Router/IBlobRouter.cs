@@ -78,8 +78,8 @@ public sealed record PutBlobOptions(
     long? SizeHint = null,
     DateTimeOffset? ExpiresAt = null)
 {
-    /// <summary>Stored with each chunk of a chunked blob.</summary>
-    public ReadOnlyMemory<byte> ChunkMetadata { get; init; }
+    /// <summary>Supplies the metadata of every chunk. Called once, and only if the content has several.</summary>
+    public Func<ReadOnlyMemory<byte>>? DescribeChunks { get; init; }
 
     /// <summary>
     /// Makes a stitch a shared part: it does not own the listed blobs, and deleting it keeps them. The writer must keep

@@ -11,15 +11,10 @@ namespace Ambry.Router;
 /// <param name="repeat">Called for blobs that were deleted on fewer replicas than the quorum.</param>
 internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetcher, Action<BlobId> repeat)
 {
-    public async ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token)
-    {
-        if (id.Kind == BlobKind.Composite && scope == DeleteScope.Whole)
-        {
-            return await DeleteCompositeAsync(id, isNested: false, token);
-        }
-
-        return await DeleteOneAndRepeatAsync(id);
-    }
+    public ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token) => new(
+        id.Kind == BlobKind.Composite && scope == DeleteScope.Whole
+            ? DeleteCompositeAsync(id, isNested: false, token)
+            : DeleteOneAndRepeatAsync(id));
 
     /// <summary>
     /// Deletes one stored blob on a quorum. Without a quorum it still succeeds if every replica responded: those with

@@ -44,7 +44,8 @@ internal sealed class ChunkWriter(
 
                 tried.Add(partition.Id);
                 BlobId id = NewId(view, options, kind, partition.Id);
-                (last, QuorumTracker? tracker) = await SendAsync(partition, id, options, userMetadata, buffer);
+                (last, QuorumTracker? tracker) = Send(partition, id, options, userMetadata, buffer);
+                await (last?.Decided ?? Task.CompletedTask);
                 if (tracker is { Reached: true })
                 {
                     services.NotFounds.OnPut(id);
@@ -93,7 +94,7 @@ internal sealed class ChunkWriter(
         buffer.Dispose();
     }
 
-    private async Task<(FanOut? FanOut, QuorumTracker? Tracker)> SendAsync(
+    private (FanOut? FanOut, QuorumTracker? Tracker) Send(
         Partition partition, BlobId id, PutBlobOptions options, ReadOnlyMemory<byte> userMetadata, ChunkBuffer buffer)
     {
         int target = Math.Min(services.Options.PutSuccessTarget, partition.LocalReplicas.Count);
@@ -112,7 +113,6 @@ internal sealed class ChunkWriter(
             replicas,
             tracker,
             (replica, token) => services.Peers.PutAsync(replica.Node, request, token));
-        await fanOut.Decided;
         return (fanOut, tracker);
     }
 

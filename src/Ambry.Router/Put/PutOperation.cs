@@ -13,6 +13,7 @@ internal sealed class PutOperation(
     private readonly Queue<Task<ChunkResult>> _inFlight = new();
     private readonly List<BlobPart> _parts = [];
     private RouterError _error;
+    private ReadOnlyMemory<byte> _chunkMetadata;
 
     // Read, but not yet owned by the writer.
     private ChunkBuffer? _held;
@@ -22,37 +23,40 @@ internal sealed class PutOperation(
         bool stored = false;
         try
         {
-            PutBlobResult result = await StoreAsync(token);
-            stored = result.Error == RouterError.None;
-            return result;
+            _held = await _chunker.NextAsync(token);
+            if (_held is null)
+            {
+                return Failed(RouterError.Busy);
+            }
+
+            if (!await _chunker.IsAtEndAsync(token))
+            {
+                PutBlobResult composite = await StoreCompositeAsync(token);
+                stored = composite.Error == RouterError.None;
+                return composite;
+            }
+
+            ChunkResult simple = TryDescribe(out ReadOnlyMemory<byte> metadata)
+                ? await writer.WriteAsync(options, BlobKind.Simple, metadata, TakeHeld())
+                : new ChunkResult(RouterError.BadRequest, default, 0);
+            return new PutBlobResult(simple.Error, simple.Id, simple.SizeBytes);
         }
         finally
         {
             _held?.Dispose();
-            if (!stored)
+            if (!stored && _inFlight.Count + _parts.Count > 0)
             {
                 await AbandonAsync();
             }
         }
     }
 
-    private async ValueTask<PutBlobResult> StoreAsync(CancellationToken token)
+    private async ValueTask<PutBlobResult> StoreCompositeAsync(CancellationToken token)
     {
-        _held = await _chunker.NextAsync(token);
-        if (_held is null)
+        _chunkMetadata = options.DescribeChunks?.Invoke() ?? default;
+        if (_chunkMetadata.Length > BlobLimits.MaxUserMetadataBytes)
         {
-            return Failed(RouterError.Busy);
-        }
-
-        if (await _chunker.IsAtEndAsync(token))
-        {
-            if (!TryDescribe(out ReadOnlyMemory<byte> metadata))
-            {
-                return Failed(RouterError.BadRequest);
-            }
-
-            ChunkResult simple = await writer.WriteAsync(options, BlobKind.Simple, metadata, TakeHeld());
-            return new PutBlobResult(simple.Error, simple.Id, simple.SizeBytes);
+            return Failed(RouterError.BadRequest);
         }
 
         await StoreChunksAsync(token);
@@ -114,7 +118,7 @@ internal sealed class PutOperation(
     private void StartHeld()
     {
         ChunkBuffer buffer = TakeHeld();
-        _inFlight.Enqueue(writer.WriteAsync(options, BlobKind.Chunk, options.ChunkMetadata, buffer));
+        _inFlight.Enqueue(writer.WriteAsync(options, BlobKind.Chunk, _chunkMetadata, buffer));
     }
 
     private ChunkBuffer TakeHeld()

@@ -10,24 +10,29 @@ namespace Ambry.Router;
 /// </summary>
 internal sealed class DeleteTracker : IAnswerTracker
 {
-    private readonly Dictionary<DataCenterId, QuorumTracker> _byDataCenter;
+    private readonly List<(DataCenterId Id, QuorumTracker Tracker)> _dataCenters = new(1);
     private readonly QuorumTracker _all;
 
     /// <param name="asked">The replicas of <paramref name="partition"/> that the request goes to.</param>
-    public DeleteTracker(Partition partition, IReadOnlyCollection<Replica> asked, int successTarget)
+    public DeleteTracker(Partition partition, IReadOnlyList<Replica> asked, int successTarget)
     {
         _all = new QuorumTracker(asked.Count, successTarget, ReplicaOperation.Delete);
-        _byDataCenter = partition.Replicas.GroupBy(r => r.DataCenter).ToDictionary(
-            g => g.Key,
-            g => new QuorumTracker(
-                asked.Count(r => r.DataCenter == g.Key), (g.Count() + 1) / 2, ReplicaOperation.Delete));
+        for (int i = 0; i < partition.Replicas.Count; i++)
+        {
+            DataCenterId id = partition.Replicas[i].DataCenter;
+            if (Find(id) is null)
+            {
+                int target = (CountIn(id, partition.Replicas) + 1) / 2;
+                _dataCenters.Add((id, new QuorumTracker(CountIn(id, asked), target, ReplicaOperation.Delete)));
+            }
+        }
     }
 
-    public bool Reached => _all.Reached && _byDataCenter.Values.Any(t => t.Reached);
+    public bool Reached => _all.Reached && _dataCenters.Exists(static one => one.Tracker.Reached);
 
     public bool IsDecided => Reached
         || (_all.IsDecided && !_all.Reached)
-        || _byDataCenter.Values.All(t => t.IsDecided && !t.Reached);
+        || _dataCenters.TrueForAll(static one => one.Tracker.IsDecided && !one.Tracker.Reached);
 
     public bool AllAnswered => _all.AllAnswered;
 
@@ -42,6 +47,30 @@ internal sealed class DeleteTracker : IAnswerTracker
     public void Report(Replica replica, PeerError error)
     {
         _all.Report(error);
-        _byDataCenter[replica.DataCenter].Report(error);
+        Find(replica.DataCenter)!.Report(error);
+    }
+
+    private static int CountIn(DataCenterId dataCenter, IReadOnlyList<Replica> replicas)
+    {
+        int count = 0;
+        for (int i = 0; i < replicas.Count; i++)
+        {
+            count += replicas[i].DataCenter == dataCenter ? 1 : 0;
+        }
+
+        return count;
+    }
+
+    private QuorumTracker? Find(DataCenterId dataCenter)
+    {
+        foreach (var (id, tracker) in _dataCenters)
+        {
+            if (id == dataCenter)
+            {
+                return tracker;
+            }
+        }
+
+        return null;
     }
 }

@@ -5,27 +5,28 @@ namespace Ambry.Router;
 
 /// <summary>
 /// One request sent to several replicas in parallel. <see cref="Decided"/> completes with the tracker's result, and
-/// <see cref="Settled"/> after the last response. <c>_gate</c> guards the tracker until then.
+/// <see cref="Settled"/> after the last response. It owns the tracker until then.
 /// </summary>
 internal sealed class FanOut
 {
-    private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _abandoned = new();
-    private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IAnswerTracker _tracker;
     private readonly RouterServices _services;
+
+    // Null for one replica: its response decides and settles at once, and nothing is left to abandon.
+    private readonly Several? _several;
+    private Task _lastSent = Task.CompletedTask;
     private volatile bool _wasHanging;
 
-    private FanOut(RouterServices services, IAnswerTracker tracker)
+    private FanOut(RouterServices services, IAnswerTracker tracker, int replicas)
     {
         _services = services;
         _tracker = tracker;
+        _several = replicas > 1 ? new Several() : null;
     }
 
-    public Task Decided => _decided.Task;
+    public Task Decided => _several?.Decided.Task ?? _lastSent;
 
-    public Task Settled => _settled.Task;
+    public Task Settled => _several?.Settled.Task ?? _lastSent;
 
     /// <summary>
     /// Sends to all replicas at once. The data that <paramref name="send"/> uses must stay valid until
@@ -38,10 +39,10 @@ internal sealed class FanOut
         Func<Replica, CancellationToken, ValueTask<PeerError>> send)
     {
         Invariant.Check(replicas.Count > 0);
-        var fanOut = new FanOut(services, tracker);
-        foreach (Replica replica in replicas)
+        var fanOut = new FanOut(services, tracker, replicas.Count);
+        for (int i = 0; i < replicas.Count; i++)
         {
-            _ = fanOut.SendAsync(replica, send);
+            fanOut._lastSent = fanOut.SendAsync(replicas[i], send);
         }
 
         return fanOut;
@@ -52,16 +53,17 @@ internal sealed class FanOut
     public void Abandon(bool areHanging)
     {
         _wasHanging |= areHanging;
-        _abandoned.Cancel();
+        _several?.Abandoned.Cancel();
     }
 
     private async Task SendAsync(Replica replica, Func<Replica, CancellationToken, ValueTask<PeerError>> send)
     {
         PeerError error;
         bool wasUnderWay = false;
+        CancellationToken abandoned = _several?.Abandoned.Token ?? CancellationToken.None;
         try
         {
-            error = await send(replica, _abandoned.Token);
+            error = await send(replica, abandoned);
         }
         catch (RequestWithdrawnException)
         {
@@ -79,30 +81,52 @@ internal sealed class FanOut
             error = PeerError.Internal;
         }
 
-        if (error != PeerError.Unreachable
-            || !_abandoned.IsCancellationRequested
-            || (_wasHanging && !wasUnderWay))
+        if (error != PeerError.Unreachable || !abandoned.IsCancellationRequested || (_wasHanging && !wasUnderWay))
         {
             _services.FailureDetector.Report(replica, error);
         }
 
-        bool decided;
-        bool settled;
-        lock (_gate)
+        if (_several is null)
         {
             _tracker.Report(replica, error);
-            decided = _tracker.IsDecided;
-            settled = _tracker.AllAnswered;
         }
-
-        if (decided)
+        else
         {
-            _decided.TrySetResult();
+            _several.Report(_tracker, replica, error);
         }
+    }
 
-        if (settled)
+    /// <summary>The state that concurrent responses share. <c>_gate</c> guards the tracker.</summary>
+    private sealed class Several
+    {
+        private readonly Lock _gate = new();
+
+        public CancellationTokenSource Abandoned { get; } = new();
+
+        public TaskCompletionSource Decided { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Settled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public void Report(IAnswerTracker tracker, Replica replica, PeerError error)
         {
-            _settled.TrySetResult();
+            bool decided;
+            bool settled;
+            lock (_gate)
+            {
+                tracker.Report(replica, error);
+                decided = tracker.IsDecided;
+                settled = tracker.AllAnswered;
+            }
+
+            if (decided)
+            {
+                Decided.TrySetResult();
+            }
+
+            if (settled)
+            {
+                Settled.TrySetResult();
+            }
         }
     }
 }

@@ -8,22 +8,24 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
 {
     /// <param name="exactLength">The required length, or null for any. Another length counts as corruption.</param>
     /// <param name="answerBytes">The bytes that the caller reserved for the response.</param>
-    public async ValueTask<FetchResult> FetchAsync(
+    public ValueTask<FetchResult> FetchAsync(
         GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token)
     {
         ClusterView view = services.Map.Current;
         if (view.FindPartition(request.Id.Partition) is not { } partition)
         {
             // The view may be older than the id: no evidence that the blob is not there.
-            return new FetchResult(RouterError.Unavailable, null);
+            return new(new FetchResult(RouterError.Unavailable, null));
         }
 
         ReadSize size = ReadLatencies.SizeOf(answerBytes);
         IReadOnlyList<Replica> pool = selector.ForGet(view, partition, request.Id.Origin, size);
         var tracker = new OperationTracker(
             pool, partition, request.Id.Origin, services.Options.PutSuccessTarget, request.IncludeDeleted);
-        return await new FetchRace(services, view, tracker, new FetchRequest(request, exactLength, answerBytes))
-            .RunAsync(token);
+        var fetch = new FetchRequest(request, exactLength, answerBytes);
+        return view.IsSingleNode && partition.Replicas.Count == 1 && tracker.TryNext(out Replica only)
+            ? AskOnlyReplicaAsync(only, only.DataCenter == view.LocalDataCenter, tracker, fetch, token)
+            : new FetchRace(services, view, tracker, fetch).RunAsync(token);
     }
 
     /// <summary>Fetches a part list, optionally also of a deleted blob.</summary>
@@ -52,6 +54,27 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
 
         Log.BadComposite(services.Logger, id);
         return new PartListResult(RouterError.Corrupt, []);
+    }
+
+    /// <summary>Without a second node there is nothing to hedge, and no latency to compare.</summary>
+    private async ValueTask<FetchResult> AskOnlyReplicaAsync(
+        Replica replica, bool isLocal, OperationTracker tracker, FetchRequest fetch, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        GetBlobResponse response = await fetch.AskAsync(services, replica, attempt: null, token);
+        PeerError error = fetch.CheckBlock(services, replica, response);
+        if (error == PeerError.None && !token.IsCancellationRequested)
+        {
+            services.FailureDetector.Report(replica, error);
+            services.Metrics.ReadAnswered(AttemptReason.First, isLocal);
+            return new FetchResult(RouterError.None, response);
+        }
+
+        response.Dispose();
+        token.ThrowIfCancellationRequested();
+        services.FailureDetector.Report(replica, error);
+        tracker.Report(replica, error);
+        return new FetchResult(tracker.Result, null, tracker.IsAbsent);
     }
 }
 

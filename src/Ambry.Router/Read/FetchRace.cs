@@ -80,7 +80,7 @@ internal sealed class FetchRace
     {
         // A request to a replica whose probe is due acts as the probe, and is hedged after the usual delay.
         attempt.IsProbe = _services.FailureDetector.Check(attempt.Replica) == ReplicaHealth.Probe;
-        ValueTask<GetBlobResponse> pending = _request.AskAsync(_services, attempt);
+        ValueTask<GetBlobResponse> pending = _request.AskAsync(_services, attempt.Replica, attempt, attempt.Token);
         if (!pending.IsCompleted)
         {
             WatchClock(attempt);

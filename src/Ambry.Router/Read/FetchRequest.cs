@@ -13,15 +13,17 @@ internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int An
     /// <summary>The extra time allowed for a large response.</summary>
     public TimeSpan TransferTime => SlowLink.TimeOf(AnswerBytes);
 
-    public async ValueTask<GetBlobResponse> AskAsync(RouterServices services, FetchAttempt attempt)
+    /// <param name="attempt">Null outside a race.</param>
+    public async ValueTask<GetBlobResponse> AskAsync(
+        RouterServices services, Replica replica, FetchAttempt? attempt, CancellationToken token)
     {
         try
         {
-            return await services.Peers.GetAsync(attempt.Replica.Node, Get, attempt.Token);
+            return await services.Peers.GetAsync(replica.Node, Get, token);
         }
         catch (RequestWithdrawnException)
         {
-            attempt.WasUnderWay = true;
+            attempt?.WasUnderWay = true;
             return new GetBlobResponse(PeerError.Unreachable);
         }
         catch (OperationCanceledException)
@@ -30,7 +32,7 @@ internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int An
         }
         catch (Exception e)
         {
-            Log.PeerThrew(services.Logger, attempt.Replica.Node, attempt.Replica.Partition, e);
+            Log.PeerThrew(services.Logger, replica.Node, replica.Partition, e);
             return new GetBlobResponse(PeerError.Internal);
         }
     }

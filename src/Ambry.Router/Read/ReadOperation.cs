@@ -5,23 +5,12 @@ namespace Ambry.Router;
 /// <summary>Opens blobs for reading and asks for their properties. Thread safe.</summary>
 internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher)
 {
-    public async ValueTask<OpenBlobResult> OpenAsync(
-        BlobId id, long offset, long length, bool includeDeleted, CancellationToken token)
-    {
-        if (offset < 0 || length < 0)
-        {
-            return new OpenBlobResult(RouterError.BadRequest, null);
-        }
-
-        if (services.NotFounds.Contains(id))
-        {
-            return new OpenBlobResult(RouterError.NotFound, null);
-        }
-
-        return id.IsList
-            ? await OpenCompositeAsync(id, offset, length, includeDeleted, token)
-            : await OpenSimpleAsync(id, offset, length, includeDeleted, token);
-    }
+    public ValueTask<OpenBlobResult> OpenAsync(
+        BlobId id, long offset, long length, bool includeDeleted, CancellationToken token) =>
+        offset < 0 || length < 0 ? new(new OpenBlobResult(RouterError.BadRequest, null))
+        : services.NotFounds.Contains(id) ? new(new OpenBlobResult(RouterError.NotFound, null))
+        : id.IsList ? OpenCompositeAsync(id, offset, length, includeDeleted, token)
+        : OpenSimpleAsync(id, offset, length, includeDeleted, token);
 
     public async ValueTask<BlobPropertiesResult> GetPropertiesAsync(
         BlobId id, bool includeDeleted, CancellationToken token)

@@ -82,6 +82,11 @@ internal sealed class ReplicaSelector(RouterServices services)
 
     /// <summary>All replicas that accept changes, in all data centres, since a change should reach every one.</summary>
     public static IReadOnlyList<Replica> ForChange(Partition partition, ReplicaOperation operation) =>
+        partition.Replicas is [var only] && ReplicaEligibility.Allows(only.State, operation)
+            ? partition.Replicas
+            : FindAllowing(partition, operation);
+
+    private static Replica[] FindAllowing(Partition partition, ReplicaOperation operation) =>
         partition.Replicas.Where(r => ReplicaEligibility.Allows(r.State, operation)).ToArray();
 
     private static bool IsReadable(Replica replica) =>

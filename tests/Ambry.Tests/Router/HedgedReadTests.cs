@@ -181,10 +181,12 @@ public class HedgedReadTests
         requests.ShouldBeLessThan(3000 * 11 / 10);
     }
 
-    [Fact]
-    public void A_cancelled_read_ends_at_once_and_leaves_nothing()
+    [Theory]
+    [InlineData(3, 200)]
+    [InlineData(1, 100)]
+    public void A_cancelled_read_ends_at_once_and_leaves_nothing(int replicas, int bytesInUse)
     {
-        var world = new RouterWorld();
+        var world = new RouterWorld(nodes: replicas, replicas);
         world.Run(async () =>
         {
             BlobId id = await world.PutAsync(RouterWorld.Bytes(100));
@@ -194,7 +196,7 @@ public class HedgedReadTests
             Task<OpenBlobResult> opening =
                 world.Router.OpenReadAsync(id, 0, 100, ReadScope.Live, cancel.Token).AsTask();
             await world.WaitAsync(100 * Millisecond);
-            world.Router.BytesInUse.ShouldBe(200);
+            world.Router.BytesInUse.ShouldBe(bytesInUse);
 
             cancel.Cancel();
 
