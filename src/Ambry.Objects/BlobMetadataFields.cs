@@ -29,16 +29,20 @@ internal static class BlobMetadataFields
         output.Advance(value.Length + 2);
     }
 
-    public static void WriteText(ArrayBufferWriter<byte> output, string value) =>
-        WriteBytes(output, Encoding.UTF8.GetBytes(value));
+    public static void WriteText(ArrayBufferWriter<byte> output, string value)
+    {
+        int length = Encoding.UTF8.GetByteCount(value);
+        WriteCount(output, length);
+        output.Advance(Encoding.UTF8.GetBytes(value, output.GetSpan(length)));
+    }
 
     public static void WriteItems(ArrayBufferWriter<byte> output, IReadOnlyList<KeyValuePair<string, string>> items)
     {
         WriteCount(output, items.Count);
-        foreach (var item in items)
+        for (int i = 0; i < items.Count; i++)
         {
-            WriteText(output, item.Key);
-            WriteText(output, item.Value);
+            WriteText(output, items[i].Key);
+            WriteText(output, items[i].Value);
         }
     }
 

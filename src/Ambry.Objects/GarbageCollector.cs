@@ -152,19 +152,12 @@ public sealed class GarbageCollector
     {
         try
         {
-            return await TryFinishAsync(item, token);
-        }
-        catch (Exception fault) when (fault is not OperationCanceledException || !token.IsCancellationRequested)
-        {
-            Report(shard, fault);
-            return false;
-        }
-    }
+            if (item.DeleteBlob is not { } blob)
+            {
+                return item.ReleaseReference is null
+                    || await _metadata.ReleaseReferenceAsync(item.ReleaseReference, token) == MetadataError.None;
+            }
 
-    private async ValueTask<bool> TryFinishAsync(GarbageItem item, CancellationToken token)
-    {
-        if (item.DeleteBlob is { } blob)
-        {
             if (!await _sharedParts.TryReleaseAsync(blob, token))
             {
                 return false;
@@ -179,11 +172,11 @@ public sealed class GarbageCollector
             Log.CollectionDeferred(_logger, blob, error);
             return false;
         }
-
-        var released = item.ReleaseReference is null
-            ? MetadataError.None
-            : await _metadata.ReleaseReferenceAsync(item.ReleaseReference, token);
-        return released == MetadataError.None;
+        catch (Exception fault) when (fault is not OperationCanceledException || !token.IsCancellationRequested)
+        {
+            Report(shard, fault);
+            return false;
+        }
     }
 
     /// <summary>

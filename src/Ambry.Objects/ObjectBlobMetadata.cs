@@ -28,6 +28,9 @@ internal sealed record ObjectBlobMetadata
     private const byte FormatVersion = 2;
     private const int FirstFixedLength = 25;
     private const int FixedLength = 82;
+
+    // Fits the metadata of a plain upload, apart from its key.
+    private const int UsualLength = 320;
     private const byte ChunkFlag = 1;
     private const int ModeShift = 1;
     private const byte SharedPartFlag = 0b1000;
@@ -109,7 +112,7 @@ internal sealed record ObjectBlobMetadata
 
     public ReadOnlyMemory<byte> Encode()
     {
-        var output = new ArrayBufferWriter<byte>(256);
+        var output = new ArrayBufferWriter<byte>(UsualLength + Key.Length);
         Span<byte> head = output.GetSpan(FixedLength);
         head[0] = FormatVersion;
         BinaryPrimitives.WriteUInt32LittleEndian(head[1..], BucketId);

@@ -39,46 +39,11 @@ internal sealed class BlobAppender(
         token.ThrowIfCancellationRequested();
         PeerError error = invalid != PeerError.None ? invalid
             : id.Partition != services.Options.PartitionId ? PeerError.BadRequest
-            : await ChangeAsync(id, change, token);
+            : lifecycle.TryEnter() ? PeerError.None
+            : PeerError.ReplicaUnavailable;
         if (error != PeerError.None)
         {
-            services.Metrics.Failed(services.Disk, operation, error);
-        }
-
-        return error;
-    }
-
-    public async ValueTask<PeerError> AppendPutAsync(
-        PutBlobRequest request, ushort lifeVersion, long expiresAtMillis)
-    {
-        using var record = new PutRecord(request, lifeVersion, expiresAtMillis);
-        return await AppendAsync(record.ToAppend(data.Index), StoreOperations.Put);
-    }
-
-    public async ValueTask<PeerError> AppendDeleteAsync(DeleteHead head)
-    {
-        byte[] bytes = new byte[head.Length];
-        head.Write(bytes);
-        var record = new LogAppend(
-            (byte)StoreRecordKind.Delete, bytes, Durable: new DeleteObserver(data.Index, head));
-        return await AppendAsync(record, StoreOperations.Delete);
-    }
-
-    public async ValueTask<PeerError> AppendUpdateAsync(StoreRecordKind kind, UpdateHead head)
-    {
-        byte[] bytes = new byte[UpdateHead.EncodedLength];
-        head.Write(bytes);
-        var record = new LogAppend((byte)kind, bytes, Durable: new UpdateObserver(data.Index, kind, head));
-        return await AppendAsync(
-            record, kind == StoreRecordKind.Undelete ? StoreOperations.Undelete : StoreOperations.UpdateTtl);
-    }
-
-    private async ValueTask<PeerError> ChangeAsync(
-        BlobId id, Func<ValueTask<PeerError>> change, CancellationToken token)
-    {
-        if (!lifecycle.TryEnter())
-        {
-            return PeerError.ReplicaUnavailable;
+            return Counted(operation, error);
         }
 
         try
@@ -87,7 +52,7 @@ internal sealed class BlobAppender(
             try
             {
                 token.ThrowIfCancellationRequested();
-                return await change();
+                return Counted(operation, await change());
             }
             finally
             {
@@ -96,7 +61,7 @@ internal sealed class BlobAppender(
         }
         catch (IOException fault)
         {
-            return lifecycle.OnFault(fault);
+            return Counted(operation, lifecycle.OnFault(fault));
         }
         finally
         {
@@ -104,8 +69,44 @@ internal sealed class BlobAppender(
         }
     }
 
-    private async ValueTask<PeerError> AppendAsync(LogAppend record, string operation)
+    public ValueTask<PeerError> AppendPutAsync(PutBlobRequest request, ushort lifeVersion, long expiresAtMillis)
     {
+        var record = new PutRecord(request, lifeVersion, expiresAtMillis);
+        return AppendAsync(record.ToAppend(data.Index), StoreOperations.Put, memory: record);
+    }
+
+    public ValueTask<PeerError> AppendDeleteAsync(DeleteHead head)
+    {
+        byte[] bytes = new byte[head.Length];
+        head.Write(bytes);
+        var record = new LogAppend(
+            (byte)StoreRecordKind.Delete, bytes, Durable: new DeleteObserver(data.Index, head));
+        return AppendAsync(record, StoreOperations.Delete);
+    }
+
+    public ValueTask<PeerError> AppendUpdateAsync(StoreRecordKind kind, UpdateHead head)
+    {
+        byte[] bytes = new byte[UpdateHead.EncodedLength];
+        head.Write(bytes);
+        var record = new LogAppend((byte)kind, bytes, Durable: new UpdateObserver(data.Index, kind, head));
+        return AppendAsync(
+            record, kind == StoreRecordKind.Undelete ? StoreOperations.Undelete : StoreOperations.UpdateTtl);
+    }
+
+    private PeerError Counted(string operation, PeerError error)
+    {
+        if (error != PeerError.None)
+        {
+            services.Metrics.Failed(services.Disk, operation, error);
+        }
+
+        return error;
+    }
+
+    /// <param name="memory">The owner of the record's pooled memory, which this method disposes.</param>
+    private async ValueTask<PeerError> AppendAsync(LogAppend record, string operation, IDisposable? memory = null)
+    {
+        using IDisposable? owned = memory;
         PeerError room = await data.MakeRoomInIndexAsync();
         if (room != PeerError.None)
         {

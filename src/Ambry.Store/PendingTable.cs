@@ -9,7 +9,9 @@ namespace Ambry.Store;
 internal sealed class PendingTable
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<BlobId, TaskCompletionSource> _pending = [];
+
+    // The value is null until a second change waits, which is rare.
+    private readonly Dictionary<BlobId, TaskCompletionSource?> _pending = [];
 
     /// <summary>Acquires the blob's lock, which <see cref="Exit"/> releases.</summary>
     public async ValueTask EnterAsync(BlobId id)
@@ -19,13 +21,12 @@ internal sealed class PendingTable
             Task other;
             lock (_gate)
             {
-                if (!_pending.TryGetValue(id, out TaskCompletionSource? earlier))
+                if (_pending.TryAdd(id, null))
                 {
-                    _pending.Add(id, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
                     return;
                 }
 
-                other = earlier.Task;
+                other = (_pending[id] ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
 
             await other;
@@ -34,12 +35,12 @@ internal sealed class PendingTable
 
     public void Exit(BlobId id)
     {
-        TaskCompletionSource? earlier;
+        TaskCompletionSource? waiting;
         lock (_gate)
         {
-            Invariant.Check(_pending.Remove(id, out earlier));
+            Invariant.Check(_pending.Remove(id, out waiting));
         }
 
-        earlier.SetResult();
+        waiting?.SetResult();
     }
 }

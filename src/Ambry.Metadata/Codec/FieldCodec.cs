@@ -6,10 +6,10 @@ internal static class FieldCodec
     public static void WritePairs(RecordWriter writer, IReadOnlyList<KeyValuePair<string, string>> pairs)
     {
         writer.Count(pairs.Count, RecordLimits.Pairs);
-        foreach (var pair in pairs)
+        for (int i = 0; i < pairs.Count; i++)
         {
-            writer.Text(pair.Key);
-            writer.Text(pair.Value);
+            writer.Text(pairs[i].Key);
+            writer.Text(pairs[i].Value);
         }
     }
 

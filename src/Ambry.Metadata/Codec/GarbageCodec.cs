@@ -15,7 +15,7 @@ internal static class GarbageCodec
         writer.Byte(Version);
         writer.Byte(DeleteBlob);
         writer.Blob(deleteBlob);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static byte[] Encode(ReferenceRelease release)
@@ -26,7 +26,7 @@ internal static class GarbageCodec
         writer.Blob(release.Blob);
         FieldCodec.WriteOwningKey(writer, release.OwningKey);
         writer.Id(release.ReferenceId);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, int shard, ulong sequence, out GarbageItem item)

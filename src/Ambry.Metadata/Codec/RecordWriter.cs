@@ -10,7 +10,19 @@ namespace Ambry.Metadata.Codec;
 /// </summary>
 internal sealed class RecordWriter
 {
-    private readonly ArrayBufferWriter<byte> _buffer = new(256);
+    private const int UsualBytes = 512;
+    private const int KeptBytesMax = 64 * 1024;
+
+    /// <summary>The buffer of this thread's last finished writer.</summary>
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? _spare;
+
+    private ArrayBufferWriter<byte> _buffer = _spare ?? new(UsualBytes);
+
+    public RecordWriter()
+    {
+        _spare = null;
+    }
 
     public int Length => _buffer.WrittenCount;
 
@@ -116,4 +128,13 @@ internal sealed class RecordWriter
     }
 
     public byte[] ToArray() => _buffer.WrittenSpan.ToArray();
+
+    /// <summary>Returns the bytes and leaves the buffer to the next writer. This one cannot be used again.</summary>
+    public byte[] Finish()
+    {
+        byte[] bytes = ToArray();
+        _buffer.ResetWrittenCount();
+        (_spare, _buffer) = (_buffer.Capacity <= KeptBytesMax ? _buffer : null, null!);
+        return bytes;
+    }
 }

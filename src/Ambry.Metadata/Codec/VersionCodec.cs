@@ -13,7 +13,7 @@ internal static class VersionCodec
         var writer = new RecordWriter();
         writer.Byte(Version);
         Write(writer, version);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out ObjectVersion version)

@@ -18,7 +18,7 @@ internal static class BatchCodec
             writer.Bytes(command.Span, RecordLimits.CommandBytes);
         }
 
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out List<Command> commands)

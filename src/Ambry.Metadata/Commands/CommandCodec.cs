@@ -55,7 +55,7 @@ internal static class CommandCodec
         }
 
         ArgumentOutOfRangeException.ThrowIfGreaterThan(writer.Length, RecordLimits.CommandBytes, nameof(command));
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out Command? command)

@@ -19,7 +19,7 @@ internal static class QuotaCodec
         Write(writer, account.Round);
         Write(writer, account.UsedAtFreeze);
         writer.Bool(account.IsFrozen);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static UsageAccount Account(ReadOnlyMemory<byte>? stored)

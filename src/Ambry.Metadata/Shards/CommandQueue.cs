@@ -24,7 +24,7 @@ internal sealed class CommandQueue
     /// Submits a command and waits for its outcome. Returns Busy if the queue is full, and <paramref name="closed"/> if
     /// it is closed.
     /// </summary>
-    public async ValueTask<CommandOutcome> SubmitAsync(
+    public ValueTask<CommandOutcome> SubmitAsync(
         ReadOnlyMemory<byte> command, MetadataError closed, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(command.Length, _limits.CommandBytes, nameof(command));
@@ -35,10 +35,10 @@ internal sealed class CommandQueue
         if (!fits || !_queue.Writer.TryWrite(pending))
         {
             Interlocked.Add(ref _queuedBytes, -command.Length);
-            return new CommandOutcome(_queue.Reader.Completion.IsCompleted ? closed : MetadataError.Busy);
+            return new(new CommandOutcome(_queue.Reader.Completion.IsCompleted ? closed : MetadataError.Busy));
         }
 
-        return await AnswerAsync(pending, begun);
+        return AnswerAsync(pending, begun);
     }
 
     /// <summary>As <see cref="SubmitAsync"/>, but waits for room.</summary>

@@ -75,13 +75,10 @@ internal sealed class Shard : IShard
     /// Submits a command and waits for its outcome. Cancellation works only until the command is batched into a log
     /// entry; after that the caller always receives the outcome.
     /// </summary>
-    public async ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token)
-    {
-        token.ThrowIfCancellationRequested();
-        return IsOpen
-            ? await _queue.SubmitAsync(command, MetadataError.Unavailable, token)
-            : new CommandOutcome(MetadataError.Unavailable);
-    }
+    public ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token) =>
+        token.IsCancellationRequested ? ValueTask.FromCanceled<CommandOutcome>(token)
+        : IsOpen ? _queue.SubmitAsync(command, MetadataError.Unavailable, token)
+        : ValueTask.FromResult(new CommandOutcome(MetadataError.Unavailable));
 
     /// <summary>As <see cref="SubmitAsync"/>, but waits for room in a full queue: for steps that must not stop
     /// half-way.</summary>
