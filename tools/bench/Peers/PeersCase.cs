@@ -44,7 +44,7 @@ internal sealed class PeersCase : IS3Case
                 await CompareAsync(context, load, writers, [], token);
             }
 
-            await CompareWithDiskAsync(context, usual[0], token);
+            await DiskLimit.MeasureAsync(context, Name, usual[0], token);
         }
         finally
         {
@@ -140,28 +140,5 @@ internal sealed class PeersCase : IS3Case
             context.Report.Add(
                 Name, $"{load.Shape.Name} / {other.Server}", "×", Comparison.Ratios(rows[0], other), target);
         }
-    }
-
-    private async Task CompareWithDiskAsync(S3Context context, Subject ambry, CancellationToken token)
-    {
-        var (load, folder) = (Comparison.MiddlePuts, context.NewFolder("dd"));
-        List<(double Puts, double Disk)> rounds = [];
-        for (int round = 0; round < context.Rounds; round++)
-        {
-            await Tools.SyncAsync(token);
-            string name = Path.Combine(folder, $"{round}-");
-            double files = await DiskCopies.CountAsync(context.Length, number => $"{name}{number}", token);
-            var once = context with { Rounds = 1, Loads = [] };
-            var row = (await S3Loads.RunAsync(once, load.Shape, load.Asks, token, ambry))[0];
-            rounds.Add((row.PerSecond, files * DiskCopies.Mebibytes));
-        }
-
-        context.Report.Add(Name, "dd conv=fdatasync, new files", "MiB/s", rounds.Select(round => round.Disk));
-        context.Report.Add(
-            Name,
-            $"{load.Shape.Name} / dd",
-            "×",
-            rounds.Select(round => round.Puts / round.Disk),
-            context.IsOneCore ? null : Target.Above(0.8));
     }
 }
