@@ -85,25 +85,15 @@ public sealed class RestartTests
         await using var parent = new AmbryProcess();
         await using var ambry = new AmbryProcess(Path.Combine(parent.DataFolder, "new"));
         Task started = ambry.StartAsync();
-        using var client = new HttpClient();
 
-        HttpStatusCode? status = null;
-        while (status is null && !started.IsFaulted)
-        {
-            try
-            {
-                using HttpResponseMessage response = await client.GetAsync(ambry.Endpoint);
-                status = response.StatusCode;
-            }
-            catch (HttpRequestException refused) when (
-                refused.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
-            {
-                continue;
-            }
-        }
+        string? answer = await Task.Factory.StartNew(
+            () => AskAsSoonAsPossible(ambry.Port, started),
+            default,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
 
         await started;
-        status.ShouldBe(HttpStatusCode.Forbidden);
+        answer.ShouldBe("HTTP/1.1 403 Forbidden");
     }
 
     [Theory]
@@ -171,5 +161,28 @@ public sealed class RestartTests
     {
         var answer = await client.SendAsync(method, path, body: body);
         answer.Status.ShouldBeOneOf(200, 204);
+    }
+
+    /// <summary>The status line; null if the start fails. HttpClient would hide a reset by trying again.</summary>
+    private static string? AskAsSoonAsPossible(int port, Task started)
+    {
+        while (!started.IsFaulted && !started.IsCanceled)
+        {
+            using var client = new TcpClient(AddressFamily.InterNetwork);
+            try
+            {
+                client.Connect(IPAddress.Loopback, port);
+            }
+            catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused)
+            {
+                continue;
+            }
+
+            client.GetStream().Write("GET / HTTP/1.1\r\nHost: a\r\n\r\n"u8);
+            using var response = new StreamReader(client.GetStream());
+            return response.ReadLine();
+        }
+
+        return null;
     }
 }
