@@ -17,6 +17,7 @@ public sealed class DirectUploadTests
     [InlineData(Xfs, false)]
     public async Task Large_content_stays_out_of_the_page_cache_unless_the_flag_asks(string format, bool isCached)
     {
+        Skip.If(format == Ext4 && Environment.OSVersion.Version < new Version(5, 16), "ext4 needs Linux 5.16.");
         using PrivateMount mount = Mount(format);
         await using var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
         await ambry.StartAsync(isCached ? ["--cache-uploads"] : []);
