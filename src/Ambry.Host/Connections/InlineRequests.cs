@@ -18,7 +18,7 @@ internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed,
 
     /// <summary>
     /// A client that sends requests ahead never lets its socket run empty. It gives up the thread after this time. A
-    /// much shorter turn would also end whenever the kernel runs another process during a request.
+    /// much shorter turn would also end whenever the kernel runs another process during a request (ADR 0034).
     /// </summary>
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(4);
 

@@ -9,7 +9,7 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
     private readonly Dictionary<BlobId, long> _addedAt = [];
     private readonly Queue<(BlobId Id, long AddedAt)> _order = new();
 
-    // Until then, readers need no lock.
+    // Until the first id is added, a look-up needs no lock.
     private volatile bool _wasAddedTo;
 
     public void Add(BlobId id)
