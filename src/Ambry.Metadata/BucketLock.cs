@@ -50,6 +50,6 @@ public readonly record struct BucketLock(bool IsCompliance = false, int Days = 0
         writer.Bool(IsCompliance);
         writer.Count(Days, ushort.MaxValue);
         writer.Count(Years, byte.MaxValue);
-        return writer.ToArray();
+        return writer.Finish();
     }
 }

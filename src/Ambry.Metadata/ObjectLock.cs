@@ -53,7 +53,7 @@ public readonly record struct ObjectLock(Retention? Retention = null, bool? Lega
         var writer = new RecordWriter();
         writer.Byte(Version);
         Write(writer);
-        return fields.With(VersionFields.Lock, writer.ToArray());
+        return fields.With(VersionFields.Lock, writer.Finish());
     }
 
     /// <summary>Whether a version has the field, which proves that its bucket has versioning enabled.</summary>

@@ -28,7 +28,7 @@ internal sealed class MemberSet : IClusterConfiguration<EndPoint>
         var writer = new RecordWriter();
         writer.Byte(Version);
         Write(writer, Nodes);
-        _encoded = writer.ToArray();
+        _encoded = writer.Finish();
     }
 
     public static MemberSet Empty { get; } = new([]);

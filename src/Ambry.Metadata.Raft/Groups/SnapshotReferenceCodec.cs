@@ -17,7 +17,7 @@ internal static class SnapshotReferenceCodec
         writer.Number((ulong)reference.Term);
         MemberSet.Write(writer, [reference.Source]);
         MemberSet.Write(writer, reference.Members);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     /// <exception cref="CorruptRecordException">The bytes are not a reference.</exception>

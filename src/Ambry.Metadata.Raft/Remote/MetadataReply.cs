@@ -32,7 +32,7 @@ internal sealed record MetadataReply(ReplyStatus Status, DataNodeId? Leader, Rea
 
     public static MetadataReply NotLeader(DataNodeId? leader) => new(ReplyStatus.NotLeader, leader, default);
 
-    public static MetadataReply Done(RecordWriter payload) => new(ReplyStatus.Done, null, payload.ToArray());
+    public static MetadataReply Done(RecordWriter payload) => new(ReplyStatus.Done, null, payload.Finish());
 
     public byte[] Encode()
     {
@@ -41,7 +41,7 @@ internal sealed record MetadataReply(ReplyStatus Status, DataNodeId? Leader, Rea
         writer.Byte((byte)Status);
         NodeCodec.WriteOptional(writer, Leader);
         writer.Bytes(Payload.Span, PeerLimits.MaxMetadataBytes);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     /// <summary>Returns null for a malformed reply. The payload is a view of the source.</summary>

@@ -60,7 +60,7 @@ internal static class MetadataRequestCodec
                 throw new UnreachableException();
         }
 
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     /// <summary>Returns null unless the bytes are exactly one valid request.</summary>

@@ -10,7 +10,7 @@ internal static class BlobUseCodec
         var writer = new RecordWriter();
         writer.Byte((byte)kind);
         writer.Blob(blob);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out BlobUse kind, out BlobId blob)

@@ -100,7 +100,7 @@ internal static class BucketCodec
         Write(writer, bucket.Record);
         writer.Bool(bucket.IsDeleting);
         WriteSettings(writer, bucket.Record);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out StoredBucket bucket)

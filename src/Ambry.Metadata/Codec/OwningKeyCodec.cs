@@ -11,7 +11,7 @@ internal static class OwningKeyCodec
         writer.Byte(Version);
         writer.Number((long)bucket.Value);
         writer.Key(key);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out BucketId bucket, out ObjectKey key)

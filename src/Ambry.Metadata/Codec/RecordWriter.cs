@@ -127,12 +127,10 @@ internal sealed class RecordWriter
         }
     }
 
-    public byte[] ToArray() => _buffer.WrittenSpan.ToArray();
-
     /// <summary>Returns the bytes and leaves the buffer to the next writer. This one cannot be used again.</summary>
     public byte[] Finish()
     {
-        byte[] bytes = ToArray();
+        byte[] bytes = Written.ToArray();
         _buffer.ResetWrittenCount();
         (_spare, _buffer) = (_buffer.Capacity <= KeptBytesMax ? _buffer : null, null!);
         return bytes;

@@ -12,7 +12,7 @@ internal static class SettingCodec
         writer.Byte(Version);
         writer.Number(setting.Version);
         writer.Bytes(setting.Value.Span, ISystemSettings.MaxValueBytes);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(string name, ReadOnlySpan<byte> source, out Setting setting)

@@ -13,7 +13,7 @@ internal static class UploadCodec
         var writer = new RecordWriter();
         writer.Byte(Version);
         Write(writer, upload);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out UploadRecord upload)
@@ -29,7 +29,7 @@ internal static class UploadCodec
         var writer = new RecordWriter();
         writer.Byte(PartVersion);
         WritePart(writer, part);
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     public static bool TryDecodePart(ReadOnlySpan<byte> source, out PartRecord part)

@@ -37,7 +37,7 @@ internal static class MetadataIdentityRecord
             writer.Id(id);
         }
 
-        return writer.ToArray();
+        return writer.Finish();
     }
 
     /// <summary>Returns null for a cleared identity.</summary>

@@ -39,7 +39,7 @@ public sealed class MetadataIdentityRecordTests
         writer.Id(id);
         writer.Time(DateTimeOffset.UnixEpoch);
 
-        var known = MetadataIdentityRecord.Decode(writer.ToArray())!;
+        var known = MetadataIdentityRecord.Decode(writer.Finish())!;
 
         (known.BornAt, known.Ids.ShouldHaveSingleItem()).ShouldBe((DateTimeOffset.UnixEpoch, id));
     }

@@ -85,7 +85,7 @@ public sealed class RemoteCodecTests
         writer.Bool(false);
         writer.Bool(false);
         writer.Number(1L << 20);
-        byte[] bytes = writer.ToArray();
+        byte[] bytes = writer.Finish();
         long before = GC.GetAllocatedBytesForCurrentThread();
 
         ReplyCodec.TryReadPage(bytes).ShouldBeNull();
@@ -96,7 +96,7 @@ public sealed class RemoteCodecTests
     [Fact]
     public void An_error_that_is_not_known_here_has_an_unknown_outcome()
     {
-        byte[] bytes = ReplyCodec.Write(MetadataError.None).ToArray();
+        byte[] bytes = ReplyCodec.Write(MetadataError.None).Finish();
         bytes[0] = 0x70;
 
         ReplyCodec.TryReadError(bytes).ShouldBe(MetadataError.Unavailable);
@@ -174,18 +174,18 @@ public sealed class RemoteCodecTests
         yield return new RemoteSample(
             "outcome",
             ReplyCodec.Write(
-                new CommandOutcome(MetadataError.None, samples.FullVersion(owningKey), owningKey, 77)).ToArray(),
-            bytes => ReplyCodec.TryReadOutcome(bytes) is { } read ? ReplyCodec.Write(read).ToArray() : null);
+                new CommandOutcome(MetadataError.None, samples.FullVersion(owningKey), owningKey, 77)).Finish(),
+            bytes => ReplyCodec.TryReadOutcome(bytes) is { } read ? ReplyCodec.Write(read).Finish() : null);
         ShardRow[] rows = [new(new byte[] { 1 }, new byte[] { 2, 3 }), new(new byte[] { 4 }, null)];
         yield return new RemoteSample(
             "page",
-            ReplyCodec.Write(new ShardPage(MetadataError.None, rows, IsTruncated: true, new byte[] { 9 })).ToArray(),
-            bytes => ReplyCodec.TryReadPage(bytes) is { } read ? ReplyCodec.Write(read).ToArray() : null);
+            ReplyCodec.Write(new ShardPage(MetadataError.None, rows, IsTruncated: true, new byte[] { 9 })).Finish(),
+            bytes => ReplyCodec.TryReadPage(bytes) is { } read ? ReplyCodec.Write(read).Finish() : null);
         BucketChange[] buckets = [new("home", new StoredBucket(owningKey, IsDeleting: true)), new("gone", null)];
         yield return new RemoteSample(
             "changes",
-            ReplyCodec.Write(new SystemChangePage(1UL << 40, true, buckets, [new("s", 3), new("t", 0)])).ToArray(),
-            bytes => ReplyCodec.TryReadChanges(bytes) is { } read ? ReplyCodec.Write(read).ToArray() : null);
+            ReplyCodec.Write(new SystemChangePage(1UL << 40, true, buckets, [new("s", 3), new("t", 0)])).Finish(),
+            bytes => ReplyCodec.TryReadChanges(bytes) is { } read ? ReplyCodec.Write(read).Finish() : null);
         MetadataShardStatus[] shards =
         [
             new(0, MetadataRole.Leader, 3, Node, 9, 8, 7, 6, 5, [Node, new DataNodeId("n2", 1)]),
@@ -193,8 +193,8 @@ public sealed class RemoteCodecTests
         ];
         yield return new RemoteSample(
             "status",
-            StatusCodec.Write(new MetadataStatus(Node, shards)).ToArray(),
-            bytes => StatusCodec.TryRead(bytes) is { } read ? StatusCodec.Write(read).ToArray() : null);
+            StatusCodec.Write(new MetadataStatus(Node, shards)).Finish(),
+            bytes => StatusCodec.TryRead(bytes) is { } read ? StatusCodec.Write(read).Finish() : null);
     }
 
     /// <summary>An encoded value, and how it is read and written again; null when it is refused.</summary>
