@@ -218,8 +218,8 @@ public sealed class S3Gateway : IDisposable
             is S3OperationKind.ListBuckets or S3OperationKind.GetBucketLocation or S3OperationKind.CreateBucket;
         try
         {
-            call.Authentication = await (isDiscovery ? _discoveryVerifier : _verifier).AuthenticateParsedAsync(
-                received, call.Target, call.Aborted);
+            call.Authentication = await (isDiscovery ? _discoveryVerifier : _verifier).AuthenticateAsync(
+                received, call.Target.Query, call.Target.IsVirtualHost ? call.Target.Bucket : null, call.Aborted);
         }
         catch (S3Exception refusal)
         {

@@ -25,9 +25,9 @@ internal sealed class RequestSamples : ICredentialStore
 
     public RequestSigner Signer { get; } = new(AccessKey, Secret, Region, Time) { Host = "127.0.0.1:9000" };
 
-    /// <summary>The credentials are in memory, so there is nothing to wait for.</summary>
+    /// <summary>Parses the target and verifies it, as the gateway does. Nothing is awaited.</summary>
     public ValueTask<S3Authentication> ProveAsync(S3Request request) =>
-        Verifier.AuthenticateAsync(request, null, CancellationToken.None);
+        Verifier.AuthenticateAsync(request, S3Target.Parse(request, []).Query, null, CancellationToken.None);
 
     /// <summary>As <see cref="ProveAsync"/>, for a constructor.</summary>
     public S3Authentication Prove(S3Request request) => ProveAsync(request).AsTask().GetAwaiter().GetResult();

@@ -30,34 +30,14 @@ public sealed partial class SignatureVerifier
         _keys = new SigningKeys(region, _options.SigningKeyCacheSize);
     }
 
+    /// <param name="query">The request's own query.</param>
     /// <param name="virtualHostBucket">The bucket that the Host header names; null in path style.</param>
     /// <returns>Anonymous when the request carries no signature.</returns>
     /// <exception cref="S3Exception">The signature is incomplete, malformed, stale or wrong.</exception>
     public ValueTask<S3Authentication> AuthenticateAsync(
-        S3Request request, string? virtualHostBucket, CancellationToken token) =>
-        AuthenticateAsync(request, new AuthParameters(request), virtualHostBucket, token);
-
-    /// <inheritdoc cref="AuthenticateAsync(S3Request, string, CancellationToken)"/>
-    /// <param name="target">The request's own target, whose query is then not parsed again.</param>
-    public ValueTask<S3Authentication> AuthenticateParsedAsync(
-        S3Request request, S3Target target, CancellationToken token) =>
-        AuthenticateAsync(
-            request, new AuthParameters(target.Query), target.IsVirtualHost ? target.Bucket : null, token);
-
-    /// <summary>Checks the form of a version 4 Authorization header and of the headers that it needs.</summary>
-    /// <exception cref="S3Exception">One of them is missing or malformed.</exception>
-    public static void CheckHeaderSyntax(S3Request request)
+        S3Request request, S3Query query, string? virtualHostBucket, CancellationToken token)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        if (request.Headers["Authorization"] is { } authorization && !OldSignature.IsHeader(authorization))
-        {
-            _ = ReadPayloadKind(AuthorizationHeader.Read(request, authorization).PayloadHash, isPresigned: false);
-        }
-    }
-
-    private ValueTask<S3Authentication> AuthenticateAsync(
-        S3Request request, AuthParameters parameters, string? virtualHostBucket, CancellationToken token)
-    {
+        var parameters = new AuthParameters(query);
         var authorization = request.Headers["Authorization"];
         if (authorization is not null && (parameters.IsPresigned || parameters.IsOldSigned))
         {
@@ -86,6 +66,17 @@ public sealed partial class SignatureVerifier
         return parameters.IsOldSigned
             ? VerifyOldUrlAsync(request, parameters, virtualHostBucket, token)
             : ValueTask.FromResult(ReadAnonymous(request, parameters));
+    }
+
+    /// <summary>Checks the form of a version 4 Authorization header and of the headers that it needs.</summary>
+    /// <exception cref="S3Exception">One of them is missing or malformed.</exception>
+    public static void CheckHeaderSyntax(S3Request request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.Headers["Authorization"] is { } authorization && !OldSignature.IsHeader(authorization))
+        {
+            _ = ReadPayloadKind(AuthorizationHeader.Read(request, authorization).PayloadHash, isPresigned: false);
+        }
     }
 
     /// <summary>Partial credentials are an error: the client did not intend an anonymous request.</summary>

@@ -9,8 +9,11 @@ namespace Ambry.Tests.S3.Auth;
 internal static class VerifierExtensions
 {
     public static S3Authentication Authenticate(
-        this SignatureVerifier verifier, S3Request request, string? virtualHostBucket = null) =>
-        AnswerOf(verifier.AuthenticateAsync(request, virtualHostBucket, CancellationToken.None));
+        this SignatureVerifier verifier, S3Request request, string? virtualHostBucket = null)
+    {
+        var query = S3Query.Parse(request.Target.Split('?', 2).ElementAtOrDefault(1));
+        return AnswerOf(verifier.AuthenticateAsync(request, query, virtualHostBucket, CancellationToken.None));
+    }
 
     public static S3Authentication AuthenticateForm(this SignatureVerifier verifier, PostForm form) =>
         AnswerOf(verifier.AuthenticateFormAsync(form, CancellationToken.None));
