@@ -9,6 +9,9 @@ internal interface IShardState : IAsyncDisposable
     /// <summary>The length of the value prefix that <see cref="PeekAsync"/> guarantees.</summary>
     const int PeekedBytes = 2;
 
+    /// <summary>Until its flush, a longer value is read as one whole array, under which a reader may cache.</summary>
+    const int PackedBytesMax = 1024;
+
     /// <summary>The index of the newest applied log entry; 0 when empty.</summary>
     long AppliedIndex { get; }
 

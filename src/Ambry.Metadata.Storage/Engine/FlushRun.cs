@@ -20,8 +20,7 @@ internal sealed class FlushRun(
     private const int DropsPerTransaction = 64;
     private const int DropsPerFlush = 8192;
 
-    private readonly MemtableEntry[] _changes = generation.ToArray();
-    private int _next;
+    private Memtable.Cursor _changes = generation.Seek(default);
     private int _dropped;
 
     public long Index { get; } = index;
@@ -30,7 +29,7 @@ internal sealed class FlushRun(
     public long BegunAt { get; } = options.Metrics.Now;
 
     /// <summary>Changes that are in leaves, though not durable yet.</summary>
-    public int Merged => _next;
+    public int Merged { get; private set; }
 
     /// <summary>All changes and the root are in LiteDB, though not durable yet.</summary>
     public bool IsMerged { get; private set; }
@@ -39,7 +38,7 @@ internal sealed class FlushRun(
     {
         var transaction = new Transaction(store, pins, directory, Index);
         store.Begin();
-        while (_next < _changes.Length && transaction.Written.Count < options.LeavesPerTransaction
+        while (!_changes.IsAtEnd && transaction.Written.Count < options.LeavesPerTransaction
             && transaction.Bytes < options.BytesPerTransaction)
         {
             FlushLeaf(transaction);
@@ -47,7 +46,7 @@ internal sealed class FlushRun(
 
         var result = new FlushStep(transaction.Editor.Finish(), transaction.Replaced, transaction.Written);
         bool isClean = DropSome();
-        if (_next == _changes.Length && isClean)
+        if (_changes.IsAtEnd && isClean)
         {
             store.WriteRoot(Index);
             IsMerged = true;
@@ -77,7 +76,7 @@ internal sealed class FlushRun(
     private void FlushLeaf(Transaction transaction)
     {
         var editor = transaction.Editor;
-        var place = editor.Find(_changes[_next].Key.Span);
+        var place = editor.Find(_changes.Current.Key.Span);
         var leaf = editor[place];
         var old = Load(leaf);
         var merged = Merge(old, editor.UpperBound(place), out var changed);
@@ -105,12 +104,14 @@ internal sealed class FlushRun(
         var taken = 0;
         var takenBytes = 0;
         changed = false;
-        while (_next < _changes.Length && taken < LeafLimits.GroupChangesMax && takenBytes < LeafLimits.GroupBytesMax
-            && (upper is not { } end || ByteOrder.Compare(_changes[_next].Key, end) < 0))
+        while (!_changes.IsAtEnd && taken < LeafLimits.GroupChangesMax && takenBytes < LeafLimits.GroupBytesMax
+            && (upper is not { } end || ByteOrder.Compare(_changes.Current.Key, end) < 0))
         {
-            var change = _changes[_next++];
+            var change = _changes.Current;
+            _changes.MoveNext();
+            Merged++;
             taken++;
-            takenBytes += change.MemoryBytes;
+            takenBytes += change.Key.Length + (change.Value?.Length ?? 0);
             var found = old.Find(change.Key.Span);
             for (var stop = found < 0 ? ~found : found; position < stop; position++)
             {

@@ -168,41 +168,32 @@ internal static class ShardReader
 
     private struct MemtableCursor
     {
-        private readonly Memtable _memtable;
         private readonly ScanRange _range;
-        private int _index;
+        private Memtable.Cursor _changes;
 
         public MemtableCursor(Memtable memtable, ScanRange range)
         {
-            _memtable = memtable;
             _range = range;
-            _index = memtable.Count == 0 ? 0 : memtable.Seek(range.From);
+            _changes = memtable.Seek(range.From);
             Load();
         }
 
         public ReadOnlyMemory<byte>? Key { get; private set; }
 
-        public ReadOnlyMemory<byte>? Value { get; private set; }
+        public readonly ReadOnlyMemory<byte>? Value => _changes.Current.Value;
 
         public void Advance(bool move)
         {
             if (move)
             {
-                _index++;
+                _changes.MoveNext();
                 Load();
             }
         }
 
-        private void Load()
-        {
-            Key = null;
-            Value = null;
-            if (_index < _memtable.Count && _memtable[_index] is var entry && _range.IsBelowEnd(entry.Key))
-            {
-                Key = entry.Key;
-                Value = entry.Value;
-            }
-        }
+        private void Load() => Key = !_changes.IsAtEnd && _range.IsBelowEnd(_changes.Current.Key)
+            ? _changes.Current.Key
+            : default(ReadOnlyMemory<byte>?);
     }
 
     private struct LeafCursor(LeafDirectory directory, ScanRange range, LeafSource source)

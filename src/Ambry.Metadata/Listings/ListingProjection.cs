@@ -10,14 +10,14 @@ namespace Ambry.Metadata.Listings;
 internal sealed class ListingProjection : IScanProjection
 {
     /// <summary>Longer values are cut to the listed fields; most have a few hundred bytes.</summary>
-    private const int UncutBytesMax = 1024;
+    private const int UncutBytesMax = IShardState.PackedBytesMax;
 
-    private static readonly ListingProjection Objects = new(withVersions: false);
+    public static readonly ListingProjection Objects = new(withVersions: false);
     private static readonly ListingProjection Versions = new(withVersions: true);
 
     private readonly bool _withVersions;
 
-    // Cutting walks over all parts. Leaves keep summaries; this table does the same for the immutable values of a
+    // Cutting walks over all parts. Leaves keep summaries; this table does the same for the long values of a
     // memtable, each of which has its own array, for as long as they live.
     private readonly ConditionalWeakTable<byte[], byte[]> _cuts = [];
 

@@ -150,7 +150,7 @@ public sealed class LargeVersionTests
         return machine.ApplyAsync(index, batch, default);
     }
 
-    private static ObjectVersion Version(int parts) => new MetadataSamples(1).FullVersion(OwningKey) with
+    internal static ObjectVersion Version(int parts) => new MetadataSamples(1).FullVersion(OwningKey) with
     {
         Parts =
         [
