@@ -53,11 +53,8 @@ internal sealed class ApplyContext(WriteSet writes)
         Counters?.Report(stateKey, -usage);
     }
 
-    public async ValueTask<bool> IsAnyAsync(ReadOnlyMemory<byte> prefix, CancellationToken token)
-    {
-        var found = await writes.ScanAsync(prefix, StateKeys.Successor(prefix.Span), limit: 1, token);
-        return found.Count > 0;
-    }
+    public ValueTask<bool> IsAnyAsync(ReadOnlyMemory<byte> prefix, CancellationToken token) =>
+        writes.IsAnyAsync(prefix, token);
 
     /// <summary>
     /// Releases a removed version's reference, here or through the owning shard. A blob without references is queued

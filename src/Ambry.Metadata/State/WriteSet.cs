@@ -11,13 +11,25 @@ internal sealed class WriteSet(IShardState state)
     private readonly SortedSet<ShardChange> _changes = new(ByKey.Instance);
     private List<(ShardChange Made, ShardChange? Replaced)>? _undo;
 
+    // One bit for each first byte of a changed key, modulo 64. Tables that share a bit only lose a short cut.
+    private ulong _changedTables;
+
     public IReadOnlyList<ShardChange> Changes => [.. _changes];
 
     public ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token)
     {
-        return _changes.TryGetValue(new ShardChange(key, null), out var change)
+        return MayHaveChanged(key) && _changes.TryGetValue(new ShardChange(key, null), out var change)
             ? ValueTask.FromResult(change.Value)
             : state.GetAsync(key, token);
+    }
+
+    /// <summary>Whether any key begins with the prefix, which is not empty.</summary>
+    public async ValueTask<bool> IsAnyAsync(ReadOnlyMemory<byte> prefix, CancellationToken token)
+    {
+        var end = StateKeys.Successor(prefix.Span);
+        return MayHaveChanged(prefix)
+            ? (await ScanAsync(prefix, end, limit: 1, token)).Count > 0
+            : await state.PeekAsync(prefix, end, token) is not null;
     }
 
     public void Set(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) => Change(new ShardChange(key, value));
@@ -60,6 +72,8 @@ internal sealed class WriteSet(IShardState state)
             next = pageEnd;
         }
     }
+
+    private static ulong TableBitOf(ReadOnlyMemory<byte> key) => key.IsEmpty ? 1 : 1UL << (key.Span[0] % 64);
 
     private static byte[] Behind(ReadOnlyMemory<byte> key)
     {
@@ -121,9 +135,15 @@ internal sealed class WriteSet(IShardState state)
     private void Change(ShardChange change)
     {
         _undo?.Add((change, _changes.TryGetValue(change, out var replaced) ? replaced : null));
-        _changes.Remove(change);
-        _changes.Add(change);
+        _changedTables |= TableBitOf(change.Key);
+        if (!_changes.Add(change))
+        {
+            _changes.Remove(change);
+            _changes.Add(change);
+        }
     }
+
+    private bool MayHaveChanged(ReadOnlyMemory<byte> key) => (_changedTables & TableBitOf(key)) != 0;
 
     private sealed class ByKey : IComparer<ShardChange>
     {
