@@ -26,6 +26,21 @@ public sealed class Md5LanesTests
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(BodyMd5.ShortBytesMax)]
+    [InlineData(BodyMd5.ShortBytesMax + 1)]
+    public async Task A_short_body_has_the_digest_of_the_system_and_never_waits_for_the_lanes(int length)
+    {
+        var lanes = new Md5Lanes(processors: 0, () => throw new InvalidOperationException("The lanes were asked."));
+        byte[] content = Random(new Random(length), length);
+
+        byte[] digest = await HashAsync(new BodyMd5(lanes, length), content, new Random(1));
+
+        digest.ShouldBe(MD5.HashData(content));
+    }
+
     [VectorFact]
     public void Each_lane_advances_as_one_message_alone_does()
     {
