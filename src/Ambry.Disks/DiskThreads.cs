@@ -10,8 +10,11 @@ internal sealed class DiskThreads : IDisposable
     // Checks per timeout period. A timeout is reported at most one check interval late.
     private const int LooksPerLimit = 10;
 
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private readonly Queue<DiskCall> _waiting = new();
+
+    // The thread that finished last gets the next call, because the processor's caches may still hold its state.
+    private readonly Stack<Worker> _idle = new();
     private readonly SemaphoreSlim _places;
     private readonly string _name;
     private readonly TimeSpan _limit;
@@ -57,7 +60,10 @@ internal sealed class DiskThreads : IDisposable
         lock (_gate)
         {
             _ends = true;
-            Monitor.PulseAll(_gate);
+            while (_idle.TryPop(out Worker? worker))
+            {
+                worker.Wake();
+            }
         }
 
         Array.ForEach(_workers, worker => worker.Join());
@@ -106,18 +112,21 @@ internal sealed class DiskThreads : IDisposable
     private void Enqueue(DiskCall call)
     {
         call.AskedAt = _time.GetTimestamp();
+        Worker? idle;
         lock (_gate)
         {
-            if (!_ends)
+            if (_ends)
             {
-                _waiting.Enqueue(call);
-                Monitor.Pulse(_gate);
-                return;
+                _places.Release();
+                throw new ObjectDisposedException(nameof(DiskThreads));
             }
+
+            _waiting.Enqueue(call);
+            _idle.TryPop(out idle);
         }
 
-        _places.Release();
-        throw new ObjectDisposedException(nameof(DiskThreads));
+        // Outside the lock: the woken thread often displaces this one, and needs the lock at once.
+        idle?.Wake();
     }
 
     private DiskException NotAnswering() => new(
@@ -155,32 +164,31 @@ internal sealed class DiskThreads : IDisposable
     private DiskException Overdue() =>
         new(DiskFault.Hung, $"Disk {_name} has not answered a call within {_limit}.", null);
 
-    /// <summary>Takes the next call and assigns it to the worker. Returns null at shutdown.</summary>
+    /// <summary>Waits for the next call and assigns it to the worker. Returns null at shutdown.</summary>
     private DiskCall? Take(Worker worker)
     {
-        lock (_gate)
+        while (true)
         {
-            worker.Call = null;
-            if (worker.IsHung)
+            lock (_gate)
             {
+                _hung -= worker.IsHung ? 1 : 0;
                 worker.IsHung = false;
-                _hung--;
-            }
+                worker.Call = _waiting.TryDequeue(out DiskCall? call) ? call : null;
+                if (call is not null)
+                {
+                    _places.Release();
+                    return call;
+                }
 
-            DiskCall? call;
-            while (!_waiting.TryDequeue(out call))
-            {
                 if (_ends)
                 {
                     return null;
                 }
 
-                Monitor.Wait(_gate);
+                _idle.Push(worker);
             }
 
-            worker.Call = call;
-            _places.Release();
-            return call;
+            worker.Sleep();
         }
     }
 
@@ -198,6 +206,7 @@ internal sealed class DiskThreads : IDisposable
         private const int JoinMillis = 50;
 
         private readonly byte[] _piece = GC.AllocateUninitializedArray<byte>(pieceBytes, pinned: true);
+        private readonly AutoResetEvent _woken = new(initialState: false);
         private Thread? _thread;
 
         /// <summary>The running call. This property and the next are guarded by the owner's lock.</summary>
@@ -210,6 +219,10 @@ internal sealed class DiskThreads : IDisposable
             _thread = new Thread(Serve) { IsBackground = true, Name = name };
             _thread.Start();
         }
+
+        public void Wake() => _woken.Set();
+
+        public void Sleep() => _woken.WaitOne();
 
         public void Join()
         {
@@ -225,6 +238,8 @@ internal sealed class DiskThreads : IDisposable
             {
                 call.Run(_piece);
             }
+
+            _woken.Dispose();
         }
     }
 #pragma warning restore RS0030 // End of the threads' exception.

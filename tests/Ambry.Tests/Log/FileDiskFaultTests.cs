@@ -111,6 +111,26 @@ public sealed class FileDiskFaultTests : IDisposable
     }
 
     [Theory]
+    [InlineData(1, 1)]
+    [InlineData(5, 3)]
+    public async Task No_call_is_left_waiting_while_callers_race_with_threads_that_fall_asleep(int callers, int count)
+    {
+        const int Calls = 1000;
+        DiskThreads threads = Create(count, hungMax: count);
+        int made = 0;
+
+        await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Run(async () =>
+        {
+            for (int i = 0; i < Calls; i++)
+            {
+                await threads.RunToEndAsync(new DiskAction(() => Interlocked.Increment(ref made)));
+            }
+        }))).WaitAsync(TimeSpan.FromMinutes(2));
+
+        made.ShouldBe(callers * Calls);
+    }
+
+    [Theory]
     [InlineData(28, DiskFault.Full)]
     [InlineData(122, DiskFault.Full)]
     [InlineData(30, DiskFault.ReadOnly)]
