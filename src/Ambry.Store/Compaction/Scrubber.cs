@@ -13,8 +13,9 @@ namespace Ambry.Store.Compaction;
 internal sealed class Scrubber(
     StoreServices services, StoreLifecycle lifecycle, IndexedLog data, MaintenanceRunner maintenance)
 {
-    // Bounds one step, and with it the time that a compaction waits.
-    private const int ScrubEntries = 256;
+    // The records of one step. The upper bound limits the time that a compaction waits.
+    private const int StepRecordsMin = 256;
+    private const int StepRecordsMax = 8192;
 
     // This many unreadable regions in a row mean a bad device rather than a bad sector. A region counts once, because
     // dozens of small records share a sector.
@@ -70,12 +71,16 @@ internal sealed class Scrubber(
         }
     }
 
+    /// <summary>Each step reads a whole index file, so a step over small records takes more of them.</summary>
+    private static int RecordsOfStep(ScrubPass pass, long maxBytes) =>
+        (int)Math.Clamp((double)maxBytes * pass.Records / Math.Max(1, pass.Bytes), StepRecordsMin, StepRecordsMax);
+
     private async ValueTask<ScrubStep> ScrubStepAsync(long maxBytes, CancellationToken token)
     {
         ScrubPass pass = BeginOrContinuePass();
         var batch = new List<IndexEntry>();
         long covered = _scrubbedTo < pass.LastLsn
-            ? await data.Index.CollectSinceAsync(_scrubbedTo, ScrubEntries, batch, token)
+            ? await data.Index.CollectSinceAsync(_scrubbedTo, RecordsOfStep(pass, maxBytes), batch, token)
             : pass.LastLsn;
         var step = new ScrubStep(PeerError.None);
         foreach (IndexEntry entry in batch)

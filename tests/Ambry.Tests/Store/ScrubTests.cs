@@ -40,6 +40,19 @@ public class ScrubTests
         _logger.Errors.ShouldBeEmpty();
     }
 
+    [Fact]
+    public async Task A_step_over_tiny_records_uses_its_bytes_so_that_the_index_is_read_less_often()
+    {
+        const int Records = 3000;
+        await using BlobStore store = await StoreKit.OpenAsync(_disk, time: _time);
+        await Task.WhenAll(Enumerable.Range(0, Records).Select(number => PutAsync(store, number, [1])));
+
+        ScrubStep first = await store.ScrubAsync(1 << 20, CancellationToken.None);
+        ScrubStep second = await store.ScrubAsync(1 << 20, CancellationToken.None);
+
+        (first.Records + second.Records, second.IsPassDone).ShouldBe((Records, true));
+    }
+
     [Theory]
     [MemberData(nameof(PartsOfRecord))]
     public async Task A_flipped_bit_is_found_and_told(int offset)
