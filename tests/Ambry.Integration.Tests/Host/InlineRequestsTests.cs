@@ -1,7 +1,10 @@
+using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Connections;
+using Ambry.Integration.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -37,6 +40,35 @@ public sealed class InlineRequestsTests : IDisposable
         using HttpResponseMessage put = await client.PutAsync("/bucket/key", new StringContent("content"));
 
         _wasOnPool[^2..].ShouldBe([false, true]);
+    }
+
+    /// <summary>On the pool, each request is a work item. The first rounds are slow, and so move there too.</summary>
+    [SkippableFact]
+    public async Task The_executable_serves_small_reads_without_the_thread_pool()
+    {
+        const int Reads = 200;
+        await using var ambry = new AmbryProcess();
+        await ambry.StartAsync();
+        Skip.IfNot(LibC.TakesDirectWrites(ambry.DataFolder), "This file system may lack reads from the cache alone.");
+        var client = new SignedClient(ambry);
+        (await client.SendAsync("PUT", "/inline")).Status.ShouldBe(200);
+        (await client.SendAsync("PUT", "/inline/key", body: [1])).Status.ShouldBe(200);
+        await using var connection = await RawConnection.OpenAsync(ambry);
+
+        double workItems = Reads;
+        for (int round = 0; round < 50 && workItems >= Reads / 2; round++)
+        {
+            double before = await CountWorkItemsAsync(ambry);
+            for (int i = 0; i < Reads; i++)
+            {
+                await connection.SendAsync(SignedClient.Head(client.Sign("GET", "/inline/key"), contentLength: null));
+                (await connection.ReceiveAsync()).Status.ShouldBe(200);
+            }
+
+            workItems = await CountWorkItemsAsync(ambry) - before;
+        }
+
+        workItems.ShouldBeLessThan(Reads / 2);
     }
 
     [Theory]
@@ -98,6 +130,15 @@ public sealed class InlineRequestsTests : IDisposable
             _time.Advance(TimeSpan.FromMicroseconds(microseconds));
             return NoteThreadAsync(context);
         }
+    }
+
+    private static async Task<double> CountWorkItemsAsync(AmbryProcess ambry)
+    {
+        const string Name = "dotnet_thread_pool_work_item_count_total ";
+        using var http = new HttpClient();
+        string[] lines = (await http.GetStringAsync($"{ambry.AdminEndpoint}/metrics")).Split('\n');
+        string line = lines.Single(line => line.StartsWith(Name, StringComparison.Ordinal));
+        return double.Parse(line.AsSpan(Name.Length), CultureInfo.InvariantCulture);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_PreferInlineCompletions")]
