@@ -63,6 +63,9 @@ internal static class ServerCommand
     private static async Task<int> RunAsync(
         string file, bool isCheck, Func<FileDisk, IDisk> layer, CancellationToken token)
     {
+        // Idle pool threads of a node do not spin: nodes that share cores lost a quarter of their small reads to it.
+        // The runtime reads this when it starts its first pool thread, so it must precede every await.
+        AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", "0");
         ServerOptionsResult read;
         byte[] json;
         try
