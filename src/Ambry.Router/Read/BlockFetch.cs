@@ -26,6 +26,9 @@ internal sealed class BlockFetch
 
     public CursorStep Step { get; }
 
+    /// <summary>After <see cref="Start"/>: whether the fetch has ended, with or without a block.</summary>
+    public bool HasArrived => _arrival.IsCompleted;
+
     /// <summary>Makes a reclaimable reservation. Returns false if the budget has no spare bytes.</summary>
     public bool TryReserveAhead() => _services.Budget.TryReserveAhead(_ahead);
 

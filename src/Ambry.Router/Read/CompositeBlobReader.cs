@@ -3,11 +3,18 @@ namespace Ambry.Router;
 /// <summary>
 /// Reads a range of a composite in order, through a bounded window of the current block and a few read-ahead blocks.
 /// Only a block being copied or needed next holds its memory firmly. The others can be reclaimed for operations that
-/// wait for the budget, and are fetched again when needed. Not thread safe: one reader, one loop.
+/// wait for the budget, and are fetched again when needed. A single node does not read ahead while its page cache
+/// answers. Not thread safe: one reader, one loop.
 /// </summary>
 internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher fetcher, CompositeCursor cursor)
     : IBlobReader
 {
+    /// <summary>
+    /// The block size of content that needs no wait. It stays in the processor's cache from the read to the send. On
+    /// one core, this measured faster than half and twice the size.
+    /// </summary>
+    public const int CachedStepBytes = 512 * 1024;
+
     private readonly Queue<BlockFetch> _window = new();
     private readonly CancellationTokenSource _abort = new();
     private FetchedBlock? _current;
@@ -23,6 +30,9 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
 
     // The error to report once the window is empty. Earlier blocks are still valid.
     private RouterError _endFailure;
+
+    // Whether the newest fetch ended without a wait. Never in a cluster, where the next chunk may be on another node.
+    private bool _isCached;
     private bool _primed;
     private bool _ended;
     private bool _disposed;
@@ -186,10 +196,11 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     private async ValueTask FillAsync()
     {
         int blocks = _lostStepBytes is > 0 and < OfferedBlock.StepBytesMax ? 1 : services.Options.ChunksInFlight;
-        while (!_ended && _window.Count < blocks)
+        while (!_ended && _window.Count < (_isCached ? 1 : blocks))
         {
             bool mustWait = _window.Count == 0;
-            CursorStep step = _stalled ?? await cursor.NextAsync(mustWait, _abort.Token);
+            int bytesMax = _isCached ? CachedStepBytes : int.MaxValue;
+            CursorStep step = _stalled ?? await cursor.NextAsync(mustWait, bytesMax, _abort.Token);
             _stalled = null;
             if (step.Kind == CursorStepKind.Pending)
             {
@@ -214,6 +225,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
 
             fetch.Start(fetcher, _abort.Token);
             _window.Enqueue(fetch);
+            _isCached = fetch.HasArrived && services.Map.Current.IsSingleNode;
         }
     }
 }

@@ -21,11 +21,12 @@ internal sealed class CompositeCursor(
     private CursorStep _rest;
 
     /// <param name="wait">False to get <see cref="CursorStepKind.Pending"/> where a list has to be waited for.</param>
-    public async ValueTask<CursorStep> NextAsync(bool wait, CancellationToken token)
+    /// <param name="bytesMax">A further size limit for this step.</param>
+    public async ValueTask<CursorStep> NextAsync(bool wait, int bytesMax, CancellationToken token)
     {
         if (_rest.Length > 0)
         {
-            return Shorten(_rest);
+            return Shorten(_rest, bytesMax);
         }
 
         while (_position < end && _lists.TryPeek(out OpenList? list))
@@ -51,7 +52,7 @@ internal sealed class CompositeCursor(
             }
             else if (TryCut(list.Parts[list.Next++], out CursorStep step))
             {
-                return Shorten(step);
+                return Shorten(step, bytesMax);
             }
         }
 
@@ -86,9 +87,9 @@ internal sealed class CompositeCursor(
         return list.Error == RouterError.None && listedBytes != sizeBytes ? RouterError.Corrupt : list.Error;
     }
 
-    private CursorStep Shorten(CursorStep step)
+    private CursorStep Shorten(CursorStep step, int bytesMax)
     {
-        int length = Math.Min(step.Length, stepMax());
+        int length = Math.Min(step.Length, Math.Min(bytesMax, stepMax()));
         _rest = step with { Offset = step.Offset + length, Length = step.Length - length };
         return step with { Length = length };
     }

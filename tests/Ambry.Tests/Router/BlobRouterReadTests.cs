@@ -295,6 +295,31 @@ public class BlobRouterReadTests
     }
 
     [Fact]
+    public async Task A_single_node_reads_short_blocks_one_by_one_until_a_block_has_to_be_waited_for()
+    {
+        const int Step = CompositeBlobReader.CachedStepBytes;
+        var world = new RouterWorld(nodes: 1, replicas: 1, configure: options => options.ChunkSizeBytes = 2 * Step);
+        byte[] content = RouterWorld.Bytes(16 * Step);
+        BlobId id = await world.PutAsync(content);
+        await world.ShouldSoonHoldNothingAsync();
+        await using IBlobReader reader =
+            (await world.Router.OpenReadAsync(id, 0, long.MaxValue, ReadScope.Live, default)).Reader!;
+
+        byte[] first = (await reader.ReadAsync(default)).ToArray();
+        byte[] second = (await reader.ReadAsync(default)).ToArray();
+        (first.Length, second.Length, world.Router.BytesInUse).ShouldBe((2 * Step, Step, Step));
+
+        var disk = new TaskCompletionSource();
+        world.Peers.Gate = _ => disk.Task;
+        Task<byte[]> rest = RouterWorld.DrainAsync(reader);
+        world.Router.BytesInUse.ShouldBe(7 * Step, "The rest of the chunk, and three whole chunks ahead.");
+        disk.SetResult();
+
+        byte[] read = [.. first, .. second, .. await rest];
+        read.AsSpan().SequenceEqual(content).ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task A_read_that_is_cancelled_returns_everything()
     {
         var world = new RouterWorld();
