@@ -44,7 +44,10 @@ internal sealed class Memtable
     public Memtable With(IReadOnlyList<ShardChange> changes)
     {
         Shared shared = _shared ?? new Shared();
-        Invariant.Check(shared.NewestNumber++ == _number);
+        Invariant.Check(shared.NewestNumber == _number);
+
+        // Counted first, so that no later memtable can show the values of a call that failed half-way.
+        shared.NewestNumber++;
         if (shared.ReplacedBytes > Math.Max(ReplacedBytesMax, MemoryBytes / 2))
         {
             return CopyNewestValues().With(changes);
