@@ -126,12 +126,7 @@ internal sealed class AppendLoop
             return;
         }
 
-        if (_recount)
-        {
-            _recount = false;
-            _writer.Recount();
-        }
-
+        RecountIfAsked();
         await RetryLeavingTailAsync();
         if (_gathersMore)
         {
@@ -168,6 +163,9 @@ internal sealed class AppendLoop
 
             // The append joins the batch first, so that a failed roll fails it too.
             _batch.Add(append);
+
+            // Segments may have been freed since the batch began, and before this append was queued.
+            RecountIfAsked();
             if (!_writer.FitsCapacity(append.SizeBytes))
             {
                 Refuse(append, null);
@@ -262,6 +260,15 @@ internal sealed class AppendLoop
         }
 
         RefuseBatch(full);
+    }
+
+    private void RecountIfAsked()
+    {
+        if (_recount)
+        {
+            _recount = false;
+            _writer.Recount();
+        }
     }
 
     private bool BatchIsFull() =>
