@@ -5,21 +5,29 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// Writes large content past the page cache (O_DIRECT; ADR 0033). The partial blocks at both ends of a write go through
-/// the cache, so offsets and lengths need no alignment. Like any write, it is durable only after a sync. Thread safe.
+/// Writes past the page cache (O_DIRECT): large content (ADR 0033), and appends that no one reads (ADR 0037). Partial
+/// pages go through the cache, so offsets and lengths need no alignment. Like any write, a direct one is durable only
+/// after a sync. Thread safe.
 /// </summary>
-internal sealed class DirectWrites
+internal sealed class DirectWrites : IDisposable
 {
     /// <summary>A chunk of 4 MiB with its metadata takes one system call.</summary>
     public const int BufferBytes = (4096 + 128) * 1024;
 
+    /// <summary>
+    /// A disk's appends pass the cache once this many in a row had no reader. That takes a busy disk a second.
+    /// </summary>
+    public const int UnreadAppendsMin = 1024;
+
     /// <summary>Below this size, one more trip to the device costs more than the page cache does.</summary>
     private const int LargePartBytes = 256 * 1024;
 
-    /// <summary>A page has 4 to 64 KiB. No page may get bytes both directly and through the cache.</summary>
-    private static readonly int BlockBytes = Environment.SystemPageSize;
-
+    private readonly DirectHandles _handles = new();
     private volatile bool _isOff;
+    private long _unreadAppends;
+
+    /// <summary>A page has 4 to 64 KiB. In one write, no page gets bytes both directly and through the cache.</summary>
+    public static int PageBytes { get; } = Environment.SystemPageSize;
 
     /// <summary>Whether large parts make up most of a write.</summary>
     public bool Suits(IReadOnlyList<ReadOnlyMemory<byte>> parts)
@@ -34,44 +42,54 @@ internal sealed class DirectWrites
         return largeBytesAhead > 0 && !_isOff;
     }
 
+    /// <summary>Counts an append, and returns whether it should pass the cache whatever its size.</summary>
+    /// <param name="wasRead">Whether its file was read since the file's last append.</param>
+    public bool CountAppend(bool wasRead)
+    {
+        if (wasRead)
+        {
+            Interlocked.Exchange(ref _unreadAppends, 0);
+        }
+
+        return Interlocked.Increment(ref _unreadAppends) > UnreadAppendsMin && !_isOff;
+    }
+
     /// <summary>Returns false if the caller has to write all parts through the page cache.</summary>
     /// <param name="handle">The file's ordinary descriptor.</param>
     /// <param name="buffer">Pinned memory of <see cref="BufferBytes"/>.</param>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public bool TryWrite(
-        FileHandle file, SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, byte[] buffer)
+    public bool TryWrite(FileHandle file, SafeFileHandle handle, long offset, PartReader source, byte[] buffer)
     {
-        // An extra descriptor for each write costs microseconds, and keeps the count of open files as it is.
-        int error = LibC.OpenDirect(file.Path, out SafeFileHandle direct);
-        using (direct)
+        if ((_handles.Take(file) ?? Open(file)) is not { } direct)
         {
-            if (error == LibC.InvalidArgument)
-            {
-                _isOff = true;
-            }
+            return false;
+        }
 
-            if (error != 0 || !file.IsSameFile(direct))
-            {
-                return false;
-            }
-
-            try
-            {
-                Write(handle, direct, offset, new PartReader(parts), Align(buffer));
-                return true;
-            }
-            catch (IOException unaligned) when (unaligned.HResult == LibC.InvalidArgument)
-            {
-                // The device's sectors are larger than a page.
-                _isOff = true;
-                return false;
-            }
-            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
-            {
-                throw DiskErrors.Translate(fault, file.Path);
-            }
+        try
+        {
+            Write(handle, direct, offset, source, Align(buffer));
+            return true;
+        }
+        catch (IOException unaligned) when (unaligned.HResult == LibC.InvalidArgument)
+        {
+            // The device's sectors are larger than a page.
+            _isOff = true;
+            return false;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            throw DiskErrors.Translate(fault, file.Path);
+        }
+        finally
+        {
+            _handles.Keep(file, direct);
         }
     }
+
+    /// <summary>Closes the second descriptor of a disposed file, which would keep a deleted file's space.</summary>
+    public void OnClosed(FileHandle file) => _handles.Take(file)?.Dispose();
+
+    public void Dispose() => _handles.Dispose();
 
     /// <summary>Writes in ascending order, so that a killed process leaves a prefix.</summary>
     private static void Write(
@@ -79,11 +97,11 @@ internal sealed class DirectWrites
     {
         for (long end = offset + source.LengthBytes; offset < end;)
         {
-            int intoBlock = (int)(offset % BlockBytes);
-            bool isPartial = intoBlock > 0 || end - offset < BlockBytes;
+            int intoPage = (int)(offset % PageBytes);
+            bool isPartial = intoPage > 0 || end - offset < PageBytes;
             Span<byte> piece = isPartial
-                ? buffer[..(int)Math.Min(BlockBytes - intoBlock, end - offset)]
-                : buffer[..(int)(Math.Min(buffer.Length, end - offset) / BlockBytes * BlockBytes)];
+                ? buffer[..(int)Math.Min(PageBytes - intoPage, end - offset)]
+                : buffer[..(int)(Math.Min(buffer.Length, end - offset) / PageBytes * PageBytes)];
             source.Fill(piece);
             RandomAccess.Write(isPartial ? cached : direct, piece, offset);
             offset += piece.Length;
@@ -91,26 +109,22 @@ internal sealed class DirectWrites
     }
 
     private static Span<byte> Align(byte[] pinned) =>
-        pinned.AsSpan((int)(-Marshal.UnsafeAddrOfPinnedArrayElement(pinned, 0) & (BlockBytes - 1)));
+        pinned.AsSpan((int)(-Marshal.UnsafeAddrOfPinnedArrayElement(pinned, 0) & (PageBytes - 1)));
 
-    /// <summary>Reads the parts as one sequence of bytes.</summary>
-    private sealed class PartReader(IReadOnlyList<ReadOnlyMemory<byte>> parts)
+    private SafeFileHandle? Open(FileHandle file)
     {
-        private ReadOnlyMemory<byte> _rest;
-        private int _next;
-
-        public long LengthBytes { get; } = parts.Sum(part => (long)part.Length);
-
-        public void Fill(Span<byte> target)
+        int error = LibC.OpenDirect(file.Path, out SafeFileHandle direct);
+        if (error == 0 && file.IsSameFile(direct))
         {
-            while (!target.IsEmpty)
-            {
-                _rest = _rest.IsEmpty ? parts[_next++] : _rest;
-                int count = Math.Min(_rest.Length, target.Length);
-                _rest.Span[..count].CopyTo(target);
-                _rest = _rest[count..];
-                target = target[count..];
-            }
+            return direct;
         }
+
+        if (error == LibC.InvalidArgument)
+        {
+            _isOff = true;
+        }
+
+        direct.Dispose();
+        return null;
     }
 }

@@ -57,7 +57,7 @@ internal sealed class DiskWrite(
     {
         try
         {
-            if (parts.Sum(part => (long)part.Length) <= PieceBytes)
+            if (PartReader.BytesOf(parts) <= PieceBytes)
             {
                 RandomAccess.Write(handle, parts, offset);
             }
@@ -146,12 +146,35 @@ internal sealed class DiskWriteAndSync(
 {
     protected override int Make(byte[] piece)
     {
-        if (direct is null || !direct.Suits(parts) || !direct.TryWrite(file, handle, offset, parts, piece))
+        if (direct is null
+            || !direct.Suits(parts)
+            || !direct.TryWrite(file, handle, offset, new PartReader(default, parts, zeros: 0), piece))
         {
             DiskWrite.Write(handle, file.Path, offset, parts);
         }
 
         DiskSync.Sync(handle, file.Path);
+        return 0;
+    }
+}
+
+/// <summary>An append past the page cache and the fdatasync after it.</summary>
+internal sealed class DiskAppend(
+    FileTail tail,
+    SafeFileHandle handle,
+    string path,
+    long offset,
+    IReadOnlyList<ReadOnlyMemory<byte>> parts,
+    AppendBounds bounds) : DiskCall
+{
+    protected override int Make(byte[] piece)
+    {
+        if (!tail.TryAppend(handle, offset, parts, bounds, piece))
+        {
+            DiskWrite.Write(handle, path, offset, parts);
+        }
+
+        DiskSync.Sync(handle, path);
         return 0;
     }
 }

@@ -206,6 +206,7 @@ public sealed class FileDisk : IDisk, IDisposable
     {
         _readers.Dispose();
         _writers.Dispose();
+        _direct?.Dispose();
     }
 
     private string Full(string path)

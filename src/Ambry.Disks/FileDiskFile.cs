@@ -21,6 +21,12 @@ internal sealed class FileDiskFile(
     // as long as a switch to another thread.
     private const int InlineReadBytes = 256 * 1024;
 
+    // Set by the first append that passes the page cache.
+    private volatile FileTail? _tail;
+
+    // Whether the file was read since its last append.
+    private volatile bool _wasRead;
+
     public bool OverwritesInPlace => !copiesOnWrite || Ask(LibC.OverwritesInPlace);
 
     // The mount option max_inline is 2,048 by default, and less than a block at most.
@@ -36,6 +42,12 @@ internal sealed class FileDiskFile(
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         count = 0;
+        if (!_wasRead)
+        {
+            // Readers on several cores only read the flag's cache line.
+            _wasRead = true;
+        }
+
         if (!cached.IsOn || !MemoryMarshal.TryGetArray(destination, out ArraySegment<byte> bytes))
         {
             return false;
@@ -73,6 +85,7 @@ internal sealed class FileDiskFile(
         long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
+        _tail?.Forget();
         SafeFileHandle handle = file.Enter();
         try
         {
@@ -101,29 +114,13 @@ internal sealed class FileDiskFile(
         }
     }
 
-    public async ValueTask WriteAndSyncAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token)
-    {
-        token.ThrowIfCancellationRequested();
-        SafeFileHandle handle = file.Enter();
-        bool isDurable = false;
-        try
-        {
-            long writes = file.WritesSoFar;
-            await writers.RunToEndAsync(new DiskWriteAndSync(file, handle, offset, parts, direct));
-            file.OnSynced(writes);
-            isDurable = true;
-        }
-        finally
-        {
-            if (!isDurable)
-            {
-                file.OnWritten();
-            }
+    public ValueTask WriteAndSyncAsync(
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token) =>
+        CommitAsync(offset, parts, null, token);
 
-            file.Exit();
-        }
-    }
+    public ValueTask AppendAndSyncAsync(
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
+        CommitAsync(offset, parts, bounds, token);
 
     public void DropCached()
     {
@@ -141,12 +138,54 @@ internal sealed class FileDiskFile(
         }
     }
 
-    public void Truncate(long bytes) => Change(handle => RandomAccess.SetLength(handle, bytes));
+    public void Truncate(long bytes)
+    {
+        _tail?.Forget();
+        Change(handle => RandomAccess.SetLength(handle, bytes));
+    }
 
     public void Dispose()
     {
         onClosed(file);
         file.Dispose();
+        direct?.OnClosed(file);
+    }
+
+    /// <param name="bounds">Null unless the write is an append.</param>
+    private async ValueTask CommitAsync(
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds? bounds, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        SafeFileHandle handle = file.Enter();
+        bool isDurable = false;
+        try
+        {
+            long writes = file.WritesSoFar;
+            await writers.RunToEndAsync(CallFor(handle, offset, parts, bounds));
+            file.OnSynced(writes);
+            isDurable = true;
+        }
+        finally
+        {
+            if (!isDurable)
+            {
+                file.OnWritten();
+            }
+
+            file.Exit();
+        }
+    }
+
+    private DiskCall CallFor(
+        SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds? bounds)
+    {
+        if (bounds is not null && direct is not null && direct.CountAppend(Interlocked.Exchange(ref _wasRead, false)))
+        {
+            return new DiskAppend(_tail ??= new FileTail(file, direct), handle, file.Path, offset, parts, bounds.Value);
+        }
+
+        _tail?.Forget();
+        return new DiskWriteAndSync(file, handle, offset, parts, direct);
     }
 
     private void Preallocate(SafeFileHandle handle, long bytes)

@@ -16,7 +16,7 @@ public sealed record FileDiskOptions
     public int WriteThreads { get; init; } = 4;
 
     /// <summary>
-    /// Whether <see cref="IDiskFile.WriteAndSyncAsync"/> writes large parts past the page cache, on ext4 and XFS. Each
+    /// Whether synced writes of large parts, and appends that no one reads, pass the page cache on ext4 and XFS. Each
     /// write thread then owns <see cref="DirectWrites.BufferBytes"/> of memory.
     /// </summary>
     public bool WritesDirectly { get; init; }

@@ -38,6 +38,8 @@ internal sealed class FileHandle : IDisposable
 
     public string Path { get; }
 
+    public bool IsDisposed => _isDisposed;
+
     /// <summary>This handle's node in the list of open files, owned by that list.</summary>
     public LinkedListNode<FileHandle> Node { get; }
 

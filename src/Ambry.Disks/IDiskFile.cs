@@ -61,6 +61,14 @@ public interface IDiskFile : IDisposable
         await SyncAsync(token);
     }
 
+    /// <summary>
+    /// <see cref="WriteAndSyncAsync"/> for a log's tail. No other write to the file may run meanwhile, because the
+    /// whole pages at both ends may be written.
+    /// </summary>
+    ValueTask AppendAndSyncAsync(
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
+        WriteAndSyncAsync(offset, parts, token);
+
     /// <summary>Whether existing bytes can be overwritten on a full disk. False with copy-on-write.</summary>
     bool OverwritesInPlace => true;
 
@@ -79,3 +87,8 @@ public interface IDiskFile : IDisposable
     /// <summary>Truncates the file to a length.</summary>
     void Truncate(long bytes);
 }
+
+/// <summary>The file offsets that follow an append.</summary>
+/// <param name="NextOffset">Where the next append begins: within the parts, or at their end.</param>
+/// <param name="UnusedTo">From the end of the parts up to here, the file may be filled with zeros.</param>
+public readonly record struct AppendBounds(long NextOffset, long UnusedTo);

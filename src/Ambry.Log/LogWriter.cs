@@ -172,7 +172,8 @@ internal sealed class LogWriter(
     {
         if (sync)
         {
-            await _tail.File.WriteAndSyncAsync(_writtenTo, _pieces, CancellationToken.None);
+            var bounds = new AppendBounds(NextOffset: _offset, UnusedTo: _tail.SizeBytes);
+            await _tail.File.AppendAndSyncAsync(_writtenTo, _pieces, bounds, CancellationToken.None);
             OnSynced();
         }
         else

@@ -276,8 +276,8 @@ internal static class ServerSettings
     public static readonly SettingsKey<bool> CacheUploads = SettingsKeys.Switch(
         "cacheUploads",
         false,
-        "Whether content of 256 KiB or more is written through the page cache. Its first read is then faster, and "
-        + "uploads are slower.");
+        "Whether all writes go through the page cache, which makes first reads faster and uploads slower. Otherwise "
+        + "content of 256 KiB or more bypasses it, and so do small writes while no client reads new objects.");
 
     public static readonly SettingsKey<TimeSpan> DeletedRetention = SettingsKeys.Duration(
         "deletedRetention", "7d", "0s", "3650d", "How long the space of deleted blobs is kept.");

@@ -135,7 +135,7 @@ internal static class DevCommand
 
     private static readonly Option<bool> CacheUploads = new(DevFlags.NameOf(ServerSettings.CacheUploads))
     {
-        Description = "Write large uploads through the page cache: their first read is faster, and uploads are slower.",
+        Description = "Write all uploads through the page cache: their first read is faster, and uploads are slower.",
     };
 
     private static readonly Option<bool> HardDelete = new(DevFlags.NameOf(ServerSettings.HardDelete))

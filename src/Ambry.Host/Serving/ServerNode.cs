@@ -188,7 +188,10 @@ internal sealed class ServerNode : IAsyncDisposable
 
     private FileDisk LockFolder()
     {
-        var disk = _node.Lifetime.Own(new FileDisk(_options.DataFolder));
+        // Followers read the log of a Raft member, so it keeps the page cache.
+        bool isDirect = !_options.CachesUploads && _options.MetadataStore.Place == MetadataPlace.Local;
+        var disk = _node.Lifetime.Own(
+            new FileDisk(_options.DataFolder, new FileDiskOptions { WritesDirectly = isDirect }));
         _node.Lifetime.Own(disk.TryLock(LockFile)
             ?? throw new StartupException($"{_options.DataFolder} is held by another ambry process."));
         if (_options.IsDev)

@@ -3,7 +3,7 @@ using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Disks;
 
-/// <summary>Large uploads on real file systems. Skipped where mounting is not allowed.</summary>
+/// <summary>Uploads on real file systems. Skipped where mounting is not allowed.</summary>
 public sealed class DirectUploadTests
 {
     private const string Ext4 = "mkfs.ext4 -q -F -E nodiscard";
@@ -26,10 +26,7 @@ public sealed class DirectUploadTests
 
         (await client.SendAsync("PUT", "/direct/large", body: TestContent.Bytes(1, 16 << 20))).Status.ShouldBe(200);
 
-        const string Count = "find $1/mnt/data/disk0 -type f -exec fincore -nb -o RES {} +";
-        Skip.IfNot(mount.TryRun(Count, out string resident), resident);
-        long cachedBytes = resident.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Sum(line => long.Parse(line, CultureInfo.InvariantCulture));
+        long cachedBytes = CachedBytesOf(mount);
         (cachedBytes > 8 << 20).ShouldBe(isCached, $"{cachedBytes} bytes are cached");
     }
 
@@ -49,17 +46,75 @@ public sealed class DirectUploadTests
             numbers.Select(number => client.SendAsync("PUT", PathOf(number), body: Content(number))));
         puts.ShouldAllBe(put => put.Status == 200);
 
-        // As in a power cut, the journal and the dirty pages are lost.
-        mount.Run("xfs_io -x -c shutdown $1/mnt");
-        await ambry.KillAsync();
-        mount.Run("umount $1/mnt && mount -o loop $1/img $1/mnt");
-        await ambry.StartAsync();
+        await CutPowerAsync(mount, ambry);
 
         foreach (int number in numbers)
         {
             RawResponse read = await client.SendAsync("GET", PathOf(number));
             (read.Status, read.Body.AsSpan().SequenceEqual(Content(number))).ShouldBe((200, true), PathOf(number));
         }
+    }
+
+    [SkippableTheory]
+    [InlineData(Ext4)]
+    [InlineData(Xfs)]
+    public async Task Small_uploads_without_a_reader_stay_out_of_the_cache_and_survive_a_power_cut(string format)
+    {
+        const int Bytes = 10_001;
+        const int Count = 400;
+        Skip.If(format == Ext4 && Environment.OSVersion.Version < new Version(5, 16), "ext4 needs Linux 5.16.");
+        using PrivateMount mount = Mount(format);
+        Skip.IfNot(mount.TryRun("xfs_io -V", out string missing), missing);
+        await using var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
+        await ambry.StartAsync();
+        var client = new SignedClient(ambry);
+        (await client.SendAsync("PUT", "/direct")).Status.ShouldBe(200);
+        for (int append = 0; append < 1100; append++)
+        {
+            (await client.SendAsync("PUT", $"/direct/first-{append}")).Status.ShouldBe(200);
+        }
+
+        long contentBefore = CachedBytesOf(mount);
+        foreach (int[] numbers in Enumerable.Range(0, Count).Chunk(8))
+        {
+            RawResponse[] puts = await Task.WhenAll(numbers.Select(
+                number => client.SendAsync("PUT", PathOf(number), body: TestContent.Bytes(number, Bytes))));
+            puts.ShouldAllBe(put => put.Status == 200);
+        }
+
+        (CachedBytesOf(mount) - contentBefore).ShouldBeLessThan(Count * Bytes / 10);
+
+        // The node log began with a cached megabyte of zeros, and the keys have displaced some.
+        CachedBytesOf(mount, "mapping/log").ShouldBeLessThan(1 << 20);
+        await CutPowerAsync(mount, ambry);
+        for (int append = 1000; append < 1100; append++)
+        {
+            (await client.SendAsync("GET", $"/direct/first-{append}")).Status.ShouldBe(200);
+        }
+
+        for (int number = 0; number < Count; number++)
+        {
+            RawResponse read = await client.SendAsync("GET", PathOf(number));
+            (read.Status, read.Body.AsSpan().SequenceEqual(TestContent.Bytes(number, Bytes)))
+                .ShouldBe((200, true), PathOf(number));
+        }
+    }
+
+    /// <summary>Loses the journal and the dirty pages, and starts again.</summary>
+    private static async Task CutPowerAsync(PrivateMount mount, AmbryProcess ambry)
+    {
+        mount.Run("xfs_io -x -c shutdown $1/mnt");
+        await ambry.KillAsync();
+        mount.Run("umount $1/mnt && mount -o loop $1/img $1/mnt");
+        await ambry.StartAsync();
+    }
+
+    private static long CachedBytesOf(PrivateMount mount, string folder = "disk0")
+    {
+        string count = $"find $1/mnt/data/{folder} -type f -exec fincore -nb -o RES {{}} +";
+        Skip.IfNot(mount.TryRun(count, out string resident), resident);
+        return resident.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Sum(line => long.Parse(line, CultureInfo.InvariantCulture));
     }
 
     private static PrivateMount Mount(string format)

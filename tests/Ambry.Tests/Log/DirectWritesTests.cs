@@ -80,8 +80,11 @@ public sealed class DirectWritesTests : IDisposable
     [InlineData(new[] { Large - 1 }, false)]
     [InlineData(new[] { 65_536, 65_536, 65_536, 65_536, 65_536 }, false)]
     [InlineData(new[] { Large, Large - 1, 1 }, false)]
-    public void Only_a_write_that_is_mostly_large_parts_passes_the_cache(int[] lengths, bool isDirect) =>
-        new DirectWrites().Suits([.. lengths.Select(length => new byte[length])]).ShouldBe(isDirect);
+    public void Only_a_write_that_is_mostly_large_parts_passes_the_cache(int[] lengths, bool isDirect)
+    {
+        using var direct = new DirectWrites();
+        direct.Suits([.. lengths.Select(length => new byte[length])]).ShouldBe(isDirect);
+    }
 
     [Fact]
     public async Task A_renamed_file_gets_its_bytes_and_the_file_that_took_its_name_does_not()

@@ -53,6 +53,15 @@ internal sealed class FaultyFile(IDiskFile file, string path, FaultyDisk disk) :
         Extend(end);
     }
 
+    public async ValueTask AppendAndSyncAsync(
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token)
+    {
+        await disk.DelayAsync(token);
+        long end = Require(offset, parts);
+        await file.AppendAndSyncAsync(offset, parts, bounds, token);
+        Extend(end);
+    }
+
     public void Preallocate(long bytes)
     {
         if (bytes > Interlocked.Read(ref _reserved))
