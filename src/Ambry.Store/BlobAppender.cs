@@ -1,4 +1,3 @@
-using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Records;
 
@@ -27,13 +26,13 @@ internal sealed class BlobAppender(
         return request.Properties.SizeBytes == request.Content.Length ? PeerError.None : PeerError.BadRequest;
     }
 
-    /// <summary>Runs a change under the blob's lock. The change appends at most one record, as its last step.</summary>
+    /// <summary>Decides a change under the blob's lock, and appends its record before it releases the lock.</summary>
     /// <param name="invalid">The result of validating the request. An error skips the change.</param>
     public async ValueTask<PeerError> ChangeAsync(
         BlobId id,
         string operation,
         PeerError invalid,
-        Func<ValueTask<PeerError>> change,
+        Func<ValueTask<BlobChange>> decide,
         CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -52,7 +51,16 @@ internal sealed class BlobAppender(
             try
             {
                 token.ThrowIfCancellationRequested();
-                return Counted(operation, await change());
+                (error, NewRecord? decided) = await decide();
+                using NewRecord? record = decided;
+                if (record is not null && (error = await data.MakeRoomInIndexAsync()) == PeerError.None)
+                {
+                    long began = services.Time.GetTimestamp();
+                    await data.Log.AppendAsync(record.ToAppend(data.Index), CancellationToken.None);
+                    OnAppended(record, began);
+                }
+
+                return Counted(operation, error);
             }
             finally
             {
@@ -69,30 +77,6 @@ internal sealed class BlobAppender(
         }
     }
 
-    public ValueTask<PeerError> AppendPutAsync(PutBlobRequest request, ushort lifeVersion, long expiresAtMillis)
-    {
-        var record = new PutRecord(request, lifeVersion, expiresAtMillis);
-        return AppendAsync(record.ToAppend(data.Index), StoreOperations.Put, memory: record);
-    }
-
-    public ValueTask<PeerError> AppendDeleteAsync(DeleteHead head)
-    {
-        byte[] bytes = new byte[head.Length];
-        head.Write(bytes);
-        var record = new LogAppend(
-            (byte)StoreRecordKind.Delete, bytes, Durable: new DeleteObserver(data.Index, head));
-        return AppendAsync(record, StoreOperations.Delete);
-    }
-
-    public ValueTask<PeerError> AppendUpdateAsync(StoreRecordKind kind, UpdateHead head)
-    {
-        byte[] bytes = new byte[UpdateHead.EncodedLength];
-        head.Write(bytes);
-        var record = new LogAppend((byte)kind, bytes, Durable: new UpdateObserver(data.Index, kind, head));
-        return AppendAsync(
-            record, kind == StoreRecordKind.Undelete ? StoreOperations.Undelete : StoreOperations.UpdateTtl);
-    }
-
     private PeerError Counted(string operation, PeerError error)
     {
         if (error != PeerError.None)
@@ -103,25 +87,23 @@ internal sealed class BlobAppender(
         return error;
     }
 
-    /// <param name="memory">The owner of the record's pooled memory, which this method disposes.</param>
-    private async ValueTask<PeerError> AppendAsync(LogAppend record, string operation, IDisposable? memory = null)
+    private void OnAppended(NewRecord record, long began)
     {
-        using IDisposable? owned = memory;
-        PeerError room = await data.MakeRoomInIndexAsync();
-        if (room != PeerError.None)
-        {
-            return room;
-        }
-
-        long began = services.Time.GetTimestamp();
-        await data.Log.AppendAsync(record, CancellationToken.None);
-        if (record.Part3.Length > 0)
+        if (record.ContentBytes > 0)
         {
             // Only content proves that there is room again: a short record fits where content does not.
             lifecycle.OnRoom();
         }
 
-        services.Metrics.Appended(services.Disk, operation, services.Time.GetElapsedTime(began), record.Part3.Length);
-        return PeerError.None;
+        TimeSpan elapsed = services.Time.GetElapsedTime(began);
+        services.Metrics.Appended(services.Disk, record.Operation, elapsed, record.ContentBytes);
     }
+}
+
+/// <summary>What a change needs: a record to append, or only an answer.</summary>
+internal readonly record struct BlobChange(PeerError Answer, NewRecord? Record)
+{
+    public static implicit operator BlobChange(PeerError answer) => new(answer, null);
+
+    public static implicit operator BlobChange(NewRecord record) => new(PeerError.None, record);
 }

@@ -24,7 +24,7 @@ internal sealed class ClientWriter(
         appender.ChangeAsync(
             request.Id, StoreOperations.Undelete, PeerError.None, () => UndeleteLockedAsync(request, token), token);
 
-    private async ValueTask<PeerError> PutLockedAsync(PutBlobRequest request, CancellationToken token)
+    private async ValueTask<BlobChange> PutLockedAsync(PutBlobRequest request, CancellationToken token)
     {
         if (await data.Index.FindAsync(request.Id, kind: null, token) is { } newest)
         {
@@ -33,7 +33,7 @@ internal sealed class ClientWriter(
 
         return seal.Refresh()
             ? PeerError.PartitionReadOnly
-            : await appender.AppendPutAsync(request, lifeVersion: 0, UnixMillis.From(request.Properties.ExpiresAt));
+            : new PutRecord(request, lifeVersion: 0, UnixMillis.From(request.Properties.ExpiresAt));
     }
 
     /// <summary>Handles a second put of an id. The same bytes are a retry; other bytes are a collision.</summary>
@@ -54,16 +54,15 @@ internal sealed class ClientWriter(
             : RecordChecks.HasSameContent(held, request) ? PeerError.None : PeerError.AlreadyExists;
     }
 
-    private async ValueTask<PeerError> DeleteLockedAsync(DeleteBlobRequest request, CancellationToken token)
+    private async ValueTask<BlobChange> DeleteLockedAsync(DeleteBlobRequest request, CancellationToken token)
     {
         IndexEntry? newest = await data.Index.FindAsync(request.Id, kind: null, token);
         return newest is not { } found ? PeerError.NotFound
             : found.Kind == StoreRecordKind.Delete ? PeerError.Deleted
-            : await appender.AppendDeleteAsync(
-                new DeleteHead(request.Id, found.LifeVersion, UnixMillis.From(request.DeletedAt)));
+            : new DeleteRecord(new DeleteHead(request.Id, found.LifeVersion, UnixMillis.From(request.DeletedAt)));
     }
 
-    private async ValueTask<PeerError> UpdateTtlLockedAsync(UpdateTtlRequest request, CancellationToken token)
+    private async ValueTask<BlobChange> UpdateTtlLockedAsync(UpdateTtlRequest request, CancellationToken token)
     {
         if (await data.Index.FindAsync(request.Id, kind: null, token) is not { } newest)
         {
@@ -75,12 +74,12 @@ internal sealed class ClientWriter(
             newest, expires, services.Clock.NowMillis, services.Options.TtlUpdateBuffer);
         return refused != PeerError.None
             ? refused
-            : await appender.AppendUpdateAsync(
+            : new UpdateRecord(
                 StoreRecordKind.TtlUpdate,
                 new UpdateHead(request.Id, newest.LifeVersion, UnixMillis.From(request.UpdatedAt), expires));
     }
 
-    private async ValueTask<PeerError> UndeleteLockedAsync(UndeleteBlobRequest request, CancellationToken token)
+    private async ValueTask<BlobChange> UndeleteLockedAsync(UndeleteBlobRequest request, CancellationToken token)
     {
         if (await data.FindStateAsync(request.Id, token) is not { } state)
         {
@@ -100,7 +99,7 @@ internal sealed class ClientWriter(
         }
 
         ushort life = (ushort)(state.LifeVersion + 1);
-        return await appender.AppendUpdateAsync(
+        return new UpdateRecord(
             StoreRecordKind.Undelete,
             new UpdateHead(request.Id, life, UnixMillis.From(request.UndeletedAt), expires));
     }

@@ -27,8 +27,24 @@ internal sealed class ReplicaWriter(
         () => PutReplicatedLockedAsync(request, lifeVersion, token),
         token);
 
-    public ValueTask<PeerError> ApplyAsync(StoreEntry entry, CancellationToken token) => appender.ChangeAsync(
-        entry.Id, StoreOperations.Apply, PeerError.None, () => ApplyLockedAsync(entry, token), token);
+    public async ValueTask<PeerError> ApplyAsync(StoreEntry entry, CancellationToken token)
+    {
+        BlobChange change = default;
+        PeerError error = await appender.ChangeAsync(
+            entry.Id,
+            StoreOperations.Apply,
+            PeerError.None,
+            async () => change = await ApplyLockedAsync(entry, token),
+            token);
+        if (error == PeerError.None && change.Record is DeleteRecord
+            && services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
+                > services.Options.DeletedRetention.TotalMilliseconds)
+        {
+            Interlocked.Increment(ref _overdueDeletes);
+        }
+
+        return error;
+    }
 
     public ValueTask<PeerError> RepairAsync(PutBlobRequest request, CancellationToken token) => appender.ChangeAsync(
         request.Id, StoreOperations.Repair, appender.Check(request), () => RepairLockedAsync(request, token), token);
@@ -62,7 +78,7 @@ internal sealed class ReplicaWriter(
         }
     }
 
-    private async ValueTask<PeerError> PutReplicatedLockedAsync(
+    private async ValueTask<BlobChange> PutReplicatedLockedAsync(
         PutBlobRequest request, ushort lifeVersion, CancellationToken token)
     {
         BlobState? here = await data.FindStateAsync(request.Id, token);
@@ -84,7 +100,7 @@ internal sealed class ReplicaWriter(
             }
 
             long expires = LifetimeRules.Later(here?.ExpiresAtMillis, UnixMillis.From(request.Properties.ExpiresAt));
-            return await appender.AppendPutAsync(request, lifeVersion, expires);
+            return new PutRecord(request, lifeVersion, expires);
         }
 
         if (result.Error is not PeerError.None and not PeerError.AlreadyUpdated)
@@ -97,24 +113,16 @@ internal sealed class ReplicaWriter(
             return PeerError.AlreadyExists;
         }
 
-        return result.Error == PeerError.None ? await AppendAsync(result, there) : PeerError.None;
+        return result.Error == PeerError.None ? RecordOf(result, there) : PeerError.None;
     }
 
-    private async ValueTask<PeerError> ApplyLockedAsync(StoreEntry entry, CancellationToken token)
+    private async ValueTask<BlobChange> ApplyLockedAsync(StoreEntry entry, CancellationToken token)
     {
         MergeDecision result = await MergeAsync(await data.FindStateAsync(entry.Id, token), entry, token);
-        PeerError error = result.Error == PeerError.None ? await AppendAsync(result, entry) : result.Error;
-        if (error == PeerError.None && result.Kind == StoreRecordKind.Delete
-            && services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
-                > services.Options.DeletedRetention.TotalMilliseconds)
-        {
-            Interlocked.Increment(ref _overdueDeletes);
-        }
-
-        return error;
+        return result.Error == PeerError.None ? RecordOf(result, entry) : result.Error;
     }
 
-    private async ValueTask<PeerError> RepairLockedAsync(PutBlobRequest request, CancellationToken token)
+    private async ValueTask<BlobChange> RepairLockedAsync(PutBlobRequest request, CancellationToken token)
     {
         if (await data.FindStateAsync(request.Id, token) is not { Put: { } put, ExpiresAtMillis: { } expires } state)
         {
@@ -134,7 +142,7 @@ internal sealed class ReplicaWriter(
 
         PeerError error = await reader.VerifyAsync(request.Id, token);
         return error is PeerError.Corrupt or PeerError.Unreadable
-            ? await appender.AppendPutAsync(request, state.LifeVersion, expires)
+            ? new PutRecord(request, state.LifeVersion, expires)
             : error;
     }
 
@@ -147,13 +155,13 @@ internal sealed class ReplicaWriter(
         return LifetimeRules.Merge(here, hasContent, there);
     }
 
-    private ValueTask<PeerError> AppendAsync(in MergeDecision result, in StoreEntry entry)
+    private static NewRecord RecordOf(in MergeDecision result, in StoreEntry entry)
     {
         long time = UnixMillis.From(entry.OperationTime);
         return result.Kind == StoreRecordKind.Delete
-            ? appender.AppendDeleteAsync(new DeleteHead(
+            ? new DeleteRecord(new DeleteHead(
                 entry.Id, entry.LifeVersion, result.DeletedAtMillis ?? time, result.ExpiresAtMillis))
-            : appender.AppendUpdateAsync(
+            : new UpdateRecord(
                 result.Kind, new UpdateHead(entry.Id, entry.LifeVersion, time, result.ExpiresAtMillis));
     }
 }

@@ -9,7 +9,7 @@ namespace Ambry.Store.Records;
 /// The only place that turns a blob into the parts of a PUT record; compression would belong here. Owns
 /// pooled memory until the append completes. Not thread safe.
 /// </summary>
-internal sealed class PutRecord : IDisposable
+internal sealed class PutRecord : NewRecord
 {
     private readonly PutHead _head;
     private readonly PutBlobRequest _request;
@@ -31,13 +31,23 @@ internal sealed class PutRecord : IDisposable
         BlockChecksums.Write(request.Content.Span, _buffer.AsSpan(PutHead.EncodedLength, _checksumBytes));
     }
 
-    public LogAppend ToAppend(BlobIndex index) => new(
+    public override string Operation => StoreOperations.Put;
+
+    public override int ContentBytes => _request.Content.Length;
+
+    public override void Dispose()
+    {
+        ArrayPool<byte>.Shared.Return(_buffer);
+        base.Dispose();
+    }
+
+    protected override LogAppend Encode() => new(
         (byte)StoreRecordKind.Put,
         _buffer.AsMemory(0, PutHead.EncodedLength),
         _request.UserMetadata,
         _buffer.AsMemory(PutHead.EncodedLength, _checksumBytes),
-        _request.Content,
-        new PutObserver(index, _head));
+        _request.Content);
 
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_buffer);
+    protected override IndexEntry ToEntry(in LogRecordHeader header, LogPosition position) =>
+        IndexEntry.ForPut(_head, header, position);
 }
