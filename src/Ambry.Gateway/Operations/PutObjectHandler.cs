@@ -17,19 +17,14 @@ internal sealed class PutObjectHandler(
 
     public S3OperationKind Kind => S3OperationKind.PutObject;
 
-    public async Task HandleAsync(S3Call call)
+    public Task HandleAsync(S3Call call)
     {
         var conditions = WriteConditions.Parse(call.Request.Headers);
-        StoredObject? stored = null;
-        if (ObjectAppender.IsAsked(call))
-        {
-            stored = await _appender.AppendAsync(call, conditions);
+        return ObjectAppender.IsAsked(call) ? AppendAsync(call, conditions) : PutAsync(call, conditions);
+    }
 
-            // The object does not exist. Do not overwrite one that is created concurrently.
-            conditions = new WriteConditions(null, "*");
-        }
-
-        stored ??= await PutAsync(call, conditions);
+    private static Task AnswerAsync(S3Call call, StoredObject stored)
+    {
         call.Http.Response.Headers.ETag = $"\"{stored.Version.ETag}\"";
         VersionHeaders.ApplyWritten(call, stored);
         if (stored.Version.Checksum is { } checksum)
@@ -37,10 +32,18 @@ internal sealed class PutObjectHandler(
             Checksums.Answer(call, checksum);
         }
 
-        await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
+        return ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
     }
 
-    private async Task<StoredObject> PutAsync(S3Call call, WriteConditions conditions)
+    private async Task AppendAsync(S3Call call, WriteConditions conditions)
+    {
+        // If the object does not exist, do not overwrite one that is created concurrently.
+        await (await _appender.AppendAsync(call, conditions) is { } stored
+            ? AnswerAsync(call, stored)
+            : PutAsync(call, new WriteConditions(null, "*")));
+    }
+
+    private async Task PutAsync(S3Call call, WriteConditions conditions)
     {
         var metadata = ObjectMetadata.Read(call, options.UserMetadataBytesMax);
         var tags = ObjectTags.Read(call);
@@ -56,6 +59,6 @@ internal sealed class PutObjectHandler(
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
         request = (await encryption.CreateKeyAsync(call)).Encrypt(request);
-        return (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
+        await AnswerAsync(call, (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call));
     }
 }

@@ -71,7 +71,7 @@ internal sealed class CommandLoop(
         int next = 0;
         foreach (PendingCommand pending in batch)
         {
-            pending.Completion.TrySetResult(
+            pending.Answer(
                 result.Outcomes is null ? new CommandOutcome(result.Error)
                 : pending.Command.IsEmpty ? CommandOutcome.Done
                 : result.Outcomes[next++]);

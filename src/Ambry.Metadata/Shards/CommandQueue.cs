@@ -28,8 +28,7 @@ internal sealed class CommandQueue
         ReadOnlyMemory<byte> command, MetadataError closed, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(command.Length, _limits.CommandBytes, nameof(command));
-        long begun = _limits.Metrics.Now;
-        var pending = new PendingCommand(command, token);
+        var pending = new PendingCommand(command, _limits.Metrics, token);
         int queued = Interlocked.Add(ref _queuedBytes, command.Length);
         bool fits = queued <= _limits.QueueBytes || queued == command.Length;
         if (!fits || !_queue.Writer.TryWrite(pending))
@@ -38,14 +37,13 @@ internal sealed class CommandQueue
             return new(new CommandOutcome(_queue.Reader.Completion.IsCompleted ? closed : MetadataError.Busy));
         }
 
-        return AnswerAsync(pending, begun);
+        return new(pending.Outcome);
     }
 
     /// <summary>As <see cref="SubmitAsync"/>, but waits for room.</summary>
     public async ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command, MetadataError closed)
     {
-        long begun = _limits.Metrics.Now;
-        var pending = new PendingCommand(command, CancellationToken.None);
+        var pending = new PendingCommand(command, _limits.Metrics, CancellationToken.None);
         Interlocked.Add(ref _queuedBytes, command.Length);
         try
         {
@@ -57,7 +55,7 @@ internal sealed class CommandQueue
             return new CommandOutcome(closed);
         }
 
-        return await AnswerAsync(pending, begun);
+        return await pending.Outcome;
     }
 
     /// <summary>Returns false when the queue is closed and empty.</summary>
@@ -82,15 +80,8 @@ internal sealed class CommandQueue
         Complete();
         while (_queue.Reader.TryRead(out var pending))
         {
-            pending.Completion.TrySetResult(new CommandOutcome(error));
+            pending.Answer(new CommandOutcome(error));
         }
-    }
-
-    private async ValueTask<CommandOutcome> AnswerAsync(PendingCommand pending, long begun)
-    {
-        var outcome = await pending.Completion.Task;
-        _limits.Metrics.Answered(begun, outcome.Error);
-        return outcome;
     }
 
     /// <summary>
@@ -114,7 +105,7 @@ internal sealed class CommandQueue
             Interlocked.Add(ref _queuedBytes, -next.Command.Length);
             if (next.Token.IsCancellationRequested)
             {
-                next.Completion.TrySetCanceled(next.Token);
+                next.Cancel();
                 continue;
             }
 
@@ -126,8 +117,28 @@ internal sealed class CommandQueue
 }
 
 /// <summary>A queued command. An empty one only advances the shard's index.</summary>
-internal sealed record PendingCommand(ReadOnlyMemory<byte> Command, CancellationToken Token)
+internal sealed class PendingCommand(ReadOnlyMemory<byte> command, MetadataMetrics metrics, CancellationToken token)
 {
-    public TaskCompletionSource<CommandOutcome> Completion { get; } =
+    private readonly TaskCompletionSource<CommandOutcome> _completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private readonly long _begun = metrics.Now;
+
+    public ReadOnlyMemory<byte> Command => command;
+
+    public CancellationToken Token => token;
+
+    public Task<CommandOutcome> Outcome => _completion.Task;
+
+    /// <summary>Only the first answer counts.</summary>
+    public void Answer(CommandOutcome outcome)
+    {
+        if (!Outcome.IsCompleted)
+        {
+            metrics.Answered(_begun, outcome.Error);
+            _completion.TrySetResult(outcome);
+        }
+    }
+
+    public void Cancel() => _completion.TrySetCanceled(token);
 }

@@ -11,10 +11,16 @@ namespace Ambry.Router;
 /// <param name="repeat">Called for blobs that were deleted on fewer replicas than the quorum.</param>
 internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetcher, Action<BlobId> repeat)
 {
-    public ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token) => new(
-        id.Kind == BlobKind.Composite && scope == DeleteScope.Whole
-            ? DeleteCompositeAsync(id, isNested: false, token)
-            : DeleteOneAndRepeatAsync(id));
+    /// <summary>Deletes a blob, and records the operation in the router's metrics.</summary>
+    public async ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token)
+    {
+        long startedAt = services.Time.GetTimestamp();
+        RouterError error = id.Kind == BlobKind.Composite && scope == DeleteScope.Whole
+            ? await DeleteCompositeAsync(id, isNested: false, token)
+            : RepeatIfBelowQuorum(id, await DeleteOneAsync(id));
+        services.Metrics.Finished("delete", error, services.Time.GetElapsedTime(startedAt));
+        return error;
+    }
 
     /// <summary>
     /// Deletes one stored blob on a quorum. Without a quorum it still succeeds if every replica responded: those with
@@ -65,9 +71,8 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// tombstone on so few replicas could be lost with them, and a copy of the blob may have been in flight to another
     /// replica when that one responded.
     /// </summary>
-    private async Task<RouterError> DeleteOneAndRepeatAsync(BlobId id)
+    private RouterError RepeatIfBelowQuorum(BlobId id, DeleteOneResult result)
     {
-        DeleteOneResult result = await DeleteOneAsync(id);
         if (result.BelowQuorum)
         {
             repeat(id);
@@ -85,7 +90,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             return list.Error;
         }
 
-        RouterError metadataBlob = await DeleteOneAndRepeatAsync(id);
+        RouterError metadataBlob = RepeatIfBelowQuorum(id, await DeleteOneAsync(id));
         if (list.Error == RouterError.NotFound
             || metadataBlob is not RouterError.None and not RouterError.NotFound)
         {
@@ -115,7 +120,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     private async Task<RouterError> DeletePartAsync(BlobId id, CancellationToken token) =>
         id.Kind == BlobKind.Composite
             ? await DeleteCompositeAsync(id, isNested: true, token)
-            : await DeleteOneAndRepeatAsync(id);
+            : RepeatIfBelowQuorum(id, await DeleteOneAsync(id));
 }
 
 /// <param name="AllAnswered">No replica is left whose answer could still change anything.</param>
