@@ -101,7 +101,12 @@ internal sealed class CommandQueue
                 return;
             }
 
-            _queue.Reader.TryRead(out _);
+            // Abandon may have taken that command meanwhile. The one that is read instead needs its answer too.
+            if (!_queue.Reader.TryRead(out next))
+            {
+                return;
+            }
+
             Interlocked.Add(ref _queuedBytes, -next.Command.Length);
             if (next.Token.IsCancellationRequested)
             {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Shards;
@@ -25,6 +26,26 @@ public sealed class CommandQueueTests
         Submit([.. Enumerable.Range(0, 20).Select(_ => Part())]);
 
         TakenSizes().ShouldBe([8, 8, 4]);
+    }
+
+    /// <summary>At a shutdown, Abandon reads the queue beside the loop.</summary>
+    [Fact]
+    public void No_command_is_dropped_when_another_reader_takes_the_one_that_the_loop_looks_at()
+    {
+        var queue = new CommandQueue(ShardLimits.From(new MetadataOptions { BatchMaxCommands = 1 }));
+        List<PendingCommand> ofLoop = [];
+        List<PendingCommand> ofOther = [];
+        using var first = new WatchedBytes(CommandCodec.Encode(Part()));
+        Task[] answers =
+        [
+            queue.SubmitAsync(first.Memory, MetadataError.Unavailable, default).AsTask(),
+            queue.SubmitAsync(CommandCodec.Encode(Part()), MetadataError.Unavailable, default).AsTask(),
+        ];
+        first.BeforeNextRead = () => queue.TakeBatch(ofOther);
+
+        queue.TakeBatch(ofLoop);
+
+        ofOther.Concat(ofLoop).Select(pending => (Task)pending.Outcome).ShouldBe(answers);
     }
 
     private static PutPartCommand Part() =>
@@ -58,5 +79,25 @@ public sealed class CommandQueueTests
         while (batch.Count > 0);
 
         return sizes[..^1];
+    }
+
+    private sealed class WatchedBytes(byte[] bytes) : MemoryManager<byte>
+    {
+        public Action? BeforeNextRead { get; set; }
+
+        public override Span<byte> GetSpan()
+        {
+            (Action? action, BeforeNextRead) = (BeforeNextRead, null);
+            action?.Invoke();
+            return bytes;
+        }
+
+        public override MemoryHandle Pin(int elementIndex = 0) => throw new NotSupportedException();
+
+        public override void Unpin() => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing)
+        {
+        }
     }
 }
