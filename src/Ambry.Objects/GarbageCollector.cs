@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects.Consistency;
+using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
@@ -14,16 +15,16 @@ namespace Ambry.Objects;
 /// </summary>
 public sealed class GarbageCollector
 {
-    /// <summary>Items of one page: bounds memory and the acknowledgement.</summary>
-    public const int PageItems = 256;
-
-    /// <summary>Pages per shard and run, which bounds how long the other shards wait.</summary>
-    private const int PagesMax = 4;
+    /// <summary>Items per shard and run. This bounds memory, the acknowledgement and the other shards' wait.</summary>
+    public const int PageItems = 1024;
 
     /// <summary>
-    /// Concurrent items share disk syncs. Sequential processing would fall behind concurrent clients.
+    /// Concurrent items share disk syncs. A peer takes 128 small requests of a process at once, and clients need most.
     /// </summary>
-    private const int InFlight = 32;
+    private const int BatchItems = 32;
+
+    /// <summary>The router deletes this many chunks of one blob at once.</summary>
+    private const int RequestsOfItem = 8;
 
     private readonly IMetadataStore _metadata;
     private readonly IBlobRouter _router;
@@ -64,6 +65,12 @@ public sealed class GarbageCollector
     }
 
     /// <summary>
+    /// Whether all replicas are in this process. Blobs without chunks are then deleted in larger batches, with as many
+    /// requests in flight as a batch of other items can have.
+    /// </summary>
+    public bool HasOnlyLocalReplicas { get; init; }
+
+    /// <summary>
     /// The items left in each shard's queue, by shard number: the larger count of the last and the current scan. Thread
     /// safe.
     /// </summary>
@@ -87,15 +94,9 @@ public sealed class GarbageCollector
                     continue;
                 }
 
-                int before = done;
-                bool isMore = true;
-                for (int page = 0; page < PagesMax && isMore; page++)
-                {
-                    (int finished, isMore) = await RunPageAsync(shard, token);
-                    done += finished;
-                }
-
-                shard.Watch.Ran(done - before);
+                int finished = await RunPageAsync(shard, token);
+                done += finished;
+                shard.Watch.Ran(finished);
             }
             catch (Exception fault) when (fault is not OperationCanceledException || !token.IsCancellationRequested)
             {
@@ -104,6 +105,28 @@ public sealed class GarbageCollector
         }
 
         return done;
+    }
+
+    private IEnumerable<List<GarbageItem>> InBatches(IReadOnlyList<GarbageItem> items)
+    {
+        (List<GarbageItem> batch, int requests) = ([], 0);
+        foreach (var item in items.OrderBy(item => item.DeleteBlob?.Partition.Value))
+        {
+            int more = HasOnlyLocalReplicas && item.DeleteBlob?.Kind == BlobKind.Simple ? 1 : RequestsOfItem;
+            if (requests + more > BatchItems * RequestsOfItem)
+            {
+                yield return batch;
+                (batch, requests) = ([], 0);
+            }
+
+            batch.Add(item);
+            requests += more;
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
+        }
     }
 
     private async ValueTask<bool> IsOursAsync(Progress shard, CancellationToken token)
@@ -122,7 +145,7 @@ public sealed class GarbageCollector
         return shard.Watch.IsStandingIn;
     }
 
-    private async ValueTask<(int Finished, bool IsMore)> RunPageAsync(Progress shard, CancellationToken token)
+    private async ValueTask<int> RunPageAsync(Progress shard, CancellationToken token)
     {
         var items = await _metadata.ReadGarbageQueueAsync(shard.Number, shard.AfterSequence, PageItems, token);
         bool isMore = items.Count == PageItems;
@@ -132,9 +155,9 @@ public sealed class GarbageCollector
         var finished = new List<ulong>(items.Count);
 
         // A batch takes one sync for each partition that it touches.
-        foreach (var batch in items.OrderBy(item => item.DeleteBlob?.Partition.Value).Chunk(InFlight))
+        foreach (var batch in InBatches(items))
         {
-            await (_rate?.SpendAsync(batch.Length, token) ?? ValueTask.CompletedTask);
+            await (_rate?.SpendAsync(batch.Count, token) ?? ValueTask.CompletedTask);
             bool[] done = await Task.WhenAll(batch.Select(item => TryFinishAsync(shard, item, token)));
             Array.ForEach(done, _metrics.Collected);
             finished.AddRange(batch.Where((_, i) => done[i]).Select(item => item.Sequence));
@@ -145,7 +168,7 @@ public sealed class GarbageCollector
             : await _metadata.AcknowledgeGarbageAsync(shard.Number, finished, token);
         int left = items.Count - (error == MetadataError.None ? finished.Count : 0);
         shard.Count(left, isEnd: !isMore);
-        return (items.Count - left, isMore);
+        return items.Count - left;
     }
 
     private async Task<bool> TryFinishAsync(Progress shard, GarbageItem item, CancellationToken token)

@@ -30,7 +30,7 @@ internal static class S3Component
     /// A few items wait for more. Collecting them as they come costs a scan, a sync and a log entry for every handful.
     /// </summary>
     private static readonly LoopInterval GarbageInterval =
-        LoopInterval.WhenFewerThan(GarbageCollector.PageItems, TimeSpan.FromSeconds(1));
+        LoopInterval.WhenFewerThan(GarbageCollector.PageItems / 4, TimeSpan.FromSeconds(1));
 
     /// <summary>Uploads are abandoned after days.</summary>
     private static readonly LoopInterval SweepInterval = LoopInterval.AfterEveryRun(TimeSpan.FromHours(1));
@@ -67,7 +67,10 @@ internal static class S3Component
             time,
             itemsPerSecond: 0,
             metrics,
-            setup.Leads);
+            setup.Leads)
+        {
+            HasOnlyLocalReplicas = setup.HasOnlyLocalReplicas,
+        };
         DriveGarbageCollection(parts, garbageCollector.RunOnceAsync, time, logs);
         if (setup.AbandonedUploadsAfter > TimeSpan.Zero)
         {
@@ -114,6 +117,9 @@ internal sealed record S3ComponentSetup(
 {
     /// <summary>Whether this process leads a metadata shard; null for an unreplicated store.</summary>
     public Func<int, bool>? Leads { get; init; }
+
+    /// <summary>See <see cref="GarbageCollector.HasOnlyLocalReplicas"/>.</summary>
+    public bool HasOnlyLocalReplicas { get; init; }
 
     /// <summary>Null until the metadata store is available.</summary>
     public QuerySetup? Query { get; init; }

@@ -269,6 +269,7 @@ internal sealed class ServerNode : IAsyncDisposable
             AbandonedUploadsAfter = s3.AbandonedUploadsAfter,
             LifecycleRate = s3.LifecycleRate,
             Leads = MetadataStore.Leads,
+            HasOnlyLocalReplicas = _network is null,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
             WaitForStoreAndKeysAsync,

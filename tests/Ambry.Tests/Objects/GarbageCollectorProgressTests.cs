@@ -85,18 +85,25 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
         (await _garbageCollector.RunOnceAsync(default)).ShouldBe(476);
     }
 
-    [Fact]
-    public async Task Blobs_are_deleted_side_by_side_so_that_they_share_a_sync()
+    [Theory]
+    [InlineData(false, BlobKind.Simple, 32)]
+    [InlineData(true, BlobKind.Simple, 256)]
+    [InlineData(true, BlobKind.Composite, 32)]
+    public async Task Blobs_are_deleted_side_by_side_so_that_they_share_a_sync(bool isLocal, BlobKind kind, int atOnce)
     {
-        await DisplaceAsync("a", 40);
+        _garbageCollector = new(_store, _router, _log.CreateLogger<GarbageCollector>())
+        {
+            HasOnlyLocalReplicas = isLocal,
+        };
+        await DisplaceAsync("a", 300, kind);
         var sync = new TaskCompletionSource();
         _router.Sync = sync.Task;
 
         var run = _garbageCollector.RunOnceAsync(default).AsTask();
 
-        _router.Deleted.Count.ShouldBe(32);
+        _router.Deleted.Count.ShouldBe(atOnce);
         sync.SetResult();
-        (await run).ShouldBe(40);
+        (await run).ShouldBe(300);
     }
 
     [Fact]
@@ -137,7 +144,7 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
     }
 
     /// <summary>Writes the key until so many blobs were displaced from it; returns them in order.</summary>
-    private async Task<List<BlobId>> DisplaceAsync(string key, int count)
+    private async Task<List<BlobId>> DisplaceAsync(string key, int count, BlobKind kind = BlobKind.Simple)
     {
         var displaced = new List<BlobId>(count);
         var found = await _store.FindObjectAsync(_bucket, MetadataSamples.Key(key), default);
@@ -149,8 +156,11 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
                 displaced.Add(before.Blob.Id);
             }
 
-            var result = await _store.CommitObjectAsync(
-                _bucket, MetadataSamples.Key(key), _samples.Version(), default, default);
+            var version = _samples.Version();
+            BlobId id = version.Blob.Id;
+            id = new BlobId(id.Origin, id.Account, id.Container, id.Partition, kind, id.Uuid);
+            version = version with { Blob = new BlobReference(id) };
+            var result = await _store.CommitObjectAsync(_bucket, MetadataSamples.Key(key), version, default, default);
             result.Error.ShouldBe(MetadataError.None);
             before = result.Version;
         }
@@ -261,7 +271,7 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
             throw new NotSupportedException();
 
         public ValueTask<BlobPartsResult> GetPartsAsync(BlobId id, ReadScope scope, CancellationToken token) =>
-            throw new NotSupportedException();
+            new(new BlobPartsResult(RouterError.None, []));
 
         public ValueTask<RouterError> UpdateTtlAsync(
             BlobId id, DateTimeOffset? expiresAt, CancellationToken token) =>
