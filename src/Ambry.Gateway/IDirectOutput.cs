@@ -15,4 +15,9 @@ public interface IDirectOutput
     /// <param name="body">The flushed body of an HTTP/1 response with a declared length.</param>
     /// <returns>The bytes sent; 0 if the socket is full or broken, or earlier bytes are still buffered.</returns>
     int TrySend(PipeWriter body, ReadOnlySpan<byte> content);
+
+    /// <summary>Reports whether the client reads fast. The socket of a fast client buffers more unsent bytes.</summary>
+    void SetPace(bool isFast)
+    {
+    }
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -17,18 +16,28 @@ internal static class UnsentBytes
     /// <summary>TCP_NOTSENT_LOWAT from linux/tcp.h; connections inherit it from the listening socket.</summary>
     private const int NotSentLowWatermark = 25;
 
-    private const int Max = 256 * 1024;
+    /// <summary>The limit of a new connection.</summary>
+    public const int Max = 256 * 1024;
+
+    /// <summary>
+    /// The limit of a client that has proved fast. A congestion control that paces, such as BBR, keeps bytes unsent.
+    /// With the smaller limit, the server and the client then wake each other for every few packets.
+    /// </summary>
+    public const int MaxOfFast = 1024 * 1024;
 
     public static Socket Listen(EndPoint address)
     {
         Socket socket = SocketTransportOptions.CreateDefaultBoundListenSocket(address);
+        Limit(socket, Max);
+        return socket;
+    }
+
+    /// <exception cref="SocketException">The socket refuses the option.</exception>
+    public static void Limit(Socket socket, int bytes)
+    {
         if (OperatingSystem.IsLinux())
         {
-            byte[] value = new byte[sizeof(int)];
-            BinaryPrimitives.WriteInt32LittleEndian(value, Max);
-            socket.SetRawSocketOption(Tcp, NotSentLowWatermark, value);
+            socket.SetRawSocketOption(Tcp, NotSentLowWatermark, BitConverter.GetBytes(bytes));
         }
-
-        return socket;
     }
 }

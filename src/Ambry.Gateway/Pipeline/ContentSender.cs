@@ -24,7 +24,7 @@ public sealed class ContentSender(HttpContext http, TimeProvider time)
     /// <summary>A download that never has to wait gives its thread to other requests after this many bytes.</summary>
     private const int TurnBytes = 1024 * 1024;
 
-    /// <summary>A client that takes longer for a slice gets smaller slices.</summary>
+    /// <summary>A client that takes longer for a slice gets smaller slices. A fast one takes a turn in it.</summary>
     private static readonly TimeSpan SlowFrom = TimeSpan.FromMilliseconds(50);
 
     private readonly PipeWriter _output = http.Response.BodyWriter;
@@ -44,7 +44,8 @@ public sealed class ContentSender(HttpContext http, TimeProvider time)
         // Once the response has started, the server takes the bytes without buffering them twice.
         await http.Response.StartAsync(token);
         var direct = length > FirstSliceBytes ? DirectOutputs.Of(http) : null;
-        var block = first;
+        direct?.SetPace(isFast: false);
+        var (block, turnBegan) = (first, time.GetTimestamp());
         while (SentBytes < length)
         {
             var written = block.IsEmpty && direct is null
@@ -58,11 +59,12 @@ public sealed class ContentSender(HttpContext http, TimeProvider time)
             }
 
             SentBytes += written;
-            await FlushAsync(token);
+            await FlushAsync(direct, token);
             if (SentBytes - _turnFrom > TurnBytes && SentBytes < length)
             {
+                direct?.SetPace(isFast: time.GetElapsedTime(turnBegan) < SlowFrom);
                 await Task.Yield();
-                _turnFrom = SentBytes;
+                (_turnFrom, turnBegan) = (SentBytes, time.GetTimestamp());
             }
         }
     }
@@ -89,7 +91,7 @@ public sealed class ContentSender(HttpContext http, TimeProvider time)
     }
 
     /// <summary>Returns only when the client's window has room again.</summary>
-    private async ValueTask FlushAsync(CancellationToken token)
+    private async ValueTask FlushAsync(IDirectOutput? direct, CancellationToken token)
     {
         var asked = time.GetTimestamp();
         var flushed = await _output.FlushAsync(token);
@@ -98,8 +100,14 @@ public sealed class ContentSender(HttpContext http, TimeProvider time)
             throw new ConnectionAbortedException("The client went away.");
         }
 
-        _sliceBytes = time.GetElapsedTime(asked) < SlowFrom
-            ? Math.Min(_sliceBytes * 2, SliceBytesMax)
-            : Math.Max(_sliceBytes / 4, SliceBytesMin);
+        if (time.GetElapsedTime(asked) < SlowFrom)
+        {
+            _sliceBytes = Math.Min(_sliceBytes * 2, SliceBytesMax);
+        }
+        else
+        {
+            _sliceBytes = Math.Max(_sliceBytes / 4, SliceBytesMin);
+            direct?.SetPace(isFast: false);
+        }
     }
 }

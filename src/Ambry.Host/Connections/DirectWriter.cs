@@ -23,6 +23,8 @@ internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : PipeWriter,
     private bool _isSending;
     private bool _wasAsked;
 
+    private bool _isFast;
+
     public override bool CanGetUnflushedBytes => true;
 
     public override long UnflushedBytes => pipe.UnflushedBytes;
@@ -66,6 +68,25 @@ internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : PipeWriter,
         finally
         {
             _isSending = false;
+        }
+    }
+
+    public void SetPace(bool isFast)
+    {
+        if (isFast == _isFast)
+        {
+            return;
+        }
+
+        _isFast = isFast;
+        try
+        {
+            UnsentBytes.Limit(socket, isFast ? UnsentBytes.MaxOfFast : UnsentBytes.Max);
+        }
+        catch (Exception closed) when (closed is ObjectDisposedException or SocketException)
+        {
+            // The transport reports a broken connection at the next flush.
+            return;
         }
     }
 

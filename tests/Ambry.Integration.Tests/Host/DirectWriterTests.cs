@@ -8,8 +8,10 @@ using Ambry.Host;
 using Ambry.Objects;
 using Ambry.Router;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Ambry.Integration.Tests.Host;
 
@@ -64,6 +66,33 @@ public sealed class DirectWriterTests
         }
     }
 
+    [Theory]
+    [InlineData(0, 5_000_000, UnsentBytes.MaxOfFast)]
+    [InlineData(100, 5_000_000, UnsentBytes.Max)]
+    [InlineData(0, 1_000_000, UnsentBytes.Max)]
+    public async Task A_socket_buffers_more_only_for_a_long_and_fast_download(
+        int millisOfStep, int length, int unsentBytes)
+    {
+        var time = new FakeTimeProvider();
+        var limits = new TaskCompletionSource<(int Before, int After)>();
+        await using WebApplication app = await StartAsync(async context =>
+        {
+            int before = UnsentLimitOf(context);
+            await SendAsync(context, time);
+            limits.TrySetResult((before, UnsentLimitOf(context)));
+        });
+        await using NetworkStream client = await ConnectAsync(app);
+        await client.WriteAsync(Request(Content.Length));
+        await ReadAsync(client, Content.Length, pieceBytes: 1_000_000);
+        (await limits.Task.WaitAsync(Limit)).ShouldBe((UnsentBytes.Max, UnsentBytes.MaxOfFast));
+
+        (limits, time.AutoAdvanceAmount) = (new(), TimeSpan.FromMilliseconds(millisOfStep));
+        await client.WriteAsync(Request(length));
+        await ReadAsync(client, length, pieceBytes: 1_000_000);
+
+        (await limits.Task.WaitAsync(Limit)).After.ShouldBe(unsentBytes);
+    }
+
     [Fact]
     public async Task A_client_that_leaves_ends_its_download()
     {
@@ -102,12 +131,21 @@ public sealed class DirectWriterTests
         return content;
     }
 
-    private static async Task SendAsync(HttpContext context)
+    private static int UnsentLimitOf(HttpContext context)
+    {
+        byte[] value = new byte[sizeof(int)];
+        context.Features.Get<IConnectionSocketFeature>()!.Socket.GetRawSocketOption(6, 25, value);
+        return BitConverter.ToInt32(value);
+    }
+
+    private static Task SendAsync(HttpContext context) => SendAsync(context, TimeProvider.System);
+
+    private static async Task SendAsync(HttpContext context, TimeProvider time)
     {
         int length = int.Parse(context.Request.Path.Value![1..]);
         context.Response.ContentLength = length;
         await using var reader = new ObjectReader(new Blocks(length));
-        await new ContentSender(context, TimeProvider.System).SendAsync(
+        await new ContentSender(context, time).SendAsync(
             reader, await reader.ReadAsync(context.RequestAborted), length, context.RequestAborted);
     }
 
