@@ -107,6 +107,13 @@ internal static partial class Log
     public static partial void SecretsSealed(ILogger logger, int count, string keyId);
 
     [LoggerMessage(
+        8047,
+        LogLevel.Information,
+        "A file system cannot read from the page cache alone, so reads may block their thread. The thread pool now "
+        + "grows to {Threads} threads without delay.")]
+    public static partial void ReadsBlock(ILogger logger, int threads);
+
+    [LoggerMessage(
         8300, LogLevel.Warning, "A lifecycle day lasts {Day}: objects expire early. Use this only in tests.")]
     public static partial void LifecycleDayIsShort(ILogger logger, TimeSpan day);
 }

@@ -211,9 +211,11 @@ internal static class DevCommand
 
     private static Task<int> RunAsync(ServerOptions options, CancellationToken token)
     {
+        var pool = PoolThreads.KeepOnePerCore();
         bool isNewStore = !DevFolder.HoldsStore(options.DataFolder);
         var process = new ServerProcess(options)
         {
+            Pool = pool,
             ServesInline = SocketThreads.TryStartOnePerCore(),
             OnReady = (node, startup) => Console.Out.WriteAsync(Banner.Render(
                 options, node.Secrets.Root!, startup, isTerminal: !Console.IsOutputRedirected, isNewStore)),

@@ -16,6 +16,7 @@ internal static class MinioCommand
     /// <param name="isCheck">Whether to print the settings and start nothing.</param>
     public static async Task<int> RunAsync(ParseResult parsed, bool isCheck, CancellationToken token)
     {
+        var pool = PoolThreads.KeepOnePerCore();
         Dictionary<string, string> environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(entry => (string)entry.Key, entry => (string?)entry.Value ?? "");
         ServerOptions options;
@@ -49,6 +50,7 @@ internal static class MinioCommand
         bool isQuiet = parsed.GetValue(MinioFlags.Quiet);
         var process = new ServerProcess(options)
         {
+            Pool = pool,
             ServesInline = SocketThreads.TryStartOnePerCore(),
             OnReady = (_, startup) => Console.Out.WriteAsync(
                 isQuiet ? "" : $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).\n{Describe(options)}"),

@@ -30,6 +30,9 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <summary>See <see cref="GatewayListeners.ServesInline"/>.</summary>
     public bool ServesInline { get; init; }
 
+    /// <summary>Null leaves the size of the thread pool to the runtime.</summary>
+    public PoolThreads? Pool { get; init; }
+
     /// <summary>Serves until SIGTERM or SIGINT, and returns the exit code.</summary>
     public Task<int> RunAsync(CancellationToken token) => ProcessLife.RunAsync(
         ServeAsync,
@@ -94,6 +97,7 @@ internal sealed class ServerProcess(ServerOptions options)
                 access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
             }
 
+            await using BackgroundLoop? pool = Pool?.Watch(() => node.ReadsMayBlock, logger);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
                 ServesInline = ServesInline,

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.Serving;
+
+/// <summary>
+/// Sizes the thread pool of a single process that is not embedded: one thread per core, and more if reads block. The
+/// runtime still adds a thread when the pool makes no progress. One loop uses an instance.
+/// </summary>
+internal sealed class PoolThreads
+{
+    /// <summary>Twice the reads that a disk's own threads have in flight.</summary>
+    internal const int BlockedThreadsMax = 16;
+
+    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
+
+    private bool _hasGrown;
+
+    /// <summary>
+    /// Stops the runtime's experiments with more threads than cores. They cost thread switches, and take time from the
+    /// compiler after a start. The runtime reads this with its first pool thread, so it must precede every await.
+    /// </summary>
+    public static PoolThreads KeepOnePerCore()
+    {
+        AppContext.SetSwitch("System.Threading.ThreadPool.HillClimbing.Disable", true);
+        return new PoolThreads();
+    }
+
+    /// <summary>Allows more threads once reads turn out to block. A disk's first read decides that.</summary>
+    /// <param name="readsMayBlock">See <see cref="ServerNode.ReadsMayBlock"/>.</param>
+    public BackgroundLoop Watch(Func<bool> readsMayBlock, ILogger logger) => new(
+        "pool threads",
+        _ => new ValueTask<int>(!_hasGrown && readsMayBlock() ? Grow(logger) : 0),
+        Interval,
+        TimeProvider.System,
+        logger);
+
+    private int Grow(ILogger logger)
+    {
+        _hasGrown = true;
+        ThreadPool.GetMinThreads(out int workers, out int completionPorts);
+        ThreadPool.SetMinThreads(workers + BlockedThreadsMax, completionPorts);
+        Log.ReadsBlock(logger, workers + BlockedThreadsMax);
+        return BlockedThreadsMax;
+    }
+}
