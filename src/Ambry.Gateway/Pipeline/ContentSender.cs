@@ -24,7 +24,9 @@ public sealed class ContentSender(HttpContext http, TimeProvider time)
     /// <summary>A download that never has to wait gives its thread to other requests after this many bytes.</summary>
     private const int TurnBytes = 1024 * 1024;
 
-    /// <summary>A client that takes longer for a slice gets smaller slices. A fast one takes a turn in it.</summary>
+    /// <summary>
+    /// A client that takes longer for a slice gets smaller slices. A client that takes less for a whole turn is fast.
+    /// </summary>
     private static readonly TimeSpan SlowFrom = TimeSpan.FromMilliseconds(50);
 
     private readonly PipeWriter _output = http.Response.BodyWriter;

@@ -28,6 +28,7 @@ internal static class S3Component
 
     /// <summary>
     /// A few items wait for more. Collecting them as they come costs a scan, a sync and a log entry for every handful.
+    /// The threshold is below a page, so that a few failing items do not slow down a long queue.
     /// </summary>
     private static readonly LoopInterval GarbageInterval =
         LoopInterval.WhenFewerThan(GarbageCollector.PageItems / 4, TimeSpan.FromSeconds(1));
