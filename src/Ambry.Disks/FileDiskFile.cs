@@ -114,13 +114,29 @@ internal sealed class FileDiskFile(
         }
     }
 
-    public ValueTask WriteAndSyncAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token) =>
-        CommitAsync(offset, parts, null, token);
+    public async ValueTask AppendAndSyncAsync(
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        SafeFileHandle handle = file.Enter();
+        bool isDurable = false;
+        try
+        {
+            long writes = file.WritesSoFar;
+            await writers.RunToEndAsync(CallFor(handle, offset, parts, bounds));
+            file.OnSynced(writes);
+            isDurable = true;
+        }
+        finally
+        {
+            if (!isDurable)
+            {
+                file.OnWritten();
+            }
 
-    public ValueTask AppendAndSyncAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
-        CommitAsync(offset, parts, bounds, token);
+            file.Exit();
+        }
+    }
 
     public void DropCached()
     {
@@ -151,37 +167,12 @@ internal sealed class FileDiskFile(
         direct?.OnClosed(file);
     }
 
-    /// <param name="bounds">Null unless the write is an append.</param>
-    private async ValueTask CommitAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds? bounds, CancellationToken token)
-    {
-        token.ThrowIfCancellationRequested();
-        SafeFileHandle handle = file.Enter();
-        bool isDurable = false;
-        try
-        {
-            long writes = file.WritesSoFar;
-            await writers.RunToEndAsync(CallFor(handle, offset, parts, bounds));
-            file.OnSynced(writes);
-            isDurable = true;
-        }
-        finally
-        {
-            if (!isDurable)
-            {
-                file.OnWritten();
-            }
-
-            file.Exit();
-        }
-    }
-
     private DiskCall CallFor(
-        SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds? bounds)
+        SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds)
     {
-        if (bounds is not null && direct is not null && direct.CountAppend(Interlocked.Exchange(ref _wasRead, false)))
+        if (direct is not null && direct.CountAppend(Interlocked.Exchange(ref _wasRead, false)))
         {
-            return new DiskAppend(_tail ??= new FileTail(file, direct), handle, file.Path, offset, parts, bounds.Value);
+            return new DiskAppend(_tail ??= new FileTail(file, direct), handle, file.Path, offset, parts, bounds);
         }
 
         _tail?.Forget();

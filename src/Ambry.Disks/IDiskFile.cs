@@ -53,7 +53,7 @@ public interface IDiskFile : IDisposable
     /// <summary>fdatasync: makes all completed writes durable, and the length needed to read them.</summary>
     ValueTask SyncAsync(CancellationToken token);
 
-    /// <summary><see cref="WriteAsync"/>, then <see cref="SyncAsync"/>, in one trip to the disk.</summary>
+    /// <summary><see cref="WriteAsync"/>, then <see cref="SyncAsync"/>.</summary>
     async ValueTask WriteAndSyncAsync(
         long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token)
     {
@@ -62,8 +62,8 @@ public interface IDiskFile : IDisposable
     }
 
     /// <summary>
-    /// <see cref="WriteAndSyncAsync"/> for a log's tail. No other write to the file may run meanwhile, because the
-    /// whole pages at both ends may be written.
+    /// <see cref="WriteAndSyncAsync"/> for a log's tail, in one trip to the disk. No other write to the file may run
+    /// meanwhile, because the whole pages at both ends may be written.
     /// </summary>
     ValueTask AppendAndSyncAsync(
         long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>

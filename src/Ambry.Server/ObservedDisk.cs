@@ -155,28 +155,12 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
             }
         }
 
-        public ValueTask WriteAndSyncAsync(
-            long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token) =>
-            CommitAsync(offset, parts, null, token);
-
-        public ValueTask AppendAndSyncAsync(
-            long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
-            CommitAsync(offset, parts, bounds, token);
-
-        public void Preallocate(long bytes) => Change(() => file.Preallocate(bytes), bytes);
-
-        public void Truncate(long bytes) => Change(() => file.Truncate(bytes), 0);
-
-        public void Dispose() => file.Dispose();
-
-        private async ValueTask CommitAsync(
-            long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds? bounds, CancellationToken token)
+        public async ValueTask AppendAndSyncAsync(
+            long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token)
         {
             try
             {
-                await (bounds is null
-                    ? file.WriteAndSyncAsync(offset, parts, token)
-                    : file.AppendAndSyncAsync(offset, parts, bounds.Value, token));
+                await file.AppendAndSyncAsync(offset, parts, bounds, token);
                 health.OnWritten();
             }
             catch (IOException fault)
@@ -185,6 +169,12 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
                 throw;
             }
         }
+
+        public void Preallocate(long bytes) => Change(() => file.Preallocate(bytes), bytes);
+
+        public void Truncate(long bytes) => Change(() => file.Truncate(bytes), 0);
+
+        public void Dispose() => file.Dispose();
 
         private async ValueTask<int> AskDeviceAsync(
             long offset, Memory<byte> destination, int countBefore, CancellationToken token)

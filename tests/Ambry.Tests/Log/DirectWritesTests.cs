@@ -37,7 +37,7 @@ public sealed class DirectWritesTests : IDisposable
         await file.WriteAsync(0, [expected], default);
         ReadOnlyMemory<byte>[] parts = [.. lengths.Select((length, seed) => Bytes(seed + 2, length))];
 
-        await file.WriteAndSyncAsync(offset, parts, default);
+        await file.CommitAsync(offset, parts);
 
         parts.SelectMany(part => part.ToArray()).ToArray().CopyTo(expected, offset);
         await ShouldHoldAsync(file, expected);
@@ -56,7 +56,7 @@ public sealed class DirectWritesTests : IDisposable
         while (written < content.Length)
         {
             int length = Math.Min(content.Length - written, random.Next(2) * Large + random.Next(1, 70_000));
-            await file.WriteAndSyncAsync(written, [content.AsMemory(written, length)], default);
+            await file.CommitAsync(written, [content.AsMemory(written, length)]);
             await reader;
             int start = written;
             written += length;
@@ -91,10 +91,10 @@ public sealed class DirectWritesTests : IDisposable
     {
         using IDiskFile file = _disk.Open("a", create: true);
         _disk.Rename("a", "b");
-        await file.WriteAndSyncAsync(0, [Bytes(1, Large)], default);
+        await file.CommitAsync(0, [Bytes(1, Large)]);
         using IDiskFile successor = _disk.Open("a", create: true);
 
-        await file.WriteAndSyncAsync(Large, [Bytes(2, Large)], default);
+        await file.CommitAsync(Large, [Bytes(2, Large)]);
 
         await ShouldHoldAsync(file, [.. Bytes(1, Large), .. Bytes(2, Large)]);
         successor.LengthBytes.ShouldBe(0);

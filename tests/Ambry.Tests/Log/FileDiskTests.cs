@@ -103,7 +103,7 @@ public sealed class FileDiskTests : IDisposable
             parts.Add(part);
         }
 
-        await file.WriteAndSyncAsync(offset, parts, default);
+        await file.CommitAsync(offset, parts);
         byte[] expected = [.. parts.SelectMany(part => part.ToArray())];
         file.LengthBytes.ShouldBe(offset + expected.Length);
         var read = new byte[expected.Length];

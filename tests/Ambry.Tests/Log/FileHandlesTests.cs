@@ -109,7 +109,7 @@ public sealed class FileHandlesTests : IDisposable
         for (int i = 0; i < count; i++)
         {
             files[i] = _disk.Open($"{from + i}", create: true);
-            await files[i].WriteAndSyncAsync(0, [BitConverter.GetBytes(from + i)], default);
+            await files[i].CommitAsync(0, [BitConverter.GetBytes(from + i)]);
         }
 
         return files;

@@ -44,15 +44,6 @@ internal sealed class FaultyFile(IDiskFile file, string path, FaultyDisk disk) :
         await file.SyncAsync(token);
     }
 
-    public async ValueTask WriteAndSyncAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token)
-    {
-        await disk.DelayAsync(token);
-        long end = Require(offset, parts);
-        await file.WriteAndSyncAsync(offset, parts, token);
-        Extend(end);
-    }
-
     public async ValueTask AppendAndSyncAsync(
         long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token)
     {
