@@ -140,7 +140,7 @@ public sealed class BlobRouter : IBlobRouter
     }
 
     public ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token) =>
-        _deletes.RunAsync(id, scope, token);
+        TimedAsync("delete", _deletes.RunAsync(id, scope, token));
 
     public ValueTask<RouterError> UpdateTtlAsync(BlobId id, DateTimeOffset? expiresAt, CancellationToken token) =>
         TimedAsync("update_ttl", _changes.UpdateTtlAsync(id, expiresAt, token));

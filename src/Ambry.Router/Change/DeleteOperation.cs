@@ -11,16 +11,10 @@ namespace Ambry.Router;
 /// <param name="repeat">Called for blobs that were deleted on fewer replicas than the quorum.</param>
 internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetcher, Action<BlobId> repeat)
 {
-    /// <summary>Deletes a blob, and records the operation in the router's metrics.</summary>
-    public async ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token)
-    {
-        long startedAt = services.Time.GetTimestamp();
-        RouterError error = id.Kind == BlobKind.Composite && scope == DeleteScope.Whole
-            ? await DeleteCompositeAsync(id, isNested: false, token)
-            : RepeatIfBelowQuorum(id, await DeleteOneAsync(id));
-        services.Metrics.Finished("delete", error, services.Time.GetElapsedTime(startedAt));
-        return error;
-    }
+    public ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token) => new(
+        id.Kind == BlobKind.Composite && scope == DeleteScope.Whole
+            ? DeleteCompositeAsync(id, isNested: false, token)
+            : DeleteOneAndRepeatAsync(id));
 
     /// <summary>
     /// Deletes one stored blob on a quorum. Without a quorum it still succeeds if every replica responded: those with
@@ -71,8 +65,9 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// tombstone on so few replicas could be lost with them, and a copy of the blob may have been in flight to another
     /// replica when that one responded.
     /// </summary>
-    private RouterError RepeatIfBelowQuorum(BlobId id, DeleteOneResult result)
+    private async Task<RouterError> DeleteOneAndRepeatAsync(BlobId id)
     {
+        DeleteOneResult result = await DeleteOneAsync(id);
         if (result.BelowQuorum)
         {
             repeat(id);
@@ -90,7 +85,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             return list.Error;
         }
 
-        RouterError metadataBlob = RepeatIfBelowQuorum(id, await DeleteOneAsync(id));
+        RouterError metadataBlob = await DeleteOneAndRepeatAsync(id);
         if (list.Error == RouterError.NotFound
             || metadataBlob is not RouterError.None and not RouterError.NotFound)
         {
@@ -120,7 +115,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     private async Task<RouterError> DeletePartAsync(BlobId id, CancellationToken token) =>
         id.Kind == BlobKind.Composite
             ? await DeleteCompositeAsync(id, isNested: true, token)
-            : RepeatIfBelowQuorum(id, await DeleteOneAsync(id));
+            : await DeleteOneAndRepeatAsync(id);
 }
 
 /// <param name="AllAnswered">No replica is left whose answer could still change anything.</param>
