@@ -27,19 +27,30 @@ internal sealed class PoolThreads
 
     /// <summary>Allows more threads once reads turn out to block. A disk's first read decides that.</summary>
     /// <param name="readsMayBlock">See <see cref="ServerNode.ReadsMayBlock"/>.</param>
-    public BackgroundLoop Watch(Func<bool> readsMayBlock, ILogger logger) => new(
-        "pool threads",
-        _ => new ValueTask<int>(!_hasGrown && readsMayBlock() ? Grow(logger) : 0),
-        Interval,
-        TimeProvider.System,
-        logger);
+    public BackgroundLoop Watch(Func<bool> readsMayBlock, ILogger logger)
+    {
+        return new BackgroundLoop("pool threads", LookAsync, Interval, TimeProvider.System, logger);
 
-    private int Grow(ILogger logger)
+        ValueTask<int> LookAsync(CancellationToken token)
+        {
+            if (!_hasGrown && readsMayBlock())
+            {
+                Grow(logger);
+            }
+
+            return default;
+        }
+    }
+
+    private void Grow(ILogger logger)
     {
         _hasGrown = true;
         ThreadPool.GetMinThreads(out int workers, out int completionPorts);
-        ThreadPool.SetMinThreads(workers + BlockedThreadsMax, completionPorts);
-        Log.ReadsBlock(logger, workers + BlockedThreadsMax);
-        return BlockedThreadsMax;
+
+        // The runtime refuses if the operator has fixed the number of threads.
+        if (ThreadPool.SetMinThreads(workers + BlockedThreadsMax, completionPorts))
+        {
+            Log.ReadsBlock(logger, workers + BlockedThreadsMax);
+        }
     }
 }
