@@ -20,9 +20,7 @@ public sealed class DirectUploadTests
         Skip.If(format == Ext4 && Environment.OSVersion.Version < new Version(5, 16), "ext4 needs Linux 5.16.");
         using PrivateMount mount = Mount(format);
         await using var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
-        await ambry.StartAsync(isCached ? ["--cache-uploads"] : []);
-        var client = new SignedClient(ambry);
-        (await client.SendAsync("PUT", "/direct")).Status.ShouldBe(200);
+        SignedClient client = await StartWithBucketAsync(ambry, isCached ? ["--cache-uploads"] : []);
 
         (await client.SendAsync("PUT", "/direct/large", body: TestContent.Bytes(1, 16 << 20))).Status.ShouldBe(200);
 
@@ -38,9 +36,7 @@ public sealed class DirectUploadTests
         using PrivateMount mount = Mount(format);
         Skip.IfNot(mount.TryRun("xfs_io -V", out string missing), missing);
         await using var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
-        await ambry.StartAsync();
-        var client = new SignedClient(ambry);
-        (await client.SendAsync("PUT", "/direct")).Status.ShouldBe(200);
+        SignedClient client = await StartWithBucketAsync(ambry);
         int[] numbers = [.. Enumerable.Range(0, 3 * Sizes.Length)];
         RawResponse[] puts = await Task.WhenAll(
             numbers.Select(number => client.SendAsync("PUT", PathOf(number), body: Content(number))));
@@ -66,9 +62,7 @@ public sealed class DirectUploadTests
         using PrivateMount mount = Mount(format);
         Skip.IfNot(mount.TryRun("xfs_io -V", out string missing), missing);
         await using var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
-        await ambry.StartAsync();
-        var client = new SignedClient(ambry);
-        (await client.SendAsync("PUT", "/direct")).Status.ShouldBe(200);
+        SignedClient client = await StartWithBucketAsync(ambry);
         for (int append = 0; append < 1100; append++)
         {
             (await client.SendAsync("PUT", $"/direct/first-{append}")).Status.ShouldBe(200);
@@ -98,6 +92,14 @@ public sealed class DirectUploadTests
             (read.Status, read.Body.AsSpan().SequenceEqual(TestContent.Bytes(number, Bytes)))
                 .ShouldBe((200, true), PathOf(number));
         }
+    }
+
+    private static async Task<SignedClient> StartWithBucketAsync(AmbryProcess ambry, params string[] flags)
+    {
+        await ambry.StartAsync(flags);
+        var client = new SignedClient(ambry);
+        (await client.SendAsync("PUT", "/direct")).Status.ShouldBe(200);
+        return client;
     }
 
     /// <summary>Loses the journal and the dirty pages, and starts again.</summary>
