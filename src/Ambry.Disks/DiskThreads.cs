@@ -206,7 +206,7 @@ internal sealed class DiskThreads : IDisposable
         private const int JoinMillis = 50;
 
         private readonly byte[] _piece = GC.AllocateUninitializedArray<byte>(pieceBytes, pinned: true);
-        private readonly AutoResetEvent _woken = new(initialState: false);
+        private readonly WakeSignal _woken = new();
         private Thread? _thread;
 
         /// <summary>The running call. This property and the next are guarded by the owner's lock.</summary>
@@ -220,9 +220,9 @@ internal sealed class DiskThreads : IDisposable
             _thread.Start();
         }
 
-        public void Wake() => _woken.Set();
+        public void Wake() => _woken.Wake();
 
-        public void Sleep() => _woken.WaitOne();
+        public void Sleep() => _woken.Sleep();
 
         public void Join()
         {
