@@ -57,6 +57,7 @@ internal sealed class Memtable
         for (int i = 0; i < changes.Count; i++)
         {
             var (key, value) = changes[i];
+            shared.NoteFirstByte(key.Span);
             ref int newest = ref shared.Keys.WordOf(shared.Keys.FindOrAdd(key.Span));
             bytes += (newest == 0 ? NodeBytes + key.Length : 0) + BytesOffset + (value?.Length ?? 0);
             shared.ReplacedBytes += newest == 0 ? 0 : BytesOffset + (shared.ValueAt(newest)?.Length ?? 0);
@@ -74,6 +75,10 @@ internal sealed class Memtable
 
     /// <summary>Returns a cursor on the first change at or above the key.</summary>
     public Cursor Seek(ReadOnlyMemory<byte> key) => new(this, _shared?.Keys.Seek(key.Span) ?? SkipList.None);
+
+    /// <summary>Returns false only if no change lies in [from, to). An empty end is no bound.</summary>
+    public bool MayHaveBetween(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to) =>
+        _shared is not null && (from.IsEmpty || to.IsEmpty || from[0] != to[0] || _shared.HasFirstByte[from[0]]);
 
     private Memtable CopyNewestValues()
     {
@@ -142,9 +147,20 @@ internal sealed class Memtable
 
         public SkipList Keys { get; }
 
+        /// <summary>The first byte of a key names its table, and most tables have no changes.</summary>
+        public bool[] HasFirstByte { get; } = new bool[byte.MaxValue + 1];
+
         public int NewestNumber { get; set; }
 
         public long ReplacedBytes { get; set; }
+
+        public void NoteFirstByte(ReadOnlySpan<byte> key)
+        {
+            if (!key.IsEmpty && !HasFirstByte[key[0]])
+            {
+                HasFirstByte[key[0]] = true;
+            }
+        }
 
         /// <summary>Returns the address of a new value of the newest memtable.</summary>
         public int AddValue(int older, ReadOnlyMemory<byte>? value)

@@ -68,6 +68,13 @@ internal static class ShardReader
             return false;
         }
 
+        if (!view.Active.MayHaveBetween(range.From.Span, range.To.Span)
+            && !view.Immutable.MayHaveBetween(range.From.Span, range.To.Span))
+        {
+            item = leaf;
+            return true;
+        }
+
         var active = new MemtableCursor(view.Active, range);
         var immutable = new MemtableCursor(view.Immutable, range);
         while (Least(Least(active.Key, immutable.Key), leaf?.Key) is { } key)

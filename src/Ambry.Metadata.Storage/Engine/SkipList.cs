@@ -25,6 +25,9 @@ internal sealed class SkipList
     private readonly Arena _arena;
     private readonly int _head;
 
+    // The last node of each level. Only the thread that adds uses them.
+    private readonly int[] _last = new int[Levels];
+
     // Open addressing, at most half full. A slot has the key's hash above the node's address, or is 0.
     private long[] _slots = new long[64];
 
@@ -32,6 +35,7 @@ internal sealed class SkipList
     {
         _arena = arena;
         _head = NewNode([], Levels);
+        Array.Fill(_last, _head);
     }
 
     /// <summary>Only for the thread that adds.</summary>
@@ -60,13 +64,24 @@ internal sealed class SkipList
         }
 
         Span<int> before = stackalloc int[Levels];
-        Seek(key, before);
+
+        // The garbage queue is the last table, and it grows at its end.
+        if (KeySpanOf(_last[0]).SequenceCompareTo(key) < 0)
+        {
+            _last.CopyTo(before);
+        }
+        else
+        {
+            Seek(key, before);
+        }
+
         int height = Math.Min(Levels, 1 + (BitOperations.LeadingZeroCount((uint)hash) / 2));
         int node = NewNode(key, height);
         for (int level = 0; level < height; level++)
         {
             Link(node, level) = Link(before[level], level);
             Volatile.Write(ref Link(before[level], level), node);
+            _last[level] = before[level] == _last[level] ? node : _last[level];
         }
 
         if (++Count > _slots.Length / 2)

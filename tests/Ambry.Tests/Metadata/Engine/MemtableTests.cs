@@ -43,6 +43,33 @@ public sealed class MemtableTests
         }
     }
 
+    [Theory]
+    [InlineData("1005", "1006", true)]
+    [InlineData("40", "4001", true)]
+    [InlineData("3005", "3006", false)]
+    [InlineData("30", "41", true)]
+    [InlineData("30", "", true)]
+    [InlineData("", "11", true)]
+    public void A_range_within_a_table_without_changes_needs_no_search(string from, string to, bool mayHave)
+    {
+        Memtable memtable = Memtable.Empty.With([new(Number(0x1005_0000), Number(1)), new(Number(0x4000_0000), null)]);
+
+        memtable.MayHaveBetween(Convert.FromHexString(from), Convert.FromHexString(to)).ShouldBe(mayHave);
+    }
+
+    [Fact]
+    public void Keys_added_at_the_end_and_between_are_all_found_in_order()
+    {
+        var random = new Random(TestSeed.Value);
+        int[] numbers = [.. Enumerable.Range(1, 5000).Select(i => random.Next(3) == 0 ? random.Next(4 * i) : 4 * i)];
+
+        Memtable memtable = Memtable.Empty.With([.. numbers.Select(number => new ShardChange(Number(number), null))]);
+
+        Walk(memtable, default).Select(item => Convert.ToInt32(item.Key, 16))
+            .ShouldBe(numbers.Distinct().Order(), $"seed {TestSeed.Value}");
+        numbers.ShouldAllBe(number => Hex(memtable.Seek(Number(number)).Current.Key) == Hex(Number(number)));
+    }
+
     [Fact]
     public void Values_of_every_length_stay_whole()
     {
