@@ -155,6 +155,12 @@ internal ref struct RecordReader(ReadOnlySpan<byte> source)
     public string Text()
     {
         var span = Bytes(RecordLimits.TextBytes);
+        if (Ascii.IsValid(span))
+        {
+            // Latin-1 only widens the bytes, where UTF-8 would count them first.
+            return Encoding.Latin1.GetString(span);
+        }
+
         if (!Utf8.IsValid(span))
         {
             Fail();

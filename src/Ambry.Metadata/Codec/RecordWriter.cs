@@ -15,30 +15,26 @@ internal sealed class RecordWriter
 
     /// <summary>The buffer of this thread's last finished writer.</summary>
     [ThreadStatic]
-    private static ArrayBufferWriter<byte>? _spare;
+    private static byte[]? _spare;
 
-    private ArrayBufferWriter<byte> _buffer = _spare ?? new(UsualBytes);
+    private byte[] _buffer = _spare ?? new byte[UsualBytes];
 
     public RecordWriter()
     {
         _spare = null;
     }
 
-    public int Length => _buffer.WrittenCount;
+    public int Length { get; private set; }
 
-    public ReadOnlySpan<byte> Written => _buffer.WrittenSpan;
+    public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, Length);
 
-    public void Byte(byte value)
-    {
-        _buffer.GetSpan(1)[0] = value;
-        _buffer.Advance(1);
-    }
+    public void Byte(byte value) => Take(1)[0] = value;
 
     public void Bool(bool value) => Byte(value ? (byte)1 : (byte)0);
 
     public void Number(ulong value)
     {
-        var span = _buffer.GetSpan(10);
+        var span = Room(10);
         int at = 0;
         while (value >= 0x80)
         {
@@ -47,7 +43,7 @@ internal sealed class RecordWriter
         }
 
         span[at++] = (byte)value;
-        _buffer.Advance(at);
+        Length += at;
     }
 
     public void Number(long value)
@@ -62,17 +58,9 @@ internal sealed class RecordWriter
         Number((long)value);
     }
 
-    public void Id(Guid value)
-    {
-        value.TryWriteBytes(_buffer.GetSpan(16), bigEndian: true, out _);
-        _buffer.Advance(16);
-    }
+    public void Id(Guid value) => value.TryWriteBytes(Take(16), bigEndian: true, out _);
 
-    public void Blob(BlobId value)
-    {
-        value.Write(_buffer.GetSpan(BlobId.EncodedLength));
-        _buffer.Advance(BlobId.EncodedLength);
-    }
+    public void Blob(BlobId value) => value.Write(Take(BlobId.EncodedLength));
 
     /// <summary>Whole milliseconds since 1970.</summary>
     public void Time(DateTimeOffset value) => Number(value.ToUnixTimeMilliseconds());
@@ -80,11 +68,11 @@ internal sealed class RecordWriter
     public void Bytes(ReadOnlySpan<byte> value, int max)
     {
         Count(value.Length, max);
-        _buffer.Write(value);
+        Stored(value);
     }
 
     /// <summary>Copies already encoded bytes.</summary>
-    public void Stored(ReadOnlySpan<byte> value) => _buffer.Write(value);
+    public void Stored(ReadOnlySpan<byte> value) => value.CopyTo(Take(value.Length));
 
     /// <summary>Writes a key of 1 to 1,024 bytes.</summary>
     public void Key(ObjectKey key)
@@ -95,9 +83,16 @@ internal sealed class RecordWriter
 
     public void Text(string value)
     {
+        // Most texts are ASCII and short enough for a length of one byte, so one pass suffices.
+        if (value.Length < 0x80 && Ascii.FromUtf16(value, Room(1 + value.Length)[1..], out _) == OperationStatus.Done)
+        {
+            Take(1 + value.Length)[0] = (byte)value.Length;
+            return;
+        }
+
         int bytes = Encoding.UTF8.GetByteCount(value);
         Count(bytes, RecordLimits.TextBytes);
-        _buffer.Advance(Encoding.UTF8.GetBytes(value, _buffer.GetSpan(Math.Max(bytes, 1))));
+        Encoding.UTF8.GetBytes(value, Take(bytes));
     }
 
     public void OptionalText(string? value)
@@ -131,8 +126,25 @@ internal sealed class RecordWriter
     public byte[] Finish()
     {
         byte[] bytes = Written.ToArray();
-        _buffer.ResetWrittenCount();
-        (_spare, _buffer) = (_buffer.Capacity <= KeptBytesMax ? _buffer : null, null!);
+        (_spare, _buffer) = (_buffer.Length <= KeptBytesMax ? _buffer : null, null!);
         return bytes;
+    }
+
+    /// <summary>Returns the next bytes, which the caller must fill.</summary>
+    private Span<byte> Take(int bytes)
+    {
+        Span<byte> taken = Room(bytes);
+        Length += bytes;
+        return taken;
+    }
+
+    private Span<byte> Room(int bytes)
+    {
+        if (_buffer.Length - Length < bytes)
+        {
+            Array.Resize(ref _buffer, checked(Length + Math.Max(bytes, _buffer.Length)));
+        }
+
+        return _buffer.AsSpan(Length, bytes);
     }
 }

@@ -66,6 +66,21 @@ internal sealed class CommandLoop(
         }
     }
 
+    private static ReadOnlyMemory<byte>[] CommandsOf(List<PendingCommand> batch)
+    {
+        var commands = new ReadOnlyMemory<byte>[batch.Count];
+        int count = 0;
+        foreach (PendingCommand pending in batch)
+        {
+            if (!pending.Command.IsEmpty)
+            {
+                commands[count++] = pending.Command;
+            }
+        }
+
+        return count == commands.Length ? commands : commands[..count];
+    }
+
     private static void Complete(List<PendingCommand> batch, BatchResult result)
     {
         int next = 0;
@@ -84,7 +99,7 @@ internal sealed class CommandLoop(
         {
             if (batch.Count > 0)
             {
-                Complete(batch, await commit([.. batch.Where(p => !p.Command.IsEmpty).Select(p => p.Command)]));
+                Complete(batch, await commit(CommandsOf(batch)));
             }
         }
         catch (Exception failure)

@@ -132,7 +132,7 @@ internal static class StateKeys
             ? new ReferenceKey(blob, new Guid(stateKey[^16..], bigEndian: true))
             : throw new Ambry.Log.CorruptRecordException("A key of a reference does not decode.");
 
-    public static byte[] ReferencePrefix(BlobId blob) => ReferenceId(blob, Guid.Empty)[..^16];
+    public static byte[] ReferencePrefix(BlobId blob) => OfBlob(ReferenceTable, blob);
 
     /// <summary>Indexes a reference set by its owning key.</summary>
     public static byte[] OwningKey(BucketId bucket, ObjectKey key, BlobId blob)
@@ -143,13 +143,7 @@ internal static class StateKeys
     }
 
     /// <summary>The pointer from a reference set to its owning key.</summary>
-    public static byte[] OwningKeyOf(BlobId blob)
-    {
-        byte[] state = new byte[1 + BlobId.EncodedLength];
-        state[0] = OwningKeyOfTable;
-        blob.Write(state.AsSpan(1));
-        return state;
-    }
+    public static byte[] OwningKeyOf(BlobId blob) => OfBlob(OwningKeyOfTable, blob);
 
     public static byte[] Setting(string name) => Text(SettingTable, name);
 
@@ -251,6 +245,14 @@ internal static class StateKeys
         byte[] successor = prefix[..(last + 1)].ToArray();
         successor[last]++;
         return successor;
+    }
+
+    private static byte[] OfBlob(byte table, BlobId blob)
+    {
+        byte[] state = new byte[1 + BlobId.EncodedLength];
+        state[0] = table;
+        blob.Write(state.AsSpan(1));
+        return state;
     }
 
     private static byte[] WithSuffix(BucketId bucket, ObjectKey key, byte suffix)
