@@ -9,14 +9,14 @@ namespace Ambry.Router;
 internal sealed class NotFoundCache(RouterOptions options, TimeProvider time)
 {
     private readonly RecentIds _absent = new(options.NotFoundCacheCapacity, options.NotFoundCacheTime, time);
-    private readonly RecentIds _put = new(options.NotFoundCacheCapacity, options.NotFoundCacheTime, time);
+    private readonly RecentPuts _put = new(options.NotFoundCacheCapacity, options.NotFoundCacheTime, time);
 
-    public bool Contains(BlobId id) => _absent.Contains(id) && !_put.Contains(id);
+    public bool Contains(BlobId id) => _absent.Contains(id) && !_put.MayContain(id);
 
     /// <summary>Only for absent blobs. A deletion is known from one response, and may be undone.</summary>
     public void Add(BlobId id)
     {
-        if (!_put.Contains(id))
+        if (!_put.MayContain(id))
         {
             _absent.Add(id);
         }

@@ -104,6 +104,26 @@ public class NotFoundEvidenceTests
     }
 
     [Fact]
+    public void A_put_is_remembered_until_it_is_old_or_newer_ones_fill_the_ring()
+    {
+        var time = new FakeTimeProvider();
+        var puts = new RecentPuts(capacity: 3, TimeSpan.FromSeconds(15), time);
+        BlobId[] ids = [.. Enumerable.Range(0, 5).Select(i => new BlobId(
+            new DataCenterId(1), 1, 1, new PartitionId(2), BlobKind.Simple, new Guid(i, 0, 0, new byte[8])))];
+        ids.ShouldNotContain(id => puts.MayContain(id));
+
+        foreach (BlobId id in ids)
+        {
+            puts.Add(id);
+            time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        ids.Select(puts.MayContain).ShouldBe([false, false, true, true, true]);
+        time.Advance(TimeSpan.FromSeconds(12));
+        ids.Select(puts.MayContain).ShouldBe([false, false, false, true, true]);
+    }
+
+    [Fact]
     public async Task A_blob_of_another_data_centre_that_is_not_here_yet_comes_from_there()
     {
         var world = new RouterWorld(nodes: 6, replicas: 3, dataCenters: 2);
