@@ -85,6 +85,9 @@ public readonly record struct BlobId
         Uuid.TryWriteBytes(destination.Slice(12, 16), bigEndian: true, out _);
     }
 
+    /// <summary>The UUID is random, so it suffices.</summary>
+    public override int GetHashCode() => Uuid.GetHashCode();
+
     public override string ToString()
     {
         Span<byte> bytes = stackalloc byte[EncodedLength];

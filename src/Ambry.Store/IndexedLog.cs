@@ -153,22 +153,17 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
     /// Starts writing sealed index segments, and waits only if too many are pending. This bounds memory, and a disk
     /// that is too full for the index accepts no more records either.
     /// </summary>
-    public async ValueTask<PeerError> MakeRoomInIndexAsync()
+    public ValueTask<PeerError> MakeRoomInIndexAsync()
     {
         int waiting = Index.SealedWithoutFile;
-        if (waiting == 0)
-        {
-            return PeerError.None;
-        }
+        Task flush = waiting == 0 ? Task.CompletedTask : StartSealedFlushAsync();
+        return waiting <= MaxSealedInMemory ? new(PeerError.None) : WaitAsync(flush);
 
-        Task flush = StartSealedFlushAsync();
-        if (waiting <= MaxSealedInMemory)
+        async ValueTask<PeerError> WaitAsync(Task running)
         {
-            return PeerError.None;
+            await running;
+            return Index.SealedWithoutFile <= MaxSealedInMemory ? PeerError.None : PeerError.Full;
         }
-
-        await flush;
-        return Index.SealedWithoutFile <= MaxSealedInMemory ? PeerError.None : PeerError.Full;
     }
 
     /// <summary>Closes the log and the index, also after a fault. No operation may be in flight.</summary>

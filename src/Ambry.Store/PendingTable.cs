@@ -14,7 +14,28 @@ internal sealed class PendingTable
     private readonly Dictionary<BlobId, TaskCompletionSource?> _pending = [];
 
     /// <summary>Acquires the blob's lock, which <see cref="Exit"/> releases.</summary>
-    public async ValueTask EnterAsync(BlobId id)
+    public ValueTask EnterAsync(BlobId id) => TryEnter(id) ? default : WaitAsync(id);
+
+    public void Exit(BlobId id)
+    {
+        TaskCompletionSource? waiting;
+        lock (_gate)
+        {
+            Invariant.Check(_pending.Remove(id, out waiting));
+        }
+
+        waiting?.SetResult();
+    }
+
+    private bool TryEnter(BlobId id)
+    {
+        lock (_gate)
+        {
+            return _pending.TryAdd(id, null);
+        }
+    }
+
+    private async ValueTask WaitAsync(BlobId id)
     {
         while (true)
         {
@@ -31,16 +52,5 @@ internal sealed class PendingTable
 
             await other;
         }
-    }
-
-    public void Exit(BlobId id)
-    {
-        TaskCompletionSource? waiting;
-        lock (_gate)
-        {
-            Invariant.Check(_pending.Remove(id, out waiting));
-        }
-
-        waiting?.SetResult();
     }
 }

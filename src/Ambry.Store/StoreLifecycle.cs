@@ -85,7 +85,13 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
         }
     }
 
-    public void OnRoom() => Volatile.Write(ref _full, false);
+    public void OnRoom()
+    {
+        if (Volatile.Read(ref _full))
+        {
+            Volatile.Write(ref _full, false);
+        }
+    }
 
     /// <summary>Handles a disk fault. A full disk only refuses the change; any other fault fails the store.</summary>
     public PeerError OnFault(IOException fault)

@@ -12,7 +12,7 @@ internal sealed class StoreSeal(StoreServices services, IndexedLog data)
     private const double FullAbove = 0.98;
 
     private readonly Lock _gate = new();
-    private bool _sealed;
+    private volatile bool _sealed;
 
     public bool HasRoomForReplicated(int contentBytes) =>
         data.UsedBytes + contentBytes <= services.Options.CapacityBytes * FullAbove;
@@ -20,9 +20,14 @@ internal sealed class StoreSeal(StoreServices services, IndexedLog data)
     /// <summary>Seals or unseals the store, and returns whether it is sealed for clients.</summary>
     public bool Refresh()
     {
+        long used = data.UsedBytes;
+        if (!_sealed && used <= services.Options.CapacityBytes * SealAbove)
+        {
+            return false;
+        }
+
         bool before;
         bool now;
-        long used = data.UsedBytes;
         lock (_gate)
         {
             before = _sealed;

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Ambry.Protocol;
 
 namespace Ambry.Store.Index;
@@ -64,8 +65,9 @@ internal sealed class MemorySegment(long firstLsn, int expected = 0)
         lock (_gate)
         {
             Invariant.Check(entry.Lsn > LastLsnLocked);
-            _older.Add(_newest.TryGetValue(key, out int older) ? older : NoOlder);
-            _newest[key] = _entries.Count;
+            ref int newest = ref CollectionsMarshal.GetValueRefOrAddDefault(_newest, key, out bool hasOlder);
+            _older.Add(hasOlder ? newest : NoOlder);
+            newest = _entries.Count;
             _entries.Add(entry);
         }
     }
