@@ -7,4 +7,11 @@ public sealed record PutBlobRequest(
     BlobId Id,
     BlobProperties Properties,
     ReadOnlyMemory<byte> UserMetadata,
-    ReadOnlyMemory<byte> Content);
+    ReadOnlyMemory<byte> Content)
+{
+    /// <summary>
+    /// Whether the id is new and its partition has one replica. The store then does not search its index files for the
+    /// id. The network does not carry this flag.
+    /// </summary>
+    public bool IsOnlyCopy { get; init; }
+}

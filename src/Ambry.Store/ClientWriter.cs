@@ -26,7 +26,10 @@ internal sealed class ClientWriter(
 
     private async ValueTask<BlobChange> PutLockedAsync(PutBlobRequest request, CancellationToken token)
     {
-        if (await data.Index.FindAsync(request.Id, kind: null, token) is { } newest)
+        IndexEntry? found = request.IsOnlyCopy
+            ? data.Index.FindInMemory(request.Id)
+            : await data.Index.FindAsync(request.Id, kind: null, token);
+        if (found is { } newest)
         {
             return await CompareAsync(newest, request, token);
         }

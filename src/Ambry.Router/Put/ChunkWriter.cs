@@ -23,7 +23,7 @@ internal sealed class ChunkWriter(
     public async Task<ChunkResult> WriteAsync(
         PutBlobOptions options, BlobKind kind, ReadOnlyMemory<byte> userMetadata, ChunkBuffer buffer)
     {
-        var tried = new List<PartitionId>(2);
+        PartitionId[] tried = [];
         RouterError error = RouterError.InsufficientCapacity;
         FanOut? last = null;
         using IDisposable? permit = kind == BlobKind.Chunk
@@ -38,11 +38,10 @@ internal sealed class ChunkWriter(
                 using PartitionChoice choice = chooser.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax);
                 if (choice.Partition is not { } partition)
                 {
-                    error = tried.Count == 0 ? choice.Error : error;
+                    error = tried.Length == 0 ? choice.Error : error;
                     break;
                 }
 
-                tried.Add(partition.Id);
                 BlobId id = NewId(view, options, kind, partition.Id);
                 (last, QuorumTracker? tracker) = Send(partition, id, options, userMetadata, buffer);
                 await (last?.Decided ?? Task.CompletedTask);
@@ -57,9 +56,10 @@ internal sealed class ChunkWriter(
                     await last.Settled;
                 }
 
+                tried = [.. tried, partition.Id];
                 error = tracker?.Failure ?? RouterError.Unavailable;
                 bool isSealed = tracker is not null && CleanUp(id, tracker, error);
-                slips += isSealed && tried.Count <= MaxSealedTries ? 0 : 1;
+                slips += isSealed && tried.Length <= MaxSealedTries ? 0 : 1;
                 if (slips > services.Options.SlippedPutAttempts || error == RouterError.BadRequest)
                 {
                     break;
@@ -70,7 +70,14 @@ internal sealed class ChunkWriter(
         }
         finally
         {
-            _ = DisposeWhenSettledAsync(last, buffer);
+            if (last is null || last.Settled.IsCompleted)
+            {
+                buffer.Dispose();
+            }
+            else
+            {
+                _ = DisposeWhenSettledAsync(last, buffer);
+            }
         }
     }
 
@@ -78,19 +85,15 @@ internal sealed class ChunkWriter(
     /// A hung replica must not pin the memory of a chunk that the quorum has. It is abandoned after a timeout or under
     /// memory pressure, and gets the chunk by replication.
     /// </summary>
-    private async Task DisposeWhenSettledAsync(FanOut? fanOut, ChunkBuffer buffer)
+    private async Task DisposeWhenSettledAsync(FanOut fanOut, ChunkBuffer buffer)
     {
-        if (fanOut is not null && !fanOut.Settled.IsCompleted)
-        {
-            buffer.Offer(() => fanOut.Abandon(areHanging: false));
-            using ITimer timer = services.Time.CreateTimer(
-                static state => ((FanOut)state!).Abandon(areHanging: true),
-                fanOut,
-                services.Options.PutStragglerWait,
-                Timeout.InfiniteTimeSpan);
-            await fanOut.Settled;
-        }
-
+        buffer.Offer(() => fanOut.Abandon(areHanging: false));
+        using ITimer timer = services.Time.CreateTimer(
+            static state => ((FanOut)state!).Abandon(areHanging: true),
+            fanOut,
+            services.Options.PutStragglerWait,
+            Timeout.InfiniteTimeSpan);
+        await fanOut.Settled;
         buffer.Dispose();
     }
 
@@ -106,7 +109,11 @@ internal sealed class ChunkWriter(
 
         DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
         var properties = new BlobProperties(buffer.Length, now, options.ExpiresAt);
-        var request = new PutBlobRequest(id, properties, userMetadata, buffer.Memory[..buffer.Length]);
+        var request = new PutBlobRequest(id, properties, userMetadata, buffer.Memory[..buffer.Length])
+        {
+            // Every attempt has a new id.
+            IsOnlyCopy = partition.Replicas.Count == 1,
+        };
         var tracker = new QuorumTracker(replicas.Count, target, ReplicaOperation.Put);
         FanOut fanOut = FanOut.Start(
             services,

@@ -10,6 +10,9 @@ internal sealed partial class BlobIndex
     public ValueTask<IndexEntry?> FindAsync(BlobId id, StoreRecordKind? kind, CancellationToken token) =>
         FindAsync(IndexKey.Of(id), kind, budget: null, token);
 
+    /// <summary>Returns the newest entry of an id among those that have no file yet, or null.</summary>
+    public IndexEntry? FindInMemory(BlobId id) => View.FindInMemory(IndexKey.Of(id), kind: null);
+
     /// <summary>Adds every entry of an id to <paramref name="target"/>, newest first.</summary>
     /// <exception cref="IOException">The disk failed, or neither a file nor the log can be read.</exception>
     public async ValueTask FindAllAsync(BlobId id, List<IndexEntry> target, CancellationToken token)
@@ -69,12 +72,9 @@ internal sealed partial class BlobIndex
         IndexKey key, StoreRecordKind? kind, RepairBudget? budget, CancellationToken token)
     {
         IndexSnapshot view = View;
-        for (int i = view.Memory.Length - 1; i >= 0; i--)
+        if (view.FindInMemory(key, kind) is { } found)
         {
-            if (view.Memory[i].Find(key, kind) is { } found)
-            {
-                return new ValueTask<IndexEntry?>(found);
-            }
+            return new ValueTask<IndexEntry?>(found);
         }
 
         int candidate = view.LastCandidate(BloomKey.Of(key), view.Files.Length);

@@ -42,6 +42,19 @@ internal sealed class IndexSnapshot
         return at;
     }
 
+    public IndexEntry? FindInMemory(in IndexKey key, StoreRecordKind? kind)
+    {
+        for (int i = Memory.Length - 1; i >= 0; i--)
+        {
+            if (Memory[i].Find(key, kind) is { } found)
+            {
+                return found;
+            }
+        }
+
+        return null;
+    }
+
     public IndexSnapshot WithActive(MemorySegment active) => new(Files, [.. Memory, active]);
 
     /// <summary>Replaces the oldest in-memory segment with its file.</summary>

@@ -26,6 +26,20 @@ public sealed class OnlyReplicaTests
         _world.ShouldHoldNothing();
     }
 
+    [Theory]
+    [InlineData(1, 1, 1, true)]
+    [InlineData(2, 2, 1, false)]
+    [InlineData(2, 1, 2, false)]
+    public async Task A_put_is_an_only_copy_only_if_replication_cannot_bring_it_first(
+        int nodes, int replicas, int dataCenters, bool isOnlyCopy)
+    {
+        var world = new RouterWorld(nodes: nodes, replicas: replicas, dataCenters: dataCenters);
+
+        BlobId id = await world.PutAsync([1]);
+
+        world.Peers.Find(id)!.IsOnlyCopy.ShouldBe(isOnlyCopy);
+    }
+
     [Fact]
     public async Task A_put_whose_response_is_lost_fails_and_its_blobs_are_deleted()
     {

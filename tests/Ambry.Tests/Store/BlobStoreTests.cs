@@ -41,6 +41,24 @@ public class BlobStoreTests
     }
 
     [Fact]
+    public async Task An_only_copy_is_compared_with_recent_puts_and_later_ones_with_it()
+    {
+        var disk = new SimDisk();
+        PutBlobRequest only = Put(1, Content(1, 100)) with { IsOnlyCopy = true };
+        await using (BlobStore store = await OpenAsync(disk))
+        {
+            (await store.PutAsync(only, default)).ShouldBe(PeerError.None);
+            (await store.PutAsync(only, default)).ShouldBe(PeerError.None);
+            (await store.PutAsync(only with { Content = Content(2, 100) }, default)).ShouldBe(PeerError.AlreadyExists);
+            store.LastLsn.ShouldBe(1);
+        }
+
+        await using BlobStore again = await OpenAsync(disk);
+        (await PutAsync(again, 1, Content(2, 100))).ShouldBe(PeerError.AlreadyExists);
+        await ShouldHoldAsync(again, 1, Content(1, 100));
+    }
+
+    [Fact]
     public async Task A_deleted_blob_stays_deleted_and_reads_only_on_request()
     {
         await using BlobStore store = await OpenAsync(new SimDisk());

@@ -23,7 +23,7 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
     public async ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token)
     {
         byte[] content = request.Content.ToArray();
-        PutBlobRequest copy = request with { Content = content, UserMetadata = request.UserMetadata.ToArray() };
+        PutBlobRequest copy = new(request.Id, request.Properties, request.UserMetadata.ToArray(), content);
         PeerError error = await ChangeAsync(
             node, "put", request.Id, content.Length, service => service.PutAsync(copy, CancellationToken.None), token);
         SimModel.Demand(
