@@ -8,8 +8,11 @@ namespace Ambry.S3.Checksums;
 /// <param name="isBusy">Whether other work waits for a processor.</param>
 internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
 {
-    /// <summary>A shorter piece is hashed in less time than two thread switches take.</summary>
+    /// <summary>Beside large uploads, a shorter piece is hashed in less time than it would wait for a lane.</summary>
     public const int PieceBytesMin = 16 * 1024;
+
+    /// <summary>Without large uploads, a shorter piece is hashed in less time than joining the lanes takes.</summary>
+    public const int SmallPieceBytesMin = 3 * 1024;
 
     /// <summary>A runner returns its thread after this many bytes of each piece: a quarter of a millisecond.</summary>
     private const int PassBytesMax = 128 * 1024;
@@ -33,7 +36,8 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
     /// <summary>Advances a state by whole blocks. The caller must not touch either until this completes.</summary>
     public ValueTask CompressAsync(LaneMd5 message, ReadOnlyMemory<byte> blocks)
     {
-        if (blocks.Length < PieceBytesMin || !isBusy())
+        int bytesMin = Volatile.Read(ref _uploads) == 0 ? SmallPieceBytesMin : PieceBytesMin;
+        if (blocks.Length < bytesMin || !Md5Vectors.IsSupported || !isBusy())
         {
             Md5Rounds.Compress(ref message.State, blocks.Span);
             return default;

@@ -31,14 +31,37 @@ public sealed class Md5LanesTests
     [InlineData(1)]
     [InlineData(BodyMd5.ShortBytesMax)]
     [InlineData(BodyMd5.ShortBytesMax + 1)]
-    public async Task A_short_body_has_the_digest_of_the_system_and_never_waits_for_the_lanes(int length)
+    public async Task A_short_body_has_the_digest_of_the_system_and_never_waits_behind_large_ones(int length)
     {
         var lanes = new Md5Lanes(processors: 0, () => throw new InvalidOperationException("The lanes were asked."));
+        using var large = new BodyMd5(lanes, 1 << 20);
         byte[] content = Random(new Random(length), length);
 
         byte[] digest = await HashAsync(new BodyMd5(lanes, length), content, new Random(1));
 
         digest.ShouldBe(MD5.HashData(content));
+    }
+
+    [VectorFact]
+    public async Task Short_bodies_on_a_busy_server_share_the_lanes_and_keep_their_own_digests()
+    {
+        var random = new Random(TestSeed.Value);
+        int asked = 0;
+        var lanes = new Md5Lanes(processors: 2, () => ++asked > 0);
+        byte[][] contents = [.. Enumerable.Range(0, 50)
+            .Select(_ => Random(random, random.Next(Md5Lanes.SmallPieceBytesMin, BodyMd5.ShortBytesMax + 1)))];
+
+        byte[][] digests = await Task.WhenAll(contents.Select(async content =>
+        {
+            using var md5 = new BodyMd5(lanes, content.Length);
+            await md5.AppendAsync(content);
+            byte[] digest = new byte[MD5.HashSizeInBytes];
+            md5.Finish(digest);
+            return digest;
+        }));
+
+        digests.ShouldBe(contents.Select(MD5.HashData), $"seed {TestSeed.Value}");
+        asked.ShouldBe(contents.Length);
     }
 
     [VectorFact]
