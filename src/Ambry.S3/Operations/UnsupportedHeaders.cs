@@ -55,6 +55,12 @@ public static class UnsupportedHeaders
         new("x-amz-if-match-initiated-time", [S3OperationKind.AbortMultipartUpload], S3Errors.NotImplemented),
     ];
 
+    private static readonly UnsupportedHeader[][] ByOperation =
+    [
+        .. Enumerable.Range(0, (int)Enum.GetValues<S3OperationKind>().Max() + 1)
+            .Select(kind => Array.FindAll(Table, rule => rule.Operations.Contains((S3OperationKind)kind))),
+    ];
+
     /// <summary>All rules, for the compatibility page.</summary>
     public static IReadOnlyList<UnsupportedHeader> All => Table;
 
@@ -63,13 +69,8 @@ public static class UnsupportedHeaders
     public static void Check(S3Operation operation, S3Request request, S3Target target)
     {
         CheckVersionId(operation, target.Query);
-        foreach (var rule in Table)
+        foreach (var rule in ByOperation[(int)operation.Kind])
         {
-            if (!rule.Operations.Contains(operation.Kind))
-            {
-                continue;
-            }
-
             foreach (var field in request.Headers.AsSpan())
             {
                 rule.Check(field.Key, field.Value);

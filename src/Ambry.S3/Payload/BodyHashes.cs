@@ -11,7 +11,7 @@ internal sealed class BodyHashes : IDisposable
 
     private readonly BodyHead _head;
     private readonly bool _isDocument;
-    private readonly List<ChecksumHasher> _checksums = [];
+    private readonly List<ChecksumHasher> _checksums = new(1);
 
     // The hashers for the ETag and the signed payload hash. Each reuses a hasher from the list if possible, so that
     // nothing is hashed twice.
@@ -70,8 +70,7 @@ internal sealed class BodyHashes : IDisposable
         var md5 = new byte[Md5SizeBytes];
         _listedMd5?.GetCurrent(md5);
         _ownMd5?.Finish(md5);
-        var md5Base64 = Convert.ToBase64String(md5);
-        if (_head.Md5Base64 is not null && _head.Md5Base64 != md5Base64)
+        if (_head.Md5Base64 is not null && Convert.ToBase64String(md5) is var md5Base64 && _head.Md5Base64 != md5Base64)
         {
             // AWS repeats the client's digest in Base64 for a document, and in hex for an object.
             var expectedMd5 = _isDocument

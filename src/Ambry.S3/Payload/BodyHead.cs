@@ -113,7 +113,7 @@ internal sealed record BodyHead
     private static ChecksumValue? ReadChecksum(S3Headers headers)
     {
         ChecksumValue? found = null;
-        foreach (var field in headers.Fields)
+        foreach (var field in headers.AsSpan())
         {
             // Some clients send an empty header instead of omitting it.
             if (!ChecksumAlgorithms.IsValueHeader(field.Key) || string.IsNullOrWhiteSpace(field.Value))
