@@ -11,7 +11,9 @@ namespace Ambry.Host.Connections;
 /// every other kind of request moves to the thread pool first. Thread safe.
 /// </summary>
 /// <param name="isAllowed">False when a read could block its thread.</param>
-internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed, TimeProvider time)
+/// <param name="saturation">Receives the kind of each request; null for none.</param>
+internal sealed class InlineRequests(
+    RequestDelegate next, Func<bool> isAllowed, TimeProvider time, SaturationWatch? saturation = null)
 {
     /// <summary>The most requests that a turn has.</summary>
     internal const int TurnRequests = 64;
@@ -43,7 +45,17 @@ internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed,
             (_lastSocket, _turnLeft) = (socket, Turn);
         }
 
-        if (_turnLeft <= TimeSpan.Zero || !IsObjectRead(context))
+        bool isRead = IsObjectRead(context);
+        if (isRead)
+        {
+            saturation?.OnRead();
+        }
+        else
+        {
+            saturation?.OnPooledRequest();
+        }
+
+        if (_turnLeft <= TimeSpan.Zero || !isRead)
         {
             _turnLeft = Turn;
             SocketThreads.SetInline(socket, false);

@@ -15,6 +15,7 @@ namespace Ambry.Host.Serving;
 internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? certificate) : IAsyncDisposable
 {
     private readonly List<Listener> _listeners = [];
+    private SaturationWatch? _saturation;
 
     /// <summary>Runs before the S3 gateway and may answer in its place; null for none.</summary>
     public Func<HttpContext, RequestDelegate, Task>? Middleware { get; init; }
@@ -44,7 +45,9 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
             // A full console blocks the thread that logs.
             if (ServesInline && level > LogLevel.Debug && !s3.LogsRequests)
             {
-                answer = new InlineRequests(answer, () => !node.ReadsMayBlock, TimeProvider.System).InvokeAsync;
+                TimeProvider time = TimeProvider.System;
+                _saturation = SaturationWatch.OfProcess(time);
+                answer = new InlineRequests(answer, () => !node.ReadsMayBlock, time, _saturation).InvokeAsync;
             }
 
             WebApplication app = Add(s3.Listen, certificate, S3Component.Places, answer);
@@ -76,6 +79,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
 
     public async ValueTask DisposeAsync()
     {
+        _saturation?.Dispose();
         foreach (Listener listener in _listeners)
         {
             await listener.Server.DisposeAsync();
