@@ -70,13 +70,15 @@ internal sealed class Memtable
     public bool TryGet(ReadOnlyMemory<byte> key, out ReadOnlyMemory<byte>? value)
     {
         value = null;
-        return _shared?.Keys.Find(key.Span) is { } node and not SkipList.None && TryGetValue(node, out value);
+        return MayHaveBetween(key.Span, key.Span)
+            && _shared!.Keys.Find(key.Span) is var node and not SkipList.None
+            && TryGetValue(node, out value);
     }
 
     /// <summary>Returns a cursor on the first change at or above the key.</summary>
     public Cursor Seek(ReadOnlyMemory<byte> key) => new(this, _shared?.Keys.Seek(key.Span) ?? SkipList.None);
 
-    /// <summary>Returns false only if no change lies in [from, to). An empty end is no bound.</summary>
+    /// <summary>Returns false only if no change lies in [from, to]. An empty end is no bound.</summary>
     public bool MayHaveBetween(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to) =>
         _shared is not null && (from.IsEmpty || to.IsEmpty || from[0] != to[0] || _shared.HasFirstByte[from[0]]);
 
