@@ -142,6 +142,18 @@ public sealed class BlobRouter : IBlobRouter
     public ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token) =>
         TimedAsync("delete", _deletes.RunAsync(id, scope, token));
 
+    public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids)
+    {
+        long startedAt = _services.Time.GetTimestamp();
+        bool[] deleted = await _deletes.DeleteTogetherAsync(ids);
+        for (int left = deleted.AsSpan().Count(true); left > 0; left--)
+        {
+            Finished("delete", RouterError.None, startedAt);
+        }
+
+        return deleted;
+    }
+
     public ValueTask<RouterError> UpdateTtlAsync(BlobId id, DateTimeOffset? expiresAt, CancellationToken token) =>
         TimedAsync("update_ttl", _changes.UpdateTtlAsync(id, expiresAt, token));
 

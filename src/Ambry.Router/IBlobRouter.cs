@@ -53,6 +53,12 @@ public interface IBlobRouter
     ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token);
 
     /// <summary>
+    /// Deletes simple blobs at less cost than one by one, where it can. Returns, for each blob, whether this call has
+    /// deleted it. It reports no errors: use <see cref="DeleteAsync"/> for the others. By default it deletes none.
+    /// </summary>
+    ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids) => new(new bool[ids.Count]);
+
+    /// <summary>
     /// Extends a blob's TTL. A composite's parts change first and its metadata blob last, so that it never outlives its
     /// chunks. Safe to repeat until it returns <see cref="RouterError.None"/>.
     /// </summary>

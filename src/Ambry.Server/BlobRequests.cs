@@ -30,6 +30,44 @@ internal sealed class BlobRequests(
     public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) => ChangeAsync(
         request.Id, ReplicaOperation.Undelete, 0, store => store.UndeleteAsync(request, token));
 
+    /// <inheritdoc cref="IPeerService.DeleteTogetherAsync"/>
+    /// <remarks>
+    /// It is admitted as one request, and counted in the metrics as one for each deleted blob. It is no client's
+    /// request, so its latency does not slow compaction down.
+    /// </remarks>
+    public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt)
+    {
+        if (ids.Count == 0 || Admit(ids[0], ReplicaOperation.Delete, 0, out HostedReplica? replica) != PeerError.None)
+        {
+            return new bool[ids.Count];
+        }
+
+        long began = time.GetTimestamp();
+        try
+        {
+            // The delete of a replica that is not in sync must not count as a success.
+            bool[] deleted = ReplicaEligibility.MayVoteNotFound(replica!.State)
+                ? await replica.Store!.DeleteTogetherAsync(ids, deletedAt)
+                : new bool[ids.Count];
+            TimeSpan elapsed = time.GetElapsedTime(began);
+            for (int left = metrics.TimesRequests ? deleted.AsSpan().Count(true) : 0; left > 0; left--)
+            {
+                metrics.Served(PeerOperation.Delete, PeerError.None, elapsed);
+            }
+
+            return deleted;
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            OnDefect(replica!, e);
+            return new bool[ids.Count];
+        }
+        finally
+        {
+            admission.Exit(AdmissionGate.TenantOf(ids[0]), 0);
+        }
+    }
+
     public async ValueTask<GetBlobResponse> GetAsync(GetBlobRequest request, CancellationToken token)
     {
         int bytes = BytesOf(request);

@@ -23,6 +23,10 @@ public sealed class InProcessPeerClient(Func<DataNodeId, IPeerService?> find) : 
     public ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token) =>
         find(node)?.DeleteAsync(request, token) ?? ValueTask.FromResult(PeerError.Unreachable);
 
+    public ValueTask<bool[]> DeleteTogetherAsync(
+        DataNodeId node, IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
+        find(node)?.DeleteTogetherAsync(ids, deletedAt) ?? new(new bool[ids.Count]);
+
     public ValueTask<PeerError> UpdateTtlAsync(DataNodeId node, UpdateTtlRequest request, CancellationToken token) =>
         find(node)?.UpdateTtlAsync(request, token) ?? ValueTask.FromResult(PeerError.Unreachable);
 

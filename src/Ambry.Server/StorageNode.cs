@@ -133,6 +133,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
         _blobs.DeleteAsync(request, token);
 
+    public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
+        _blobs.DeleteTogetherAsync(ids, deletedAt);
+
     public ValueTask<PeerError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
         _blobs.UpdateTtlAsync(request, token);
 

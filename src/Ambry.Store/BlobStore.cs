@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Store.Compaction;
+using Ambry.Store.Records;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Store;
@@ -43,6 +44,7 @@ public sealed class BlobStore : IAsyncDisposable
     private readonly StoreSeal _seal;
     private readonly BlobReader _reader;
     private readonly ClientWriter _clientWriter;
+    private readonly BatchDeleter _batchDeleter;
     private readonly ReplicaWriter _replicaWriter;
     private readonly MaintenanceRunner _maintenance;
     private readonly Compactor _compactor;
@@ -63,6 +65,7 @@ public sealed class BlobStore : IAsyncDisposable
         var blobLocks = new PendingTable();
         var appender = new BlobAppender(services, _lifecycle, _data, blobLocks);
         _clientWriter = new ClientWriter(services, _data, appender, _reader, _seal);
+        _batchDeleter = new BatchDeleter(services, _lifecycle, _data, blobLocks);
         _replicaWriter = new ReplicaWriter(services, _lifecycle, _data, appender, _reader, _seal);
 
         _maintenance = new MaintenanceRunner(services, _lifecycle);
@@ -182,6 +185,10 @@ public sealed class BlobStore : IAsyncDisposable
     /// </summary>
     public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
         _clientWriter.DeleteAsync(request, token);
+
+    /// <inheritdoc cref="IPeerService.DeleteTogetherAsync"/>
+    public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
+        _batchDeleter.DeleteAsync(ids, UnixMillis.From(deletedAt));
 
     /// <summary>
     /// Extends or removes the expiry of a blob. It refuses an earlier expiry, and a blob that expires within <see

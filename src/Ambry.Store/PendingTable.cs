@@ -16,6 +16,15 @@ internal sealed class PendingTable
     /// <summary>Acquires the blob's lock, which <see cref="Exit"/> releases.</summary>
     public ValueTask EnterAsync(BlobId id) => TryEnter(id) ? default : WaitAsync(id);
 
+    /// <summary>Acquires the blob's lock only if it is free.</summary>
+    public bool TryEnter(BlobId id)
+    {
+        lock (_gate)
+        {
+            return _pending.TryAdd(id, null);
+        }
+    }
+
     public void Exit(BlobId id)
     {
         TaskCompletionSource? waiting;
@@ -25,14 +34,6 @@ internal sealed class PendingTable
         }
 
         waiting?.SetResult();
-    }
-
-    private bool TryEnter(BlobId id)
-    {
-        lock (_gate)
-        {
-            return _pending.TryAdd(id, null);
-        }
     }
 
     private async ValueTask WaitAsync(BlobId id)

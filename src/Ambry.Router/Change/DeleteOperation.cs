@@ -16,6 +16,33 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             ? DeleteCompositeAsync(id, isNested: false, token)
             : DeleteOneAndRepeatAsync(id));
 
+    /// <inheritdoc cref="IBlobRouter.DeleteTogetherAsync"/>
+    public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids)
+    {
+        bool[] deleted = new bool[ids.Count];
+        var groups = Enumerable.Range(0, ids.Count)
+            .Where(at => ids[at].Kind == BlobKind.Simple)
+            .GroupBy(at => ids[at].Partition);
+        await Task.WhenAll(groups.Select(group => DeleteOfPartitionAsync(group.Key, [.. group])));
+        return deleted;
+
+        async Task DeleteOfPartitionAsync(PartitionId id, int[] places)
+        {
+            // A partition with one replica needs no quorum.
+            if (services.Map.Current.FindPartition(id)?.Replicas is [var only]
+                && ReplicaEligibility.Allows(only.State, ReplicaOperation.Delete))
+            {
+                DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
+                bool[] results =
+                    await services.Peers.DeleteTogetherAsync(only.Node, Array.ConvertAll(places, at => ids[at]), now);
+                for (int i = 0; i < places.Length; i++)
+                {
+                    deleted[places[i]] = results[i];
+                }
+            }
+        }
+    }
+
     /// <summary>
     /// Deletes one stored blob on a quorum. Without a quorum it still succeeds if every replica responded: those with
     /// the blob have deleted it, and the others can no longer get it live, because any source also has the tombstone

@@ -177,6 +177,10 @@ internal sealed class SimPeers(StorageNode node, SimDurables durables) : IPeerCl
     public ValueTask<PeerError> DeleteAsync(DataNodeId peer, DeleteBlobRequest request, CancellationToken token) =>
         node.DeleteAsync(request, token);
 
+    public ValueTask<bool[]> DeleteTogetherAsync(
+        DataNodeId peer, IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
+        node.DeleteTogetherAsync(ids, deletedAt);
+
     public ValueTask<PeerError> UpdateTtlAsync(DataNodeId peer, UpdateTtlRequest request, CancellationToken token) =>
         node.UpdateTtlAsync(request, token);
 
