@@ -147,18 +147,20 @@ public sealed class GarbageCollector
 
     private async ValueTask<int> RunPageAsync(Progress shard, CancellationToken token)
     {
-        var items = await _metadata.ReadGarbageQueueAsync(shard.Number, shard.AfterSequence, PageItems, token);
+        ulong after = shard.AfterSequence;
+        var items = await _metadata.ReadGarbageQueueAsync(shard.Number, after, PageItems, token);
         bool isMore = items.Count == PageItems;
 
         // Advance the cursor first, so that a failure cannot repeat this page.
-        shard.AfterSequence = isMore ? items[^1].Sequence : 0;
+        shard.ClearedTo = items.Count == 0 ? 0 : shard.ClearedTo;
+        shard.AfterSequence = isMore ? items[^1].Sequence : shard.ClearedTo;
         var finished = new List<ulong>(items.Count);
 
         // A batch takes one sync for each partition that it touches.
         foreach (var batch in InBatches(items))
         {
             await (_rate?.SpendAsync(batch.Count, token) ?? ValueTask.CompletedTask);
-            bool[] done = await Task.WhenAll(batch.Select(item => TryFinishAsync(shard, item, token)));
+            bool[] done = await TryFinishAllAsync(shard, batch, token);
             Array.ForEach(done, _metrics.Collected);
             finished.AddRange(batch.Where((_, i) => done[i]).Select(item => item.Sequence));
         }
@@ -168,7 +170,25 @@ public sealed class GarbageCollector
             : await _metadata.AcknowledgeGarbageAsync(shard.Number, finished, token);
         int left = items.Count - (error == MetadataError.None ? finished.Count : 0);
         shard.Count(left, isEnd: !isMore);
+        if (items.Count > 0 && left == 0 && after == shard.ClearedTo)
+        {
+            shard.AfterSequence = shard.ClearedTo = items[^1].Sequence;
+        }
+
         return items.Count - left;
+    }
+
+    /// <summary>Deletes blobs together where the router can, and finishes the other items one by one.</summary>
+    private async ValueTask<bool[]> TryFinishAllAsync(Progress shard, List<GarbageItem> batch, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        BlobId[] blobs = [.. batch.Where(item => item.DeleteBlob is not null).Select(item => item.DeleteBlob!.Value)];
+        bool[] deleted = await _router.DeleteTogetherAsync(blobs);
+        int next = 0;
+        return await Task.WhenAll(batch.ConvertAll(item =>
+            item.DeleteBlob is not null && deleted[next++]
+                ? Task.FromResult(true)
+                : TryFinishAsync(shard, item, token)));
     }
 
     private async Task<bool> TryFinishAsync(Progress shard, GarbageItem item, CancellationToken token)
@@ -234,6 +254,12 @@ public sealed class GarbageCollector
         /// <summary>Where the next page begins; 0 for the head.</summary>
         public ulong AfterSequence { get; set; }
 
+        /// <summary>
+        /// No item up to here is left. A scan from the head would step over their tombstones, so only an idle queue is
+        /// scanned from there.
+        /// </summary>
+        public ulong ClearedTo { get; set; }
+
         public long QueueLength => Math.Max(Interlocked.Read(ref _left), Interlocked.Read(ref _leftBefore));
 
         /// <summary>Records how many items of a processed page stay in the queue.</summary>
@@ -250,7 +276,7 @@ public sealed class GarbageCollector
         /// <summary>Leaves processing and counting the queue to another process.</summary>
         public void Leave()
         {
-            AfterSequence = 0;
+            AfterSequence = ClearedTo = 0;
             Interlocked.Exchange(ref _left, 0);
             Interlocked.Exchange(ref _leftBefore, 0);
         }

@@ -107,6 +107,40 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Blobs_that_the_router_does_not_delete_together_are_deleted_one_by_one()
+    {
+        var blobs = await DisplaceAsync("a", 6);
+        _router.Together = ids => [.. ids.Select((_, at) => at % 2 == 0)];
+        _router.Refused.UnionWith([blobs[0], blobs[1]]);
+
+        (await _garbageCollector.RunOnceAsync(default)).ShouldBe(5);
+
+        _router.Deleted.ShouldBe([blobs[3], blobs[5]]);
+        _garbageCollector.QueueLengths.Sum().ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(GarbageCollector.PageItems)]
+    public async Task A_page_that_failed_as_a_whole_comes_again_although_new_items_never_stop(int items)
+    {
+        await DisplaceAsync("a", 1);
+        (await _garbageCollector.RunOnceAsync(default)).ShouldBe(1);
+        var failed = await DisplaceAsync("a", items);
+        _router.Together = _ => throw new InvalidOperationException("A defect.");
+        (await _garbageCollector.RunOnceAsync(default)).ShouldBe(0);
+        _router.Together = null;
+
+        for (int run = 0; run < 2; run++)
+        {
+            await DisplaceAsync("a", 1);
+            await _garbageCollector.RunOnceAsync(default);
+        }
+
+        failed.Except(_router.Deleted).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task A_shard_that_has_stopped_does_not_stop_the_others_and_is_told_once()
     {
         var keys = await OneKeyOfEachShardAsync();
@@ -235,6 +269,12 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
 
         /// <summary>What a delete waits for before it answers.</summary>
         public Task Sync { get; set; } = Task.CompletedTask;
+
+        /// <summary>Decides which blobs of a batch count as deleted; null for none.</summary>
+        public Func<IReadOnlyList<BlobId>, bool[]>? Together { get; set; }
+
+        public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids) =>
+            new(Together?.Invoke(ids) ?? new bool[ids.Count]);
 
         public async ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token)
         {
