@@ -61,7 +61,8 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
     }
 
     /// <summary>Hashes as far as the shortest piece reaches, and completes the pieces that end there.</summary>
-    private static void Pass(List<Piece> pieces, ReadOnlyMemory<byte>[] blocks)
+    /// <returns>The bytes hashed of each piece.</returns>
+    private static int Pass(List<Piece> pieces, ReadOnlyMemory<byte>[] blocks)
     {
         Span<Md5Words<uint>> states = stackalloc Md5Words<uint>[pieces.Count];
         int length = PassBytesMax;
@@ -94,6 +95,8 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
                 piece.SetResult();
             }
         }
+
+        return length;
     }
 
     private async Task RunAsync()
@@ -105,7 +108,11 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
         {
             try
             {
-                Pass(pieces, blocks);
+                // Short pieces of different lengths end in different passes. They must not each wait for a turn.
+                for (int hashed = 0; hashed < PieceBytesMin && pieces.Count > 0;)
+                {
+                    hashed += Pass(pieces, blocks);
+                }
             }
             catch (Exception fault)
             {

@@ -65,6 +65,29 @@ public sealed class Md5LanesTests
     }
 
     [VectorFact]
+    public void Short_pieces_of_different_lengths_end_in_one_turn()
+    {
+        var lanes = new Md5Lanes(processors: 1, () => true);
+        var turns = new HeldTurns();
+        SynchronizationContext? before = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(turns);
+        try
+        {
+            Task[] pieces = [.. Enumerable.Range(0, Md5Vectors.Lanes).Select(lane =>
+                new LaneMd5(lanes).AppendAsync(new byte[Md5Lanes.SmallPieceBytesMin + (lane * 640)]).AsTask())];
+            pieces.ShouldAllBe(piece => !piece.IsCompleted);
+
+            turns.Waiting.Dequeue()();
+
+            pieces.ShouldAllBe(piece => piece.IsCompletedSuccessfully);
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(before);
+        }
+    }
+
+    [VectorFact]
     public void Each_lane_advances_as_one_message_alone_does()
     {
         var random = new Random(TestSeed.Value);
@@ -145,6 +168,13 @@ public sealed class Md5LanesTests
             md5.Finish(digest);
             return digest;
         }
+    }
+
+    private sealed class HeldTurns : SynchronizationContext
+    {
+        public Queue<Action> Waiting { get; } = new();
+
+        public override void Post(SendOrPostCallback d, object? state) => Waiting.Enqueue(() => d(state));
     }
 
     private sealed class VectorFactAttribute : FactAttribute
