@@ -55,7 +55,7 @@ internal sealed class BatchDeleter(
         return deleted;
     }
 
-    /// <summary>Waits for every append, also after a failure, because the caller then releases the locks.</summary>
+    /// <summary>Waits for every append, also after a disk fault, because the caller then releases the locks.</summary>
     private async ValueTask AppendAsync(List<(int At, DeleteHead Head)> heads, bool[] deleted)
     {
         long began = services.Time.GetTimestamp();

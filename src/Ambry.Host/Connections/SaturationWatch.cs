@@ -2,8 +2,8 @@ namespace Ambry.Host.Connections;
 
 /// <summary>
 /// Detects saturation: a run of 4,000 requests a second or more on the thread pool, in which the process uses at least
-/// half of its processors; see ADR 0038. A read of an object ends it. Thread safe: <c>_gate</c> guards the changes of
-/// all fields but the count.
+/// half of its processors; see ADR 0038. A read that may run on a socket thread ends it. Thread safe: <c>_gate</c>
+/// guards the changes of all fields but the count.
 /// </summary>
 internal sealed class SaturationWatch : IDisposable
 {
@@ -42,7 +42,7 @@ internal sealed class SaturationWatch : IDisposable
     public static SaturationWatch OfProcess(TimeProvider time) =>
         new(ThroughputScheduling.Begin, () => Environment.CpuUsage.TotalTime / Environment.ProcessorCount, time);
 
-    /// <summary>Counts a request that is not a read of an object.</summary>
+    /// <summary>Counts a request of a kind that always runs on the thread pool.</summary>
     public void OnPooledRequest()
     {
         long requests = Interlocked.Increment(ref _requestsInARow);

@@ -63,8 +63,10 @@ internal sealed class ThroughputScheduling : IDisposable
     {
         if (_batched.Length > 0)
         {
-            // A thread that a socket thread has started meanwhile has inherited the policy.
-            Move(_batched.Union(ListThreads()).Except(_batchedBefore), from: Batch, to: Ordinary);
+            Move(_batched, from: Batch, to: Ordinary);
+
+            // A thread that a socket thread has started until now has inherited the policy.
+            Move(ListThreads().Except(_batchedBefore), from: Batch, to: Ordinary);
         }
 
         // A pool thread may have ended, and another process may have its id.
@@ -80,8 +82,8 @@ internal sealed class ThroughputScheduling : IDisposable
         [.. threads.Where(thread => GetScheduler(thread) == from && SetScheduler(thread, to, priority: 0) == 0)];
 
     /// <summary>
-    /// Binds only if there is one thread for each processor. It does not under a container's quota, where all
-    /// containers of a machine would choose the same processors.
+    /// Binds only if there is one thread for each processor that the process may run on. A container's quota usually
+    /// leaves it fewer, and all containers of a machine would then choose the same processors.
     /// </summary>
     private static int[] Bind(int[] threads)
     {

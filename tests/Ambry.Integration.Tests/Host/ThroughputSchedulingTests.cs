@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using System.Numerics;
 using Ambry.Host.Connections;
 using Ambry.Integration.Tests.Support;
 
@@ -42,11 +41,12 @@ public sealed class ThroughputSchedulingTests : IDisposable
     [SkippableFact]
     public async Task Threads_change_until_disposal_and_so_do_the_threads_that_they_start()
     {
-        Skip.IfNot(HasWholeProcessors(), "The process has one processor, or a quota.");
+        await SkipUnlessPoliciesChangeAsync();
         Parked socket = Start(Batched);
         Parked[] pool = StartPool(Environment.ProcessorCount);
         (Parked child, Parked poolChild) = (null!, null!);
         string all = await pool[0].ProcessorsAsync();
+        Skip.If(pool.Length == 1 || CountOf(all) != pool.Length, "The process has one processor, or a quota.");
 
         using (ThroughputScheduling.Begin(Batched, Bound))
         {
@@ -76,9 +76,10 @@ public sealed class ThroughputSchedulingTests : IDisposable
         (await Task.WhenAll(pool.Select(thread => thread.ProcessorsAsync()))).ShouldAllBe(list => list == all);
     }
 
-    [Fact]
+    [SkippableFact]
     public async Task A_policy_that_the_operator_has_chosen_stays()
     {
+        await SkipUnlessPoliciesChangeAsync();
         Parked chosen = Start("test chosen");
         Parked socket = Start(Batched);
         using var byOperator = ThroughputScheduling.Begin("test chosen", Bound);
@@ -88,12 +89,19 @@ public sealed class ThroughputSchedulingTests : IDisposable
         (await chosen.PolicyAsync(), await socket.PolicyAsync()).ShouldBe((Batch, Ordinary));
     }
 
-    private static bool HasWholeProcessors()
+    /// <summary>Counts a list such as "0-3,8".</summary>
+    private static int CountOf(string processors) => processors.Split(',')
+        .Select(range => Array.ConvertAll(range.Split('-'), end => int.Parse(end, CultureInfo.InvariantCulture)))
+        .Sum(ends => ends[^1] - ends[0] + 1);
+
+    /// <summary>Asks util-linux, so that a fault in the code under test skips nothing.</summary>
+    private async Task SkipUnlessPoliciesChangeAsync()
     {
-        using var process = Process.GetCurrentProcess();
-        return OperatingSystem.IsLinux()
-            && Environment.ProcessorCount > 1
-            && BitOperations.PopCount((ulong)process.ProcessorAffinity) == Environment.ProcessorCount;
+        Skip.If(await Start().PolicyAsync() != Ordinary, "The tests run under another scheduling policy.");
+        Skip.IfNot(File.Exists("/usr/bin/chrt"), "chrt is not installed.");
+        using var trial = Process.Start("/usr/bin/chrt", ["--batch", "0", "true"]);
+        await trial.WaitForExitAsync();
+        Skip.If(trial.ExitCode != 0, "The system refuses SCHED_BATCH.");
     }
 
     private Parked[] StartPool(int threads) => [.. Enumerable.Range(0, threads).Select(_ => Start(Bound))];
@@ -122,9 +130,9 @@ public sealed class ThroughputSchedulingTests : IDisposable
 
         public Task<T> RunAsync<T>(Func<T> work)
         {
-            var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _work.Add(() => done.SetResult(work()));
-            return done.Task;
+            var task = new Task<T>(work, TaskCreationOptions.RunContinuationsAsynchronously);
+            _work.Add(() => task.RunSynchronously(TaskScheduler.Default));
+            return task;
         }
 
         /// <summary>The 41st field of proc_pid_stat(5).</summary>
@@ -137,7 +145,7 @@ public sealed class ThroughputSchedulingTests : IDisposable
         public void Dispose()
         {
             // The kernel lists a thread a little longer than Join waits, and the next test counts by name.
-            _work.Add(() => File.WriteAllText("/proc/thread-self/comm", "test ended"));
+            _ = RunAsync(() => Thread.CurrentThread.Name = "test ended");
             _work.CompleteAdding();
             _thread.Join();
             _work.Dispose();
