@@ -14,7 +14,7 @@ internal sealed class SaturationWatch : IDisposable
 
     /// <summary>
     /// Saturation ends this long after its last window, so it outlasts a slow sync. It does not begin again for as
-    /// long, because a beginning takes half a millisecond.
+    /// long, because each beginning reads the names of all threads.
     /// </summary>
     public static readonly TimeSpan Hold = TimeSpan.FromMilliseconds(250);
 

@@ -118,9 +118,12 @@ internal sealed class ThroughputScheduling : IDisposable
     {
         try
         {
-            return Array.ConvertAll(
+            int[] threads = Array.ConvertAll(
                 Directory.GetDirectories(Tasks),
                 folder => int.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture));
+
+            // The /proc of another PID namespace has other numbers, which here could mean other processes.
+            return threads.Contains(Environment.ProcessId) ? threads : [];
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
