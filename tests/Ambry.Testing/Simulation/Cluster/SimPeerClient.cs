@@ -23,6 +23,8 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
     public async ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token)
     {
         byte[] content = request.Content.ToArray();
+
+        // Like the real network, the copy drops IsOnlyCopy, because this one may deliver a request twice.
         PutBlobRequest copy = new(request.Id, request.Properties, request.UserMetadata.ToArray(), content);
         PeerError error = await ChangeAsync(
             node, "put", request.Id, content.Length, service => service.PutAsync(copy, CancellationToken.None), token);
