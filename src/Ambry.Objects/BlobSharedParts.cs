@@ -20,8 +20,13 @@ internal sealed class BlobSharedParts(
     /// Returns Conflict if the source has released its blob, or has more pieces than a list can hold.
     /// </summary>
     /// <param name="piecesMax">A lower limit, beyond which the result is TooManyParts.</param>
+    /// <param name="groups">Shortens the list, for an append. The writer's reference id must then be unique.</param>
     public async ValueTask<SharedPart> ShareAsync(
-        StoredObject source, ObjectBlobMetadata blobMetadata, int? piecesMax, CancellationToken token)
+        StoredObject source,
+        ObjectBlobMetadata blobMetadata,
+        int? piecesMax,
+        PartGroups? groups,
+        CancellationToken token)
     {
         var version = source.Version;
         var bucket = await metadata.FindRecordAsync(source.Path.Bucket, token);
@@ -42,25 +47,30 @@ internal sealed class BlobSharedParts(
             return new SharedPart(isGone ? ObjectError.Conflict : error);
         }
 
+        var grouped = groups is null ? null : await groups.GroupAsync(pieces, blobMetadata, token);
         var encoded = (blobMetadata with { SharedPart = release }).Encode();
         var options = new PutBlobOptions(ObjectStore.Account, ObjectStore.Container, encoded) { IsSharedPart = true };
-        var list = await router.StitchAsync(options, pieces, token);
+        var list = await router.StitchAsync(options, grouped?.Parts ?? pieces, token);
         if (list.Error != RouterError.None)
         {
+            await DiscardGroupAsync(grouped?.Group);
+
             // The request can be invalid only because the list is too long.
             return new SharedPart(
                 list.Error == RouterError.BadRequest ? ObjectError.Conflict : ObjectErrorMap.From(list.Error));
         }
 
+        var part = new SharedPart(ObjectError.None, new BlobPart(list.Id, list.SizeBytes), release, grouped?.Group);
+
         // The listed blobs are intact: this fails unless the source has referenced them until now.
         var added = await metadata.AddReferenceAsync(bucket, key, version, referenceId, token);
         if (added != MetadataError.None)
         {
-            await UndoAsync(list.Id, release);
+            await UndoAsync(part);
             return new SharedPart(added == MetadataError.NoSuchKey ? ObjectError.Conflict : ObjectErrorMap.From(added));
         }
 
-        return new SharedPart(ObjectError.None, new BlobPart(list.Id, list.SizeBytes), release);
+        return part;
     }
 
     /// <summary>The parts of a stitched object, or the blob of any other object.</summary>
@@ -80,11 +90,16 @@ internal sealed class BlobSharedParts(
     }
 
     /// <summary>Undoes a shared part that was not committed.</summary>
-    public async ValueTask UndoAsync(BlobId list, ReferenceRelease release)
+    public async ValueTask UndoAsync(SharedPart part)
     {
-        await shared.ReleaseAsync(release);
-        await pending.DiscardAsync(list, DeleteScope.MetadataBlobOnly);
+        Invariant.Check(part.Release is not null);
+        await shared.ReleaseAsync(part.Release);
+        await DiscardGroupAsync(part.Group);
+        await pending.DiscardAsync(part.List.Id, DeleteScope.MetadataBlobOnly);
     }
+
+    private ValueTask DiscardGroupAsync(BlobId? group) =>
+        group is { } id ? pending.DiscardAsync(id, DeleteScope.MetadataBlobOnly) : ValueTask.CompletedTask;
 
     /// <summary>
     /// The pieces that a list needs to cover an object: its blob, or the parts of a stitched object, with shared parts
@@ -137,6 +152,7 @@ internal sealed class BlobSharedParts(
     }
 
     /// <param name="Release">Null when nothing was shared.</param>
+    /// <param name="Group">The part group that was written for the list, if any.</param>
     public readonly record struct SharedPart(
-        ObjectError Error, BlobPart List = default, ReferenceRelease? Release = null);
+        ObjectError Error, BlobPart List = default, ReferenceRelease? Release = null, BlobId? Group = null);
 }

@@ -77,6 +77,25 @@ public sealed class GarbageCollector
     public IReadOnlyList<long> QueueLengths => [.. _shards.Select(shard => shard.QueueLength)];
 
     /// <summary>
+    /// Repeats passes while they release references, up to about a page of items. An appended version holds the one
+    /// before it, so a pass frees only one link of such a chain. Returns the number of completed items.
+    /// </summary>
+    public async ValueTask<int> FollowReleasesAsync(CancellationToken token)
+    {
+        int done = 0;
+        while (true)
+        {
+            long released = _sharedParts.Released;
+            int finished = await RunOnceAsync(token);
+            done += finished;
+            if (finished == 0 || _sharedParts.Released == released || done >= PageItems)
+            {
+                return done;
+            }
+        }
+    }
+
+    /// <summary>
     /// Runs one pass over this process's shards. Returns the number of completed items; 0 means that there is nothing
     /// to do now.
     /// </summary>
@@ -198,7 +217,7 @@ public sealed class GarbageCollector
             if (item.DeleteBlob is not { } blob)
             {
                 return item.ReleaseReference is null
-                    || await _metadata.ReleaseReferenceAsync(item.ReleaseReference, token) == MetadataError.None;
+                    || await _sharedParts.ReleaseAsync(item.ReleaseReference, token) == MetadataError.None;
             }
 
             if (!await _sharedParts.TryReleaseAsync(blob, token))

@@ -115,15 +115,15 @@ internal sealed class MultipartUploads(
             LastModified = clock.Now(),
             Checksums = digest.Checksums,
         };
-        var share = await sharedParts.ShareAsync(source, blobMetadata, piecesMax: null, token);
-        if (share.Release is not { } release)
+        var share = await sharedParts.ShareAsync(source, blobMetadata, piecesMax: null, groups: null, token);
+        if (share.Release is null)
         {
             return share.Error;
         }
 
         if (pending.IsTooLate(blobMetadata, share.List.Id))
         {
-            await sharedParts.UndoAsync(share.List.Id, release);
+            await sharedParts.UndoAsync(share);
             return ObjectError.Unavailable;
         }
 
@@ -137,7 +137,7 @@ internal sealed class MultipartUploads(
         var error = await metadata.PutPartAsync(bucket, upload.Key, upload.Id, part, CancellationToken.None);
         if (error.HadNoEffect())
         {
-            await sharedParts.UndoAsync(share.List.Id, release);
+            await sharedParts.UndoAsync(share);
         }
 
         return error == MetadataError.None ? part : ObjectErrorMap.From(error);

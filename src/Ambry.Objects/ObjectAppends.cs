@@ -8,7 +8,7 @@ namespace Ambry.Objects;
 /// <summary>
 /// Appends to objects. Stores the new bytes, writes a list of the old content and the new bytes, and swaps the observed
 /// version for the longer one in one command. Until then readers and the old blob are unaffected; afterwards the new
-/// blob owns the old content. A crash before the command leaks the new bytes; a crash after it leaks the old list.
+/// blob owns the old content. A crash before the command leaks the new bytes; a crash after it leaks old lists.
 /// </summary>
 internal sealed class ObjectAppends(
     IMetadataStore metadata,
@@ -21,6 +21,8 @@ internal sealed class ObjectAppends(
 {
     /// <summary>S3's limit on the parts of an object; each append makes one.</summary>
     private const int PartsMax = 10_000;
+
+    private readonly PartGroups _groups = new(router);
 
     public async ValueTask<Outcome<StoredObject>> AppendObjectAsync(
         StoredObject current, AppendObjectRequest request, CancellationToken token)
@@ -82,11 +84,15 @@ internal sealed class ObjectAppends(
 
         IReadOnlyList<PartSummary> summaries =
             old.Parts.Count > 0 ? old.Parts : [new PartSummary(1, old.SizeBytes, null)];
-        var result = await InstallAsync(appending, parts, summaries, absorbs: true, token);
-        if (result.Error == ObjectError.None && parts[0].Id != old.Blob.Id)
+        var grouped = await _groups.GroupAsync(parts, appending.Begun, token);
+        var result = await InstallAsync(appending, grouped.Parts, summaries, absorbs: true, token);
+        IReadOnlyList<BlobId> unusedLists =
+            result.Error == ObjectError.None && parts[0].Id != old.Blob.Id ? [old.Blob.Id, .. grouped.Merged]
+            : result.HadNoEffect && grouped.Group is { } group ? [group]
+            : [];
+        foreach (var list in unusedLists)
         {
-            // The parts have a new list.
-            await pending.DiscardAsync(old.Blob.Id, DeleteScope.MetadataBlobOnly);
+            await pending.DiscardAsync(list, DeleteScope.MetadataBlobOnly);
         }
 
         return result;
@@ -95,11 +101,11 @@ internal sealed class ObjectAppends(
     /// <summary>Lists the old content as one shared part, because it has other references or versions.</summary>
     private async ValueTask<Appended> ShareAsync(Appending appending, CancellationToken token)
     {
-        // Every version lists all its pieces, so the lists of a versioned object grow with the square of its appends.
+        // Every version lists its large pieces singly; only small ones form groups.
         int? piecesMax = appending.Bucket.Versioning == VersioningMode.Off ? null : PartsMax - 1;
         var share = await sharedParts.ShareAsync(
-            appending.Current, appending.Begun with { PartNumber = 1 }, piecesMax, token);
-        if (share.Release is not { } release)
+            appending.Current, appending.Begun with { PartNumber = 1 }, piecesMax, _groups, token);
+        if (share.Release is null)
         {
             return new Appended(share.Error);
         }
@@ -109,7 +115,11 @@ internal sealed class ObjectAppends(
         var result = await InstallAsync(appending, [share.List], summaries, absorbs: false, token);
         if (result.HadNoEffect)
         {
-            await sharedParts.UndoAsync(share.List.Id, release);
+            await sharedParts.UndoAsync(share);
+        }
+        else if (share.Group is { } group)
+        {
+            await pending.RescueAsync(appending.Begun, group, MetadataError.None);
         }
 
         return result;

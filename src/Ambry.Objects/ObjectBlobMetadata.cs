@@ -35,7 +35,8 @@ internal sealed record ObjectBlobMetadata
     private const int ModeShift = 1;
     private const byte SharedPartFlag = 0b1000;
     private const byte AppendedFlag = 0b10000;
-    private const byte KnownFlags = 0b11111;
+    private const byte PartGroupFlag = 0b100000;
+    private const byte KnownFlags = 0b111111;
 
     public required uint BucketId { get; init; }
 
@@ -91,6 +92,9 @@ internal sealed record ObjectBlobMetadata
     /// </summary>
     public bool IsAppended { get; init; }
 
+    /// <summary>Whether this is one of the <see cref="PartGroups"/>, which list parts of several writers.</summary>
+    public bool IsPartGroup { get; init; }
+
     /// <summary>
     /// For a shared part, the reference that keeps its listed blobs alive. Released when the part is deleted.
     /// </summary>
@@ -125,7 +129,7 @@ internal sealed record ObjectBlobMetadata
         BinaryPrimitives.WriteInt64LittleEndian(head[73..], BucketCreatedAt.ToUnixTimeMilliseconds());
         head[81] = (byte)(
             (IsChunk ? ChunkFlag : 0) | ((byte)Mode << ModeShift) | (SharedPart is null ? 0 : SharedPartFlag)
-            | (IsAppended ? AppendedFlag : 0));
+            | (IsAppended ? AppendedFlag : 0) | (IsPartGroup ? PartGroupFlag : 0));
         output.Advance(FixedLength);
         WriteBytes(output, Key.Span);
         WriteText(output, BucketName);
@@ -189,6 +193,7 @@ internal sealed record ObjectBlobMetadata
             BucketCreatedAt = created,
             IsChunk = (span[81] & ChunkFlag) != 0,
             IsAppended = (span[81] & AppendedFlag) != 0,
+            IsPartGroup = (span[81] & PartGroupFlag) != 0,
             Mode = (VersionMode)((span[81] >> ModeShift) & 0b11),
             SharedPart = sharedPart,
             Key = key,

@@ -6,14 +6,20 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Objects;
 
 /// <summary>
-/// Releases the references of a blob's shared parts. This must precede deleting the blob, because the lists that record
-/// the references are deleted with it. Releasing is idempotent, so a retry completes an interrupted run. Stateless;
-/// thread safe.
+/// Releases the references and part groups of a blob's shared parts. This must precede deleting the blob, because the
+/// lists that record them are deleted with it. Releasing is idempotent, so a retry completes an interrupted run. Thread
+/// safe.
 /// </summary>
 internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter router, ILogger logger)
 {
     /// <summary>Bounds the load on the metadata store: an object may have 10,000 shared parts.</summary>
     private const int InFlight = 16;
+
+    private readonly PartGroups _groups = new(router);
+    private long _released;
+
+    /// <summary>The number of references released so far. Each may have queued a blob as garbage.</summary>
+    public long Released => Interlocked.Read(ref _released);
 
     /// <summary>Returns false if a reference could not be released. The blob must then stay.</summary>
     public async ValueTask<bool> TryReleaseAsync(BlobId blob, CancellationToken token)
@@ -45,6 +51,14 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
         return isDone;
     }
 
+    /// <summary>Releases one reference, and counts it.</summary>
+    public async ValueTask<MetadataError> ReleaseAsync(ReferenceRelease release, CancellationToken token)
+    {
+        var error = await metadata.ReleaseReferenceAsync(release, token);
+        Interlocked.Add(ref _released, error == MetadataError.None ? 1 : 0);
+        return error;
+    }
+
     private async Task<bool> TryReleaseOneAsync(BlobId sharedPart, CancellationToken token)
     {
         var read = await router.GetPropertiesAsync(sharedPart, ReadScope.IncludeDeleted, token);
@@ -62,7 +76,14 @@ internal sealed class SharedPartRelease(IMetadataStore metadata, IBlobRouter rou
             return false;
         }
 
-        var error = await metadata.ReleaseReferenceAsync(release, token);
+        var deleted = await _groups.DeleteOfSharedPartAsync(sharedPart, blobMetadata.ReferenceId, token);
+        if (deleted is not (RouterError.None or RouterError.NotFound))
+        {
+            Log.CollectionDeferred(logger, sharedPart, deleted);
+            return false;
+        }
+
+        var error = await ReleaseAsync(release, token);
         if (error != MetadataError.None)
         {
             Log.ReferenceLeaked(logger, release.Blob, error);

@@ -72,7 +72,7 @@ internal static class S3Component
         {
             HasOnlyLocalReplicas = setup.HasOnlyLocalReplicas,
         };
-        DriveGarbageCollection(parts, garbageCollector.RunOnceAsync, time, logs);
+        DriveGarbageCollection(parts, garbageCollector.FollowReleasesAsync, time, logs);
         if (setup.AbandonedUploadsAfter > TimeSpan.Zero)
         {
             var sweep = new UploadSweep(

@@ -18,7 +18,7 @@ internal sealed class LeaderGarbageCollection(
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         _garbageCollector ??= Create(await metadataStore.StoreAsync(token));
-        return await _garbageCollector.RunOnceAsync(token);
+        return await _garbageCollector.FollowReleasesAsync(token);
     }
 
     private GarbageCollector Create(IMetadataStore store) => new(

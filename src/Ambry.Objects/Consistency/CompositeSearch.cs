@@ -40,6 +40,11 @@ internal sealed class CompositeSearch(BlobFacts facts)
             return Containment.Yes;
         }
 
+        if (wanted.IsPartGroup)
+        {
+            return await FindInAnyAsync([.. parts.Where(part => part.Id.Kind == BlobKind.Loan)], blob, wanted, token);
+        }
+
         var nested = parts.Where(part => part.Id.Kind == BlobKind.Composite).ToList();
         return nested.Count == 0 ? Containment.No
             : made is null or { IsAppended: true } ? await FindInAnyAsync(nested, blob, wanted, token)
@@ -55,7 +60,10 @@ internal sealed class CompositeSearch(BlobFacts facts)
         made is null || made.StoreId == Guid.Empty || made.IsAppended
         || made.ReferenceId == wanted.ReferenceId || made.UploadId == wanted.ReferenceId;
 
-    /// <summary>Searches unordered parts. A chunk has the same writer and number as its part.</summary>
+    /// <summary>
+    /// Searches unordered parts. A chunk has the same writer and number as its part, and so has a part group as the
+    /// shared part that it was written for. A part group may list any part.
+    /// </summary>
     private async ValueTask<Containment> FindInAnyAsync(
         List<BlobPart> nested, BlobId blob, ObjectBlobMetadata wanted, CancellationToken token)
     {
@@ -63,7 +71,7 @@ internal sealed class CompositeSearch(BlobFacts facts)
         foreach (var part in nested)
         {
             var (error, blobMetadata) = await facts.BlobMetadataOfAsync(part.Id, token);
-            bool isOther = error == RouterError.None && blobMetadata is not null
+            bool isOther = error == RouterError.None && blobMetadata is { IsPartGroup: false }
                 && (blobMetadata.ReferenceId != wanted.ReferenceId || blobMetadata.PartNumber != wanted.PartNumber);
             var found = isOther ? Containment.No : await ListsAsync(part.Id, blob, token);
             if (found == Containment.Yes)
@@ -93,7 +101,9 @@ internal sealed class CompositeSearch(BlobFacts facts)
 
             if (blobMetadata.PartNumber == number)
             {
-                return await ListsAsync(parts[middle].Id, blob, token);
+                return parts[middle].Id.Kind == BlobKind.Composite
+                    ? await ListsAsync(parts[middle].Id, blob, token)
+                    : Containment.No;
             }
 
             (low, high) = blobMetadata.PartNumber < number ? (middle + 1, high) : (low, middle - 1);
@@ -104,11 +114,6 @@ internal sealed class CompositeSearch(BlobFacts facts)
 
     private async ValueTask<Containment> ListsAsync(BlobId part, BlobId blob, CancellationToken token)
     {
-        if (part.Kind != BlobKind.Composite)
-        {
-            return Containment.No;
-        }
-
         var (error, chunks) = await facts.PartsOfAsync(part, token);
         return error != RouterError.None ? Containment.Unknown
             : chunks.Any(chunk => chunk.Id == blob) ? Containment.Yes : Containment.No;

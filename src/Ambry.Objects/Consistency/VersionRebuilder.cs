@@ -28,7 +28,8 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
     {
         var checksum = blobMetadata.Checksums.Count > 0 ? blobMetadata.Checksums[0] : null;
         bool isEncrypted = blobMetadata.Fields.Find(VersionFields.Encryption) is not null;
-        var (error, parts) = await PartsOfAsync(blob, checksum?.Algorithm, isEncrypted, token);
+        var (error, parts) = await PartsOfAsync(
+            blob, checksum?.Algorithm, isEncrypted, blobMetadata.IsAppended, token);
         if (error != RouterError.None)
         {
             return new RebuiltVersion(error, null, ETagSource.Unknown);
@@ -65,7 +66,7 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
 
     /// <summary>A blob from a single put has chunks but no parts.</summary>
     private async ValueTask<(RouterError Error, IReadOnlyList<PartSummary> Parts)> PartsOfAsync(
-        BlobId blob, string? algorithm, bool isEncrypted, CancellationToken token)
+        BlobId blob, string? algorithm, bool isEncrypted, bool isAppended, CancellationToken token)
     {
         if (blob.Kind != BlobKind.Composite)
         {
@@ -88,6 +89,12 @@ internal sealed class VersionRebuilder(IBlobRouter router, long etagBytesMax)
             }
 
             list = list with { Parts = [.. shared.Parts, .. list.Parts.Skip(1)] };
+        }
+
+        list = isAppended ? await new PartGroups(router).ExpandAsync(list.Parts, token) : list;
+        if (list.Error != RouterError.None)
+        {
+            return (list.Error, []);
         }
 
         var parts = new List<PartSummary>(list.Parts.Count);
