@@ -49,6 +49,11 @@ internal static class FaultsCommand
         HelpName = "FILE",
     };
 
+    private static readonly Option<bool> UpgradeWithSecret = new("--upgrade-with-secret")
+    {
+        Description = "The older release requires the cluster secret already, so each node restarts only once.",
+    };
+
     private static readonly Option<string?> Dir = new("--dir")
     {
         Description = "Where a new cluster keeps its data and logs, which then stay. Else a temporary folder, which "
@@ -82,7 +87,8 @@ internal static class FaultsCommand
             "Puts a cluster under load, harms its nodes by a seeded plan, and checks that nothing acknowledged is lost "
             + "and that all that clients saw has one order.")
         {
-            server, Length, Seed, Kinds, Cluster, UpgradeFrom, Dir, DataNodes, MetadataNodes, LiveBytes,
+            server, Length, Seed, Kinds, Cluster, UpgradeFrom, UpgradeWithSecret, Dir, DataNodes, MetadataNodes,
+            LiveBytes,
         };
         root.SetAction(RunAsync);
         ParseResult parsed = root.Parse(args);
@@ -138,7 +144,7 @@ internal static class FaultsCommand
         try
         {
             RunReport report = line.GetValue(UpgradeFrom) is { } old
-                ? await UpgradeAsync(Path.GetFullPath(old), ToShape(line), options, folder, token)
+                ? await UpgradeAsync(Path.GetFullPath(old), line, options, folder, token)
                 : await InjectAsync(line, options, folder, token);
             Console.Write(report);
             return report.IsClean;
@@ -158,9 +164,10 @@ internal static class FaultsCommand
     }
 
     private static async Task<RunReport> UpgradeAsync(
-        string oldProgram, LocalShape shape, RunOptions options, string folder, CancellationToken token)
+        string oldProgram, ParseResult line, RunOptions options, string folder, CancellationToken token)
     {
-        await using var cluster = new UpgradeCluster(folder, shape, oldProgram);
+        SecretUse oldSecret = line.GetValue(UpgradeWithSecret) ? SecretUse.Required : SecretUse.None;
+        await using var cluster = new UpgradeCluster(folder, ToShape(line), oldProgram, oldSecret);
         return await new UpgradeRun(cluster, options, Console.Out, TimeProvider.System).RunAsync(token);
     }
 
@@ -171,6 +178,11 @@ internal static class FaultsCommand
     {
         if (line.GetValue(UpgradeFrom) is not { } old)
         {
+            if (line.GetValue(UpgradeWithSecret))
+            {
+                throw new UsageFault("--upgrade-with-secret needs --upgrade-from.");
+            }
+
             return;
         }
 

@@ -18,9 +18,10 @@ internal sealed class UpgradeCluster : IAsyncDisposable
     private readonly LocalSettings _settings;
     private readonly Dictionary<string, string> _environment;
 
-    public UpgradeCluster(string folder, LocalShape shape, string oldProgram)
+    public UpgradeCluster(string folder, LocalShape shape, string oldProgram, SecretUse oldSecret)
     {
         _oldProgram = oldProgram;
+        OldSecret = oldSecret;
         Nodes =
         [
             .. LocalCluster.CreateNodes(folder, LocalCluster.Metadata, shape.MetadataNodes),
@@ -35,6 +36,9 @@ internal sealed class UpgradeCluster : IAsyncDisposable
         _settings = new LocalSettings(folder, Nodes, links: null);
         _environment = LocalCluster.ToEnvironment(EndpointOf(Stranger));
     }
+
+    /// <summary>How the processes of the old release use the cluster secret.</summary>
+    public SecretUse OldSecret { get; }
 
     /// <summary>In the order of an upgrade: gateways come last.</summary>
     public IReadOnlyList<LocalNode> Nodes { get; }
@@ -61,7 +65,7 @@ internal sealed class UpgradeCluster : IAsyncDisposable
 
     public async Task StartOldAsync(LocalNode node, CancellationToken token)
     {
-        await _settings.WriteAsync(node, SecretUse.None, token);
+        await _settings.WriteAsync(node, node == Stranger ? SecretUse.None : OldSecret, token);
         node.Start(_environment, _oldProgram);
     }
 

@@ -6,8 +6,8 @@ using Ambry.Faults.Targets;
 namespace Ambry.Faults.Upgrade;
 
 /// <summary>
-/// Upgrades a cluster under load, by the steps of docs/operations/peer-authentication.md, until the cluster secret
-/// is required. Used once.
+/// Upgrades a cluster under load, node by node. A cluster without a secret gets one, by the steps of
+/// docs/operations/peer-authentication.md. Used once.
 /// </summary>
 internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, TextWriter output, TimeProvider time)
 {
@@ -79,6 +79,13 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
 
     private async Task UpgradeAsync(ClusterHealth health, CancellationToken token)
     {
+        if (cluster.OldSecret == SecretUse.Required)
+        {
+            await RestartAllAsync("upgrade", SecretUse.Required, token);
+            await Task.Delay(Dwell, time, token);
+            return;
+        }
+
         // The control for the last check: the same process, with the same configuration, is served now.
         await CheckStrangerAsync(isServed: true, token);
         await RestartAllAsync("upgrade", SecretUse.Optional, token);
