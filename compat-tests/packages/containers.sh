@@ -13,6 +13,7 @@ run() {
 unpack() {
   mkdir "$dir/image"
   tar -xf "$(package "ambry-*-linux-$arch.oci.tar")" -C "$dir/image"
+  grep -q '"io.containerd.image.name": "[a-z.]*/library/ambry:[0-9]' "$dir/image/index.json"
   umoci unpack --image "$dir/image:$(umoci list --layout "$dir/image")" "$bundle"
 }
 
@@ -51,6 +52,27 @@ values() {
   test -z "$(grep 'rootPassword: ' "$dir/existing.yaml")"
 }
 
+# rendered KIND EXPRESSION [options]: the value of a Python expression of that object, `it`.
+rendered() {
+  render "${@:3}" | "$PYTHON" -c "import sys, yaml
+print(*[$2 for it in yaml.safe_load_all(sys.stdin) if it and it['kind'] == '$1'])"
+}
+
+growth() {
+  local larger=(--set persistence.size=20Gi --set persistence.firstSize=10Gi)
+  same "$(rendered StatefulSet it "${larger[@]}")" "$(rendered StatefulSet it)"
+  same "$(rendered PersistentVolumeClaim "(it['metadata']['name'], it['spec']['resources'])" "${larger[@]}")" \
+    "('data-store-ambry-0', {'requests': {'storage': '20Gi'}})"
+}
+
+extras() {
+  local pod="it['spec']['template']['spec']" volume=(--set-json 'extraVolumes=[{"name":"ca","secret":{"secretName":"ca"}}]'
+    --set-json 'extraVolumeMounts=[{"name":"ca","mountPath":"/etc/ca"}]')
+  same "$(rendered Ingress "[rule['host'] for rule in it['spec']['rules']]" --set-json 'ingress.hosts=[]')" "['']"
+  same "$(rendered StatefulSet "[one['name'] for one in ${pod}['volumes']]" "${volume[@]}")" "['ca', 'access']"
+  same "$(rendered StatefulSet "${pod}['containers'][0]['volumeMounts'][-1]['mountPath']" "${volume[@]}")" /etc/ca
+}
+
 chart() {
   local s3=$AWS_ENDPOINT_URL writer=writer:the-secret-of-the-writer reporter=reporter:the-secret-of-the-reporter
   render >"$dir/chart.yaml"
@@ -70,4 +92,6 @@ check "the image unpacks" unpack
 check "the compose file's container is healthy, not root, and keeps its volume" compose
 need helm "micromamba install -c conda-forge kubernetes-helm"
 check "the chart takes MinIO's values and refuses those it cannot serve" values
+check "a larger volume changes the chart's claim and not its stateful set" growth
+check "the chart takes further volumes, and an ingress without hosts" extras
 check "the chart's containers create its buckets and users" chart

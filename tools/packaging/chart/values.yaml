@@ -28,7 +28,7 @@ buckets: []
 policies: []
 
 # - accessKey: backup
-#   existingSecret: backup-keys   # or secretKey, of at least 16 characters
+#   existingSecret: backup-keys   # or secretKey, best of 16 characters or more
 #   existingSecretKey: password
 #   policy: readwrite             # readonly, writeonly, consoleAdmin, or a name from policies
 users: []
@@ -36,12 +36,18 @@ users: []
 environment: {}
 extraArgs: []
 
+# For a certificate, a private authority or a Vault token, which extraArgs or environment then name.
+extraVolumes: []
+extraVolumeMounts: []
+
 persistence:
   enabled: true
   existingClaim: ""
   storageClass: ""
   accessMode: ReadWriteOnce
-  size: 100Gi
+  size: 100Gi          # may grow, if the storage class allows it
+  # Only for "helm template" and Argo CD, which cannot read the cluster: before size grows, set this to its first value.
+  firstSize: ""
 
 service:
   type: ClusterIP
@@ -51,7 +57,7 @@ ingress:
   enabled: false
   ingressClassName: ""
   annotations: {}
-  hosts: []
+  hosts: []            # every host if empty
   tls: []
 
 metrics:

@@ -28,6 +28,24 @@ securityContext:
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
+{{- define "ambry.claim" -}}
+accessModes: [{{ .storage.accessMode }}]
+{{- with .storage.storageClass }}
+storageClassName: {{ ternary "" . (eq . "-") | quote }}
+{{- end }}
+resources: {requests: {storage: {{ quote .size }}}}
+{{- end }}
+
+{{/* The size in the claim template of the installed stateful set. */}}
+{{- define "ambry.firstSize" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "ambry.name" .) -}}
+{{- with dig "spec" "volumeClaimTemplates" list $set -}}
+{{- (first .).spec.resources.requests.storage -}}
+{{- else -}}
+{{- .Values.persistence.firstSize | default .Values.persistence.size -}}
+{{- end -}}
+{{- end }}
+
 {{- define "ambry.rootKeys" -}}
 {{- $secret := .Values.existingSecret | default (include "ambry.name" .) -}}
 - name: MINIO_ROOT_USER

@@ -10,7 +10,8 @@ spec:
   {{- end }}
   tls: {{ toJson .Values.ingress.tls }}
   rules:
-    {{- range .Values.ingress.hosts }}
+    {{- /* A rule with an empty host name matches every host. */}}
+    {{- range .Values.ingress.hosts | default (list "") }}
     - host: {{ quote . }}
       http:
         paths:

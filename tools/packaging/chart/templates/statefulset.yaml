@@ -59,7 +59,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: access, mountPath: /etc/ambry, readOnly: true}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
         - name: access
           secret:
             secretName: {{ $name }}
@@ -70,13 +72,9 @@ spec:
         - {name: data, persistentVolumeClaim: {claimName: {{ quote $storage.existingClaim }}}}
         {{- end }}
   {{- if and $storage.enabled (not $storage.existingClaim) }}
-  # Kubernetes keeps this claim, and so the data, when the release is uninstalled.
+  # Kubernetes refuses any change of this template, so it keeps the first size. claim.yaml has the current one.
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
-        accessModes: [{{ $storage.accessMode }}]
-        {{- with $storage.storageClass }}
-        storageClassName: {{ ternary "" . (eq . "-") | quote }}
-        {{- end }}
-        resources: {requests: {storage: {{ quote $storage.size }}}}
+        {{- include "ambry.claim" (dict "storage" $storage "size" (include "ambry.firstSize" .)) | nindent 8 }}
   {{- end }}
