@@ -7,7 +7,7 @@ IMAGE_USER=10001
 make_base_layer() {
   mmdebstrap --quiet --variant=extract --architectures="$debian_arch" --format=tar \
     --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3t64,ca-certificates,curl,busybox \
-    --extract-hook="sh $here/image/trim.sh \"\$1\" $IMAGE_USER" \
+    --extract-hook="sh $(printf %q "$here/image/trim.sh") \"\$1\" $IMAGE_USER" \
     trixie "$1" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
 }
 
@@ -32,6 +32,7 @@ add_blob() {
 }
 
 # The archive is an OCI image layout. manifest.json lets Docker before version 25 load it too.
+# containerd looks an image up by its fully qualified name, and stores the annotation as it is.
 make_image() {
   local layout=$work/image-$arch base=$work/base.tar top=$work/top.tar
   mkdir -p "$layout/blobs/sha256"
@@ -54,7 +55,8 @@ JSON
   cat >"$layout/index.json" <<JSON
 {"schemaVersion": 2, "manifests": [{$(add_blob "$work/manifest.json" manifest.v1+json),
  "platform": {"os": "linux", "architecture": "$debian_arch"},
- "annotations": {"org.opencontainers.image.ref.name": "ambry:$version"}}]}
+ "annotations": {"org.opencontainers.image.ref.name": "ambry:$version",
+                 "io.containerd.image.name": "docker.io/library/ambry:$version"}}]}
 JSON
   echo '{"imageLayoutVersion": "1.0.0"}' >"$layout/oci-layout"
   pack -C "$layout" blobs index.json manifest.json oci-layout >"$out/$name.oci.tar"
