@@ -1,0 +1,71 @@
+# shellcheck shell=bash
+# Runs checks and adds up their results in the folder $work. A check counts as failed from its start until it has
+# reported, so one that is killed cannot pass. Checks may run side by side.
+mkdir -p "${work:?}/tally" "$work/logs"
+
+record() { echo "$2 $3 $4" >"$work/tally/$1"; }
+
+begin() {
+  record "$1" 0 1 0
+  echo "--- $1 starts ($(date +%T))"
+}
+
+# report NAME: prints a check's output in one piece.
+report() { printf '\n=== %s (%s)\n%s\n' "$1" "$(date +%T)" "$(cat "$work/logs/$1")"; }
+
+# check NAME COMMAND…: one check, which passes if the command succeeds.
+check() {
+  begin "$1"
+  "${@:2}" >"$work/logs/$1" 2>&1 && record "$1" 1 0 0
+  report "$1"
+}
+
+# skip NAME REASON
+skip() {
+  record "$1" 0 0 1
+  echo "skip $1: $2" >"$work/logs/$1"
+}
+
+# count NAME COMMAND…: many checks. The command ends with the line "N passed, N failed[, N skipped]".
+count() {
+  begin "$1"
+  "${@:2}" >"$work/logs/$1" 2>&1
+  take_counts "$1" $?
+  report "$1"
+}
+
+# As count, but shows the output as it comes.
+count_live() {
+  begin "$1"
+  "${@:2}" 2>&1 | tee "$work/logs/$1"
+  take_counts "$1" "${PIPESTATUS[0]}"
+}
+
+# take_counts NAME STATUS. A program that is not installed is a failure here, not a reason to skip.
+take_counts() {
+  local missing failed pattern='^([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$'
+  [[ $(tail -n 1 "$work/logs/$1") =~ $pattern ]] || return 0
+  missing=$(grep -cE '^skip .* not installed' "$work/logs/$1")
+  failed=$((BASH_REMATCH[2] + missing))
+  [ "$2" -eq 0 ] || [ "$failed" -gt 0 ] || failed=1
+  record "$1" "${BASH_REMATCH[1]}" "$failed" $((BASH_REMATCH[4] - missing))
+}
+
+total() { cat "$work"/tally/* | awk -v column="$1" '{ sum += $column } END { print sum + 0 }'; }
+
+has_failures() { [ "$(total 2)" -gt 0 ]; }
+
+# Prints the summary and exits.
+finish() {
+  local file failed
+  printf '\n=== done after %d minutes\n' $((SECONDS / 60))
+  grep -hE '^(skip|flaky|not ok) ' "$work"/logs/*
+  for file in "$work"/tally/*; do
+    read -r _ failed _ <"$file"
+    [ "$failed" -eq 0 ] || echo "FAILED: ${file##*/}"
+  done
+  echo "$(total 3) skipped"
+  echo "$(total 1) passed, $(total 2) failed"
+  ! has_failures && [ "$(total 1)" -gt 0 ]
+  exit
+}

@@ -1,0 +1,3 @@
+using Xunit;
+
+[assembly: AssemblyTrait("Speed", "Slow")]
