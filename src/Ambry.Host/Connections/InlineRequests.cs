@@ -11,9 +11,7 @@ namespace Ambry.Host.Connections;
 /// every other kind of request moves to the thread pool first. Thread safe.
 /// </summary>
 /// <param name="isAllowed">False when a read could block its thread.</param>
-/// <param name="saturation">Receives the kind of each request; null for none.</param>
-internal sealed class InlineRequests(
-    RequestDelegate next, Func<bool> isAllowed, TimeProvider time, SaturationWatch? saturation = null)
+internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed, TimeProvider time)
 {
     /// <summary>The most requests that a turn has.</summary>
     internal const int TurnRequests = 64;
@@ -45,17 +43,7 @@ internal sealed class InlineRequests(
             (_lastSocket, _turnLeft) = (socket, Turn);
         }
 
-        bool isRead = IsObjectRead(context);
-        if (isRead)
-        {
-            saturation?.OnRead();
-        }
-        else
-        {
-            saturation?.OnPooledRequest();
-        }
-
-        if (_turnLeft <= TimeSpan.Zero || !isRead)
+        if (_turnLeft <= TimeSpan.Zero || !IsObjectRead(context))
         {
             _turnLeft = Turn;
             SocketThreads.SetInline(socket, false);

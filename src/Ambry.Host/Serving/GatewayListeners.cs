@@ -15,7 +15,6 @@ namespace Ambry.Host.Serving;
 internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? certificate) : IAsyncDisposable
 {
     private readonly List<Listener> _listeners = [];
-    private SaturationWatch? _saturation;
 
     /// <summary>Runs before the S3 gateway and may answer in its place; null for none.</summary>
     public Func<HttpContext, RequestDelegate, Task>? Middleware { get; init; }
@@ -45,9 +44,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
             // A full console blocks the thread that logs.
             if (ServesInline && level > LogLevel.Debug && !s3.LogsRequests)
             {
-                TimeProvider time = TimeProvider.System;
-                _saturation = SaturationWatch.OfProcess(time);
-                answer = new InlineRequests(answer, () => !node.ReadsMayBlock, time, _saturation).InvokeAsync;
+                answer = new InlineRequests(answer, () => !node.ReadsMayBlock, TimeProvider.System).InvokeAsync;
             }
 
             WebApplication app = Add(s3.Listen, certificate, S3Component.Places, answer);
@@ -79,7 +76,6 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
 
     public async ValueTask DisposeAsync()
     {
-        _saturation?.Dispose();
         foreach (Listener listener in _listeners)
         {
             await listener.Server.DisposeAsync();

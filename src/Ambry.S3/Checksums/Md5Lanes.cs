@@ -8,11 +8,8 @@ namespace Ambry.S3.Checksums;
 /// <param name="isBusy">Whether other work waits for a processor.</param>
 internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
 {
-    /// <summary>Beside large uploads, a shorter piece is hashed in less time than it would wait for a lane.</summary>
+    /// <summary>A shorter piece is hashed in less time than two thread switches take.</summary>
     public const int PieceBytesMin = 16 * 1024;
-
-    /// <summary>Without large uploads, a shorter piece is hashed in less time than joining the lanes takes.</summary>
-    public const int SmallPieceBytesMin = 3 * 1024;
 
     /// <summary>A runner returns its thread after this many bytes of each piece: a quarter of a millisecond.</summary>
     private const int PassBytesMax = 128 * 1024;
@@ -36,8 +33,7 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
     /// <summary>Advances a state by whole blocks. The caller must not touch either until this completes.</summary>
     public ValueTask CompressAsync(LaneMd5 message, ReadOnlyMemory<byte> blocks)
     {
-        int bytesMin = Volatile.Read(ref _uploads) == 0 ? SmallPieceBytesMin : PieceBytesMin;
-        if (blocks.Length < bytesMin || !Md5Vectors.IsSupported || !isBusy())
+        if (blocks.Length < PieceBytesMin || !isBusy())
         {
             Md5Rounds.Compress(ref message.State, blocks.Span);
             return default;
@@ -61,8 +57,7 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
     }
 
     /// <summary>Hashes as far as the shortest piece reaches, and completes the pieces that end there.</summary>
-    /// <returns>The bytes hashed of each piece.</returns>
-    private static int Pass(List<Piece> pieces, ReadOnlyMemory<byte>[] blocks)
+    private static void Pass(List<Piece> pieces, ReadOnlyMemory<byte>[] blocks)
     {
         Span<Md5Words<uint>> states = stackalloc Md5Words<uint>[pieces.Count];
         int length = PassBytesMax;
@@ -95,8 +90,6 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
                 piece.SetResult();
             }
         }
-
-        return length;
     }
 
     private async Task RunAsync()
@@ -108,11 +101,7 @@ internal sealed class Md5Lanes(int processors, Func<bool> isBusy)
         {
             try
             {
-                // Short pieces of different lengths end in different passes. They must not each wait for a turn.
-                for (int hashed = 0; hashed < PieceBytesMin && pieces.Count > 0;)
-                {
-                    hashed += Pass(pieces, blocks);
-                }
+                Pass(pieces, blocks);
             }
             catch (Exception fault)
             {

@@ -2,7 +2,7 @@ using Ambry.S3.Checksums;
 
 namespace Ambry.S3.Payload;
 
-/// <summary>The MD5 of a body. On a busy server, it is computed in shared lanes. Not thread safe.</summary>
+/// <summary>The MD5 of a body. Beside other large bodies, it is computed in shared lanes. Not thread safe.</summary>
 internal sealed class BodyMd5 : IDisposable
 {
     /// <summary>Up to this length, setting up the system's MD5 costs more than its faster rounds save.</summary>

@@ -132,22 +132,6 @@ public sealed class InlineRequestsTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task Uploads_count_towards_saturation_and_a_read_ends_it()
-    {
-        using var saturated = new MemoryStream();
-        using var watch = new SaturationWatch(() => saturated, () => TimeSpan.Zero, _time);
-        var requests = new InlineRequests(NoteThreadAsync, () => true, _time, watch);
-        for (int i = 0; i < 2 * SaturationWatch.WindowRequests; i++)
-        {
-            await requests.InvokeAsync(Request("PUT /bucket/key HTTP/1.1", hasBody: true));
-        }
-
-        saturated.CanRead.ShouldBeTrue();
-        await requests.InvokeAsync(Request());
-        saturated.CanRead.ShouldBeFalse("the watch should have begun with it, and disposed it");
-    }
-
     private static async Task<double> CountWorkItemsAsync(AmbryProcess ambry)
     {
         const string Name = "dotnet_thread_pool_work_item_count_total ";

@@ -31,60 +31,14 @@ public sealed class Md5LanesTests
     [InlineData(1)]
     [InlineData(BodyMd5.ShortBytesMax)]
     [InlineData(BodyMd5.ShortBytesMax + 1)]
-    public async Task A_short_body_has_the_digest_of_the_system_and_never_waits_behind_large_ones(int length)
+    public async Task A_short_body_has_the_digest_of_the_system_and_never_waits_for_the_lanes(int length)
     {
         var lanes = new Md5Lanes(processors: 0, () => throw new InvalidOperationException("The lanes were asked."));
-        using var large = new BodyMd5(lanes, 1 << 20);
         byte[] content = Random(new Random(length), length);
 
         byte[] digest = await HashAsync(new BodyMd5(lanes, length), content, new Random(1));
 
         digest.ShouldBe(MD5.HashData(content));
-    }
-
-    [VectorFact]
-    public async Task Short_bodies_on_a_busy_server_share_the_lanes_and_keep_their_own_digests()
-    {
-        var random = new Random(TestSeed.Value);
-        int asked = 0;
-        var lanes = new Md5Lanes(processors: 2, () => ++asked > 0);
-        byte[][] contents = [.. Enumerable.Range(0, 50)
-            .Select(_ => Random(random, random.Next(Md5Lanes.SmallPieceBytesMin, BodyMd5.ShortBytesMax + 1)))];
-
-        byte[][] digests = await Task.WhenAll(contents.Select(async content =>
-        {
-            using var md5 = new BodyMd5(lanes, content.Length);
-            await md5.AppendAsync(content);
-            byte[] digest = new byte[MD5.HashSizeInBytes];
-            md5.Finish(digest);
-            return digest;
-        }));
-
-        digests.ShouldBe(contents.Select(MD5.HashData), $"seed {TestSeed.Value}");
-        asked.ShouldBe(contents.Length);
-    }
-
-    [VectorFact]
-    public void Short_pieces_of_different_lengths_end_in_one_turn()
-    {
-        var lanes = new Md5Lanes(processors: 1, () => true);
-        var turns = new HeldTurns();
-        SynchronizationContext? before = SynchronizationContext.Current;
-        SynchronizationContext.SetSynchronizationContext(turns);
-        try
-        {
-            Task[] pieces = [.. Enumerable.Range(0, Md5Vectors.Lanes).Select(lane =>
-                new LaneMd5(lanes).AppendAsync(new byte[Md5Lanes.SmallPieceBytesMin + (lane * 640)]).AsTask())];
-            pieces.ShouldAllBe(piece => !piece.IsCompleted);
-
-            turns.Waiting.Dequeue()();
-
-            pieces.ShouldAllBe(piece => piece.IsCompletedSuccessfully);
-        }
-        finally
-        {
-            SynchronizationContext.SetSynchronizationContext(before);
-        }
     }
 
     [VectorFact]
@@ -168,13 +122,6 @@ public sealed class Md5LanesTests
             md5.Finish(digest);
             return digest;
         }
-    }
-
-    private sealed class HeldTurns : SynchronizationContext
-    {
-        public Queue<Action> Waiting { get; } = new();
-
-        public override void Post(SendOrPostCallback d, object? state) => Waiting.Enqueue(() => d(state));
     }
 
     private sealed class VectorFactAttribute : FactAttribute
