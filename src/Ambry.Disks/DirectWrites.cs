@@ -9,7 +9,8 @@ namespace Ambry.Disks;
 /// pages go through the cache, so offsets and lengths need no alignment. Like any write, a direct one is durable only
 /// after a sync. Thread safe.
 /// </summary>
-internal sealed class DirectWrites : IDisposable
+/// <param name="pageBytes">The system's page size, which decides whether small appends are direct.</param>
+internal sealed class DirectWrites(int pageBytes) : IDisposable
 {
     /// <summary>A chunk of 4 MiB with its metadata takes one system call.</summary>
     public const int BufferBytes = (4096 + 128) * 1024;
@@ -21,6 +22,9 @@ internal sealed class DirectWrites : IDisposable
 
     /// <summary>Below this size, one more trip to the device costs more than the page cache does.</summary>
     private const int LargePartBytes = 256 * 1024;
+
+    /// <summary>A direct append rewrites the acknowledged bytes of its first page; see ADR 0046.</summary>
+    private const int AppendPageBytesMax = 4096;
 
     private readonly DirectHandles _handles = new();
     private volatile bool _isOff;
@@ -51,7 +55,9 @@ internal sealed class DirectWrites : IDisposable
             Interlocked.Exchange(ref _unreadAppends, 0);
         }
 
-        return Interlocked.Increment(ref _unreadAppends) > UnreadAppendsMin && !_isOff;
+        return Interlocked.Increment(ref _unreadAppends) > UnreadAppendsMin
+            && pageBytes <= AppendPageBytesMax
+            && !_isOff;
     }
 
     /// <summary>Returns false if the caller has to write all parts through the page cache.</summary>

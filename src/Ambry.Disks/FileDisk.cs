@@ -46,7 +46,9 @@ public sealed class FileDisk : IDisk, IDisposable
         Guard(_root, DiskPermissions.MakeRoot);
         _permissions = DiskPermissions.Of(_root);
         _copiesOnWrite = OperatingSystem.IsLinux() && LibC.IsOnBtrfs(_root);
-        _direct = options.WritesDirectly && LibC.TakesDirectWrites(_root) ? new DirectWrites() : null;
+        _direct = options.WritesDirectly && LibC.TakesDirectWrites(_root)
+            ? new DirectWrites(DirectWrites.PageBytes)
+            : null;
         string name = Path.GetFileName(_root);
         (TimeProvider time, int queued) = (options.Time, options.QueuedCallsMax);
         int reads = options.ReadThreads;

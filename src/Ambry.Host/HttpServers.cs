@@ -34,28 +34,32 @@ internal static class HttpServers
     /// <param name="certificate">Null for a listener without TLS.</param>
     /// <param name="places">Null for no limit.</param>
     /// <param name="logOutput">Null for the console.</param>
+    /// <param name="sendsDirectly">Null leaves it to <see cref="DirectSend"/>.</param>
+    /// <exception cref="StartupException">A variable of the environment is invalid.</exception>
     public static WebApplication Create(
         ListenAddress address,
         Action<KestrelServerOptions> configure,
         LogLevel level,
         ListenerCertificate? certificate = null,
         ConnectionLimits? places = null,
-        ILoggerProvider? logOutput = null)
+        ILoggerProvider? logOutput = null,
+        bool? sendsDirectly = null)
     {
+        bool isDirect = (sendsDirectly ?? DirectSend.IsOn) && certificate is null;
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MinResponseDataRate = ResponseRateMin;
             configure(kestrel);
-            Listen(kestrel, address, listen => AddLayers(listen, certificate, places));
+            Listen(kestrel, address, listen => AddLayers(listen, certificate, places, isDirect));
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, TransportPools>();
         builder.Services.Configure<SocketTransportOptions>(sockets =>
         {
             sockets.CreateBoundListenSocket = UnsentBytes.Listen;
             sockets.MaxReadBufferSize = ReadAheadBytesMax;
-            sockets.MaxWriteBufferSize = certificate is null ? DirectWriter.PipeBytesMax : sockets.MaxWriteBufferSize;
+            sockets.MaxWriteBufferSize = isDirect ? DirectWriter.PipeBytesMax : sockets.MaxWriteBufferSize;
 
             // A request runs on the pool thread that received it, and its response is sent from there. That is safe
             // because no handler blocks a thread.
@@ -168,9 +172,10 @@ internal static class HttpServers
         new($"cannot listen at {address.Host}:{address.Port} ({cause.Message}); see {option}.", cause);
 
     /// <summary>Adds the layers between the socket and HTTP: direct output or TLS, and the connection limit.</summary>
-    private static void AddLayers(ListenOptions listen, ListenerCertificate? certificate, ConnectionLimits? limits)
+    private static void AddLayers(
+        ListenOptions listen, ListenerCertificate? certificate, ConnectionLimits? limits, bool isDirect)
     {
-        if (certificate is null)
+        if (isDirect)
         {
             listen.Use(next => connection => DirectWriter.ServeAsync(connection, next));
         }

@@ -49,12 +49,17 @@ public sealed class DirectWriterTests
     }
 
     [Theory]
-    [InlineData(1_000)]
-    [InlineData(1_000_000)]
-    public async Task Pipelined_responses_arrive_whole_and_in_order_at_any_pace(int pieceBytes)
+    [InlineData(1_000, true)]
+    [InlineData(1_000_000, true)]
+    [InlineData(1_000_000, false)]
+    public async Task Pipelined_responses_arrive_whole_and_in_order_at_any_pace(int pieceBytes, bool isDirect)
     {
         int[] lengths = [Content.Length, 1, 65_536, 65_537, 700_001, Content.Length];
-        await using WebApplication app = await StartAsync(SendAsync);
+        await using WebApplication app = await StartAsync(
+            context => context.Features.Get<IDirectOutput>() is null == isDirect
+                ? throw new InvalidOperationException("The connection has the other kind of output.")
+                : SendAsync(context),
+            isDirect);
         await using NetworkStream client = await ConnectAsync(app);
 
         await client.WriteAsync(lengths.SelectMany(Request).ToArray());
@@ -149,9 +154,10 @@ public sealed class DirectWriterTests
             reader, await reader.ReadAsync(context.RequestAborted), length, context.RequestAborted);
     }
 
-    private static async Task<WebApplication> StartAsync(RequestDelegate answer)
+    private static async Task<WebApplication> StartAsync(RequestDelegate answer, bool isDirect = true)
     {
-        WebApplication app = HttpServers.Create(new ListenAddress("127.0.0.1", 0), _ => { }, LogLevel.None);
+        WebApplication app = HttpServers.Create(
+            new ListenAddress("127.0.0.1", 0), _ => { }, LogLevel.None, sendsDirectly: isDirect);
         app.Run(answer);
         await app.StartAsync();
         return app;

@@ -15,7 +15,7 @@ public sealed class DirectAppendsTests : IAsyncLifetime
     private readonly string _root = Directory.CreateTempSubdirectory("ambry-appends-").FullName;
     private FileDisk _disk = null!;
 
-    private bool IsDirect => LibC.TakesDirectWrites(_root);
+    private bool IsDirect => LibC.TakesDirectWrites(_root) && Page <= 4096;
 
     public async Task InitializeAsync()
     {
@@ -108,7 +108,7 @@ public sealed class DirectAppendsTests : IAsyncLifetime
     [Fact]
     public void Appends_pass_the_cache_again_after_a_row_without_a_reader()
     {
-        using var direct = new DirectWrites();
+        using var direct = new DirectWrites(pageBytes: 4096);
 
         for (int row = 0; row < 2; row++)
         {
@@ -116,6 +116,17 @@ public sealed class DirectAppendsTests : IAsyncLifetime
                 .ShouldAllBe(append => !direct.CountAppend(append == 0));
             direct.CountAppend(wasRead: false).ShouldBeTrue();
         }
+    }
+
+    [Theory]
+    [InlineData(16_384)]
+    [InlineData(65_536)]
+    public void With_larger_pages_only_large_content_passes_the_cache(int pageBytes)
+    {
+        using var direct = new DirectWrites(pageBytes);
+
+        Enumerable.Range(0, 2 * DirectWrites.UnreadAppendsMin).ShouldAllBe(_ => !direct.CountAppend(false));
+        direct.Suits([new byte[1 << 20]]).ShouldBeTrue();
     }
 
     [Fact]

@@ -82,7 +82,7 @@ public sealed class DirectWritesTests : IDisposable
     [InlineData(new[] { Large, Large - 1, 1 }, false)]
     public void Only_a_write_that_is_mostly_large_parts_passes_the_cache(int[] lengths, bool isDirect)
     {
-        using var direct = new DirectWrites();
+        using var direct = new DirectWrites(DirectWrites.PageBytes);
         direct.Suits([.. lengths.Select(length => new byte[length])]).ShouldBe(isDirect);
     }
 

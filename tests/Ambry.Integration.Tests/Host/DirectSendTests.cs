@@ -1,0 +1,35 @@
+using Ambry.Host.Connections;
+using Ambry.Integration.Tests.Support;
+
+namespace Ambry.Integration.Tests.Host;
+
+public sealed class DirectSendTests
+{
+    [Theory]
+    [InlineData("10.0.12+abc", "10.0.12", true)]
+    [InlineData("10.0.12", "10.0.120", false)]
+    [InlineData("10.0.99", "10.0.12", false)]
+    [InlineData("10.0.12-rc.1+abc", "10.0.12", false)]
+    [InlineData("10.0.12", null, false)]
+    public void Both_the_runtime_and_the_web_server_must_be_tested(string runtime, string? server, bool isTested) =>
+        DirectSend.IsTested(runtime, server).ShouldBe(isTested);
+
+    [Theory]
+    [InlineData(null, true, true)]
+    [InlineData("", false, false)]
+    [InlineData("auto", false, false)]
+    [InlineData("Off ", true, false)]
+    [InlineData("on", false, true)]
+    public void The_variable_overrides_the_list_of_tested_runtimes(string? setting, bool isTested, bool isOn) =>
+        DirectSend.Decide(setting, isTested).ShouldBe(isOn);
+
+    [Fact]
+    public async Task An_unknown_value_stops_the_start_and_names_the_known_ones()
+    {
+        await using var ambry = new AmbryProcess { Variables = { [DirectSend.Variable] = "of" } };
+
+        (await ambry.RunAsync()).ShouldBe(1);
+
+        ambry.Output.ToString().ShouldContain("AMBRY_DIRECT_SEND must be on, off or auto.");
+    }
+}
