@@ -116,15 +116,12 @@ internal sealed class DiskSync(SafeFileHandle handle, string path) : DiskCall
             int error = LibC.SyncData(handle);
             if (error != 0)
             {
-                IOException fault = DiskErrors.Create(error, "sync", path);
-                throw fault is DiskFullException
-                    ? new DiskFullException(fault.Message, null) { IsOfSync = true }
-                    : fault;
+                throw OfSync(DiskErrors.Create(error, "sync", path));
             }
         }
         else
         {
-            RandomAccess.FlushToDisk(handle);
+            Flush(handle, path);
         }
     }
 
@@ -133,6 +130,21 @@ internal sealed class DiskSync(SafeFileHandle handle, string path) : DiskCall
         Sync(handle, path);
         return 0;
     }
+
+    private static void Flush(SafeFileHandle handle, string path)
+    {
+        try
+        {
+            RandomAccess.FlushToDisk(handle);
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            throw OfSync(DiskErrors.Translate(fault, path));
+        }
+    }
+
+    private static IOException OfSync(IOException fault) =>
+        fault is DiskFullException ? new DiskFullException(fault.Message, null) { IsOfSync = true } : fault;
 }
 
 /// <summary>A write and the fdatasync after it.</summary>
