@@ -4,8 +4,9 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Disks;
 
 /// <summary>
-/// Reads from the page cache only and never waits for the device. Disables itself permanently if the kernel or file
-/// system does not support that. Thread safe.
+/// Reads from the page cache only. Disables itself permanently if the kernel or file system does not support that. From
+/// Linux 6.12 such a read can start read-ahead, which blocks while the device's queue is full; only
+/// <see cref="InlineReads"/> may therefore call it. Thread safe.
 /// </summary>
 internal sealed class CachedReads
 {

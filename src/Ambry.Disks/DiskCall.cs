@@ -15,6 +15,7 @@ internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
     // Continuations run elsewhere, so that the disk thread can take the next call.
     private ManualResetValueTaskSourceCore<int> _core = new() { RunContinuationsAsynchronously = true };
     private int _state;
+    private Action? _onProgress;
 
     public ValueTask<int> Task => new(this, _core.Version);
 
@@ -26,8 +27,10 @@ internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
     public bool IsAnswered => Volatile.Read(ref _state) == Answered;
 
     /// <summary>Runs on the disk thread. An exception becomes the call's result.</summary>
-    public void Run(byte[] piece)
+    /// <param name="onProgress">Called after each piece of a long read.</param>
+    public void Run(byte[] piece, Action onProgress)
     {
+        _onProgress = onProgress;
         try
         {
             int result = Make(piece);
@@ -79,7 +82,11 @@ internal abstract class DiskCall : IValueTaskSource<int>, IValueTaskSource
     /// </summary>
     protected bool TryTouch() => Interlocked.CompareExchange(ref _state, Touching, Open) == Open;
 
-    protected void EndTouch() => Volatile.Write(ref _state, Open);
+    protected void EndTouch()
+    {
+        _onProgress?.Invoke();
+        Volatile.Write(ref _state, Open);
+    }
 
     private bool TryAnswer() => Interlocked.CompareExchange(ref _state, Answered, Open) == Open;
 }

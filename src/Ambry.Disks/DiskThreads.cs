@@ -2,16 +2,20 @@ namespace Ambry.Disks;
 
 /// <summary>
 /// Runs blocking system calls on a few threads, so that the thread pool never waits for a disk. Callers wait
-/// asynchronously when the bounded queue is full. A call that times out fails; its thread stays hung until the kernel
-/// returns. Thread safe: one lock, <c>_gate</c>.
+/// asynchronously when the bounded queue is full. A call fails if it makes no progress on its thread within the limit;
+/// the thread stays hung until the kernel returns. Time in the queue does not count: see ADR 0047. Thread safe: one
+/// lock, <c>_gate</c>.
 /// </summary>
 internal sealed class DiskThreads : IDisposable
 {
+    /// <summary>The value of <see cref="BusySince"/> while no call runs.</summary>
+    public const long Idle = long.MaxValue;
+
     // Checks per timeout period. A timeout is reported at most one check interval late.
     private const int LooksPerLimit = 10;
 
     private readonly Lock _gate = new();
-    private readonly Queue<DiskCall> _waiting = new();
+    private readonly LinkedList<DiskCall> _waiting = new();
 
     // The thread that finished last gets the next call, because the processor's caches may still hold its state.
     private readonly Stack<Worker> _idle = new();
@@ -24,6 +28,7 @@ internal sealed class DiskThreads : IDisposable
     private readonly int _hungMax;
     private bool _ends;
     private int _hung;
+    private long _progressAt;
 
     /// <param name="hungMax">With this many hung threads, every call is refused at once.</param>
     /// <param name="pieceBytes">The size of each thread's buffer.</param>
@@ -46,13 +51,59 @@ internal sealed class DiskThreads : IDisposable
     /// <summary>The number of threads still blocked in a call that timed out.</summary>
     public int Hung => Volatile.Read(ref _hung);
 
-    /// <summary>Runs the call on one of the threads and returns its result.</summary>
-    public ValueTask<int> RunAsync(DiskCall call) =>
-        TryEnqueue(call) ? call.Task : EnqueueWhenThereIsRoomAsync(call);
+    /// <summary>Whether calls wait for a thread. Read without the lock, so it may be just out of date.</summary>
+    public bool HasBacklog => _waiting.Count > 0;
 
-    /// <inheritdoc cref="RunAsync"/>
+    /// <summary>How long the oldest queued call has waited.</summary>
+    public TimeSpan Backlog
+    {
+        get
+        {
+            if (!HasBacklog)
+            {
+                return TimeSpan.Zero;
+            }
+
+            lock (_gate)
+            {
+                return _waiting.First is { } first ? _time.GetElapsedTime(first.Value.AskedAt) : TimeSpan.Zero;
+            }
+        }
+    }
+
+    /// <summary>The timestamp at which a call last returned, or finished a piece.</summary>
+    public long ProgressAt => Volatile.Read(ref _progressAt);
+
+    /// <summary>The earliest timestamp since which a running call has made no progress. Takes no lock.</summary>
+    public long BusySince
+    {
+        get
+        {
+            long since = Idle;
+            foreach (Worker worker in _workers)
+            {
+                since = Math.Min(since, worker.BusySince);
+            }
+
+            return since;
+        }
+    }
+
+    /// <summary>Whether a running call has made no progress for this long.</summary>
+    public bool IsStuckFor(TimeSpan span) => BusySince is not Idle and var since && _time.GetElapsedTime(since) >= span;
+
+    /// <summary>Runs the call on one of the threads and returns its result.</summary>
+    /// <param name="token">Withdraws the call while it waits for a thread.</param>
+    public async ValueTask<int> RunAsync(DiskCall call, CancellationToken token)
+    {
+        LinkedListNode<DiskCall> queued = TryEnqueue(call) ?? await EnqueueWhenThereIsRoomAsync(call, token);
+        using CancellationTokenRegistration registration = token.UnsafeRegister(_ => Withdraw(queued, token), null);
+        return await call.Task;
+    }
+
+    /// <summary>Runs a call that has no result and cannot be withdrawn.</summary>
     public ValueTask RunToEndAsync(DiskCall call) =>
-        TryEnqueue(call) ? call.Done : WithoutResultAsync(EnqueueWhenThereIsRoomAsync(call));
+        TryEnqueue(call) is null ? RunWhenThereIsRoomAsync(call) : call.Done;
 
     /// <summary>Stops the threads after the queued calls. A hung thread stops when its call returns.</summary>
     public void Dispose()
@@ -70,23 +121,25 @@ internal sealed class DiskThreads : IDisposable
         _clock.Dispose();
     }
 
-    private static async ValueTask WithoutResultAsync(ValueTask<int> call) => await call;
-
-    private bool TryEnqueue(DiskCall call)
+    private async ValueTask RunWhenThereIsRoomAsync(DiskCall call)
     {
-        ThrowIfRefused();
-        if (!_places.Wait(0, CancellationToken.None))
-        {
-            return false;
-        }
-
-        Enqueue(call);
-        return true;
+        await EnqueueWhenThereIsRoomAsync(call, CancellationToken.None);
+        await call.Done;
     }
 
-    private async ValueTask<int> EnqueueWhenThereIsRoomAsync(DiskCall call)
+    private LinkedListNode<DiskCall>? TryEnqueue(DiskCall call)
     {
-        await _places.WaitAsync();
+        ThrowIfRefused();
+        call.AskedAt = _time.GetTimestamp();
+        return _places.Wait(0, CancellationToken.None) ? Enqueue(call) : null;
+    }
+
+    private async ValueTask<LinkedListNode<DiskCall>> EnqueueWhenThereIsRoomAsync(
+        DiskCall call, CancellationToken token)
+    {
+#pragma warning disable RS0030 // The simulator never runs the threads of a real disk.
+        await _places.WaitAsync(token);
+#pragma warning restore RS0030 // End of the wait.
         try
         {
             ThrowIfRefused();
@@ -97,8 +150,25 @@ internal sealed class DiskThreads : IDisposable
             throw;
         }
 
-        Enqueue(call);
-        return await call.Task;
+        return Enqueue(call);
+    }
+
+    private void Withdraw(LinkedListNode<DiskCall> queued, CancellationToken token)
+    {
+        lock (_gate)
+        {
+            if (queued.List is not null)
+            {
+                FailQueuedLocked(queued, new OperationCanceledException(token));
+            }
+        }
+    }
+
+    private void FailQueuedLocked(LinkedListNode<DiskCall> queued, Exception fault)
+    {
+        _waiting.Remove(queued);
+        _places.Release();
+        queued.Value.TryFail(fault);
     }
 
     private void ThrowIfRefused()
@@ -109,9 +179,9 @@ internal sealed class DiskThreads : IDisposable
         }
     }
 
-    private void Enqueue(DiskCall call)
+    private LinkedListNode<DiskCall> Enqueue(DiskCall call)
     {
-        call.AskedAt = _time.GetTimestamp();
+        var queued = new LinkedListNode<DiskCall>(call);
         Worker? idle;
         lock (_gate)
         {
@@ -121,12 +191,13 @@ internal sealed class DiskThreads : IDisposable
                 throw new ObjectDisposedException(nameof(DiskThreads));
             }
 
-            _waiting.Enqueue(call);
+            _waiting.AddLast(queued);
             _idle.TryPop(out idle);
         }
 
         // Outside the lock: the woken thread often displaces this one, and needs the lock at once.
         idle?.Wake();
+        return queued;
     }
 
     private DiskException NotAnswering() => new(
@@ -140,7 +211,7 @@ internal sealed class DiskThreads : IDisposable
         {
             foreach (Worker worker in _workers)
             {
-                if (worker.Call is { IsAnswered: false } call && IsOverdue(call, now) && !worker.IsHung)
+                if (worker.Call is { IsAnswered: false } call && IsOverdue(worker, now) && !worker.IsHung)
                 {
                     // Counted first, because the caller may look at the count as soon as its call has failed.
                     _hung++;
@@ -149,17 +220,23 @@ internal sealed class DiskThreads : IDisposable
                 }
             }
 
-            // With too many hung threads, queued calls fail without waiting for their timeout.
-            while (_waiting.TryPeek(out DiskCall? first) && (_hung >= _hungMax || IsOverdue(first, now)))
+            // Queued calls need no timeout: each thread either takes the next one or ends up hung.
+            while (_hung >= _hungMax && _waiting.First is { } first)
             {
-                _waiting.Dequeue();
-                _places.Release();
-                first.TryFail(_hung >= _hungMax ? NotAnswering() : Overdue());
+                FailQueuedLocked(first, NotAnswering());
             }
         }
     }
 
-    private bool IsOverdue(DiskCall call, long now) => _time.GetElapsedTime(call.AskedAt, now) >= _limit;
+    private bool IsOverdue(Worker worker, long now) =>
+        worker.BusySince is not Idle and var since && _time.GetElapsedTime(since, now) >= _limit;
+
+    private void OnProgress(Worker worker)
+    {
+        long now = _time.GetTimestamp();
+        Volatile.Write(ref _progressAt, now);
+        worker.BusySince = now;
+    }
 
     private DiskException Overdue() =>
         new(DiskFault.Hung, $"Disk {_name} has not answered a call within {_limit}.", null);
@@ -173,9 +250,11 @@ internal sealed class DiskThreads : IDisposable
             {
                 _hung -= worker.IsHung ? 1 : 0;
                 worker.IsHung = false;
-                worker.Call = _waiting.TryDequeue(out DiskCall? call) ? call : null;
-                if (call is not null)
+                worker.Call = _waiting.First?.Value;
+                worker.BusySince = worker.Call is null ? Idle : _time.GetTimestamp();
+                if (worker.Call is { } call)
                 {
+                    _waiting.RemoveFirst();
                     _places.Release();
                     return call;
                 }
@@ -208,6 +287,14 @@ internal sealed class DiskThreads : IDisposable
         private readonly byte[] _piece = GC.AllocateUninitializedArray<byte>(pieceBytes, pinned: true);
         private readonly WakeSignal _woken = new();
         private Thread? _thread;
+        private long _busySince = Idle;
+
+        /// <summary>When the running call began or last made progress. Only the worker's thread writes it.</summary>
+        public long BusySince
+        {
+            get => Volatile.Read(ref _busySince);
+            set => Volatile.Write(ref _busySince, value);
+        }
 
         /// <summary>The running call. This property and the next are guarded by the owner's lock.</summary>
         public DiskCall? Call { get; set; }
@@ -234,9 +321,11 @@ internal sealed class DiskThreads : IDisposable
 
         private void Serve()
         {
+            Action onProgress = () => owner.OnProgress(this);
             while (owner.Take(this) is { } call)
             {
-                call.Run(_piece);
+                call.Run(_piece, onProgress);
+                onProgress();
             }
 
             _woken.Dispose();

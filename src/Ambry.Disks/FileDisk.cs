@@ -18,7 +18,8 @@ namespace Ambry.Disks;
 public sealed class FileDisk : IDisk, IDisposable
 {
     private readonly string _root;
-    private readonly CachedReads _cached = new();
+    private readonly TimeProvider _time;
+    private readonly InlineReads _inline;
     private readonly DirectWrites? _direct;
     private readonly DiskThreads _readers;
     private readonly DiskThreads _writers;
@@ -57,6 +58,7 @@ public sealed class FileDisk : IDisk, IDisposable
         int pieceBytes = _direct is null ? 0 : DirectWrites.BufferBytes;
         _writers = new DiskThreads(
             $"{name} writes", options.WriteThreads, hungMax: 1, pieceBytes, queued, options.WriteLimit, time);
+        (_time, _inline) = (time, new InlineReads(_readers, new CacheStatus(isWanted: true)));
     }
 
     /// <summary>How many files and connections the process may have open at once.</summary>
@@ -68,13 +70,19 @@ public sealed class FileDisk : IDisk, IDisposable
     /// Whether a small read may wait for the device on the caller's thread. The first read finds out whether the file
     /// system can read from the page cache alone.
     /// </summary>
-    public bool ReadsMayBlock => !_cached.IsOn;
+    public bool ReadsMayBlock => _inline.MayBlock;
 
     public long FreeBytes => Space(drive => drive.AvailableFreeSpace);
 
     public long TotalBytes => Space(drive => drive.TotalSize);
 
     public int HungCalls => _readers.Hung + _writers.Hung;
+
+    public TimeSpan? Stall => Math.Min(_readers.BusySince, _writers.BusySince) is not DiskThreads.Idle and var since
+        ? _time.GetElapsedTime(Math.Max(since, Math.Max(_readers.ProgressAt, _writers.ProgressAt)))
+        : TimeSpan.Zero;
+
+    public TimeSpan ReadBacklog => _readers.Backlog;
 
     public bool IsMounted => OperatingSystem.IsLinux() && LibC.IsMountRoot(_root);
 
@@ -109,7 +117,7 @@ public sealed class FileDisk : IDisk, IDisposable
             _files.Add(file!);
         }
 
-        return new FileDiskFile(file!, _cached, _direct, _readers, _writers, _copiesOnWrite, OnClosed);
+        return new FileDiskFile(file!, _inline, _direct, _readers, _writers, _copiesOnWrite, OnClosed);
     }
 
     public void Rename(string from, string to)

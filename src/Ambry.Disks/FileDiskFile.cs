@@ -10,17 +10,13 @@ namespace Ambry.Disks;
 /// </summary>
 internal sealed class FileDiskFile(
     FileHandle file,
-    CachedReads cached,
+    InlineReads inline,
     DirectWrites? direct,
     DiskThreads readers,
     DiskThreads writers,
     bool copiesOnWrite,
     Action<FileHandle> onClosed) : IDiskFile
 {
-    // Applies if the kernel lacks cache-only reads. Copying this much from the page cache takes about 30 microseconds,
-    // as long as a switch to another thread.
-    private const int InlineReadBytes = 256 * 1024;
-
     // Set by the first append that passes the page cache.
     private volatile FileTail? _tail;
 
@@ -48,7 +44,7 @@ internal sealed class FileDiskFile(
             _wasRead = true;
         }
 
-        if (!cached.IsOn || !MemoryMarshal.TryGetArray(destination, out ArraySegment<byte> bytes))
+        if (inline.MayBlock || !file.IsOpen || !MemoryMarshal.TryGetArray(destination, out ArraySegment<byte> bytes))
         {
             return false;
         }
@@ -56,8 +52,7 @@ internal sealed class FileDiskFile(
         SafeFileHandle handle = file.Enter();
         try
         {
-            count = cached.Read(handle, file.Path, offset, bytes, out bool isWhole);
-            return isWhole || offset + count >= RandomAccess.GetLength(handle);
+            return inline.TryReadCached(handle, file.Path, offset, bytes, out count);
         }
         finally
         {
@@ -65,9 +60,13 @@ internal sealed class FileDiskFile(
         }
     }
 
-    public bool MayBeCached(long offset) => TryReadCached(offset, new byte[1], out _) || !cached.IsOn;
+    public bool MayBeCached(long offset, int length) =>
+        file.IsOpen && Ask(handle => inline.MayBeCached(handle, file.Path, offset, length));
 
-    /// <remarks>Cached data of any length is copied on the caller's thread. A disk thread reads the rest.</remarks>
+    /// <remarks>
+    /// Cached data of any length is copied on the caller's thread, and a disk thread reads the rest. Cancellation
+    /// withdraws a read that still waits for a thread.
+    /// </remarks>
     public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -76,9 +75,9 @@ internal sealed class FileDiskFile(
             return ValueTask.FromResult(count);
         }
 
-        return !cached.IsOn && destination.Length <= InlineReadBytes
-            ? ValueTask.FromResult(Read(offset, destination.Span))
-            : ReadDeviceAsync(offset, destination, count);
+        return inline.MayBlock && file.IsOpen && TryReadBlocking(offset, destination.Span, out int read)
+            ? ValueTask.FromResult(read)
+            : ReadDeviceAsync(offset, destination, count, token);
     }
 
     public async ValueTask WriteAsync(
@@ -194,12 +193,19 @@ internal sealed class FileDiskFile(
         }
     }
 
-    private async ValueTask<int> ReadDeviceAsync(long offset, Memory<byte> destination, int count)
+    private async ValueTask<int> ReadDeviceAsync(
+        long offset, Memory<byte> destination, int count, CancellationToken token)
     {
+        if (!file.IsOpen)
+        {
+            await readers.RunAsync(new DiskAction(Reopen), token);
+        }
+
         SafeFileHandle handle = file.Enter();
         try
         {
-            return await readers.RunAsync(new DiskRead(handle, file.Path, offset + count, destination[count..], count));
+            return await readers.RunAsync(
+                new DiskRead(handle, file.Path, offset + count, destination[count..], count), token);
         }
         finally
         {
@@ -207,29 +213,18 @@ internal sealed class FileDiskFile(
         }
     }
 
-    // Fallback for kernels without cache-only reads. Small reads may block on the device here.
-    private int Read(long offset, Span<byte> destination)
+    private void Reopen()
+    {
+        file.Enter();
+        file.Exit();
+    }
+
+    private bool TryReadBlocking(long offset, Span<byte> destination, out int count)
     {
         SafeFileHandle handle = file.Enter();
         try
         {
-            int count = 0;
-            while (count < destination.Length)
-            {
-                int read = RandomAccess.Read(handle, destination[count..], offset + count);
-                if (read == 0)
-                {
-                    break;
-                }
-
-                count += read;
-            }
-
-            return count;
-        }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
-        {
-            throw DiskErrors.Translate(fault, file.Path);
+            return inline.TryReadBlocking(handle, file.Path, offset, destination, out count);
         }
         finally
         {

@@ -28,7 +28,7 @@ public sealed record FileDiskOptions
     public int QueuedCallsMax { get; init; } = 1024;
 
     /// <summary>
-    /// The read timeout: far above a healthy disk's latency, and shorter than clients wait.
+    /// How long a running read may make no progress: far above a healthy disk's latency, and shorter than clients wait.
     /// </summary>
     public TimeSpan ReadLimit { get; init; } = TimeSpan.FromSeconds(30);
 

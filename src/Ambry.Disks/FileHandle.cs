@@ -40,6 +40,9 @@ internal sealed class FileHandle : IDisposable
 
     public bool IsDisposed => _isDisposed;
 
+    /// <summary>False if <see cref="Enter"/> would have to open the file, which can wait for the device.</summary>
+    public bool IsOpen => Volatile.Read(ref _users) != IsClosed;
+
     /// <summary>This handle's node in the list of open files, owned by that list.</summary>
     public LinkedListNode<FileHandle> Node { get; }
 

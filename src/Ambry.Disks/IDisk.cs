@@ -32,6 +32,15 @@ public interface IDisk
     /// </summary>
     int HungCalls => 0;
 
+    /// <summary>
+    /// How long calls have been running while none made progress. It is zero for an idle disk and short for a busy one,
+    /// however long its queues are. Null when unknown.
+    /// </summary>
+    TimeSpan? Stall => null;
+
+    /// <summary>How long the oldest read that waits for the device has been queued.</summary>
+    TimeSpan ReadBacklog => TimeSpan.Zero;
+
     /// <summary>Whether a file system is mounted right at the root folder; false when unknown.</summary>
     bool IsMounted => false;
 

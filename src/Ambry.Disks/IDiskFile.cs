@@ -32,8 +32,8 @@ public interface IDiskFile : IDisposable
         return false;
     }
 
-    /// <summary>False if a read at this offset would certainly wait for the device.</summary>
-    bool MayBeCached(long offset) => true;
+    /// <summary>Whether a range is probably cached, so that a zero-copy transfer would not block.</summary>
+    bool MayBeCached(long offset, int length) => true;
 
     /// <summary>Evicts synced data from the cache where possible, so that later reads reach the device.</summary>
     void DropCached()

@@ -28,12 +28,8 @@ public sealed class LogHold : IDisposable
         return position.Offset + RecordCodec.OffsetOf(header.Lengths, part);
     }
 
-    /// <summary>
-    /// Samples whether a range of the file is in the page cache. It avoids both ends, which share their pages with
-    /// other records.
-    /// </summary>
-    public bool MayBeCached(long offset, int length) =>
-        _segment.File.MayBeCached(offset + (length / 2)) && _segment.File.MayBeCached(offset + (length / 8 * 7));
+    /// <summary>Whether a range of the file is probably in the page cache.</summary>
+    public bool MayBeCached(long offset, int length) => _segment.File.MayBeCached(offset, length);
 
     public void Dispose()
     {

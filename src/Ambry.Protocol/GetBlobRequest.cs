@@ -7,4 +7,11 @@ namespace Ambry.Protocol;
 /// <param name="IncludeDeleted">Also returns a deleted blob within the retention period.</param>
 /// <param name="IncludeExpired">Also returns an expired blob whose bytes still exist.</param>
 public sealed record GetBlobRequest(
-    BlobId Id, long Offset = 0, int? Length = null, bool IncludeDeleted = false, bool IncludeExpired = false);
+    BlobId Id, long Offset = 0, int? Length = null, bool IncludeDeleted = false, bool IncludeExpired = false)
+{
+    /// <summary>
+    /// Whether the read continues a download, which overload should delay but not end. It is not sent to other
+    /// processes.
+    /// </summary>
+    public bool IsUnderWay { get; init; }
+}

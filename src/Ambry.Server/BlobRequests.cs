@@ -82,7 +82,9 @@ internal sealed class BlobRequests(
         Standing standing = StandingOf(replica, request.Id);
         try
         {
-            using GetBlobResponse result = await replica.Store!.GetAsync(request, token);
+            using GetBlobResponse result = await (MayNotQueue(replica, request)
+                ? GetCachedAsync(replica.Store!, request, token)
+                : replica.Store!.GetAsync(request, token));
             error = Vote(replica, request.Id, result.Error, standing);
             if (error != PeerError.None)
             {
@@ -114,6 +116,11 @@ internal sealed class BlobRequests(
     /// <remarks>Reports no errors: the caller falls back to <see cref="GetAsync"/>, which does.</remarks>
     public async ValueTask<PeerContent?> TryOpenContentAsync(GetBlobRequest request, CancellationToken token)
     {
+        if (node.Hosted.Replicas.GetValueOrDefault(request.Id.Partition) is { } hosted && MayNotQueue(hosted, request))
+        {
+            return null;
+        }
+
         int bytes = BytesOf(request);
         Admit(request.Id, ReplicaOperation.Get, bytes, out HostedReplica? replica);
         if (replica is null)
@@ -163,6 +170,34 @@ internal sealed class BlobRequests(
                 RangeLength = lease.RangeLength,
                 BlockChecksums = lease.BlockChecksums,
             };
+
+    /// <summary>
+    /// Whether a read starts a download on an overloaded disk. The wire has no flag for that, but a chunk, or a block
+    /// behind the first, is only read after the start.
+    /// </summary>
+    private static bool MayNotQueue(HostedReplica replica, GetBlobRequest request) =>
+        request is { IsUnderWay: false, Offset: 0, Id.Kind: not BlobKind.Chunk }
+        && replica.Disk is { } disk
+        && replica.Host.Health.IsOverloadedBy(disk.ReadBacklog, replica.HasPeers);
+
+    /// <summary>Serves what needs no wait for the device. Otherwise it withdraws the read and returns Busy.</summary>
+    private async ValueTask<GetBlobResponse> GetCachedAsync(
+        BlobStore store, GetBlobRequest request, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        using var withdrawal = new CancellationTokenSource();
+        try
+        {
+            ValueTask<GetBlobResponse> read = store.GetAsync(request, withdrawal.Token);
+            withdrawal.Cancel();
+            return await read;
+        }
+        catch (OperationCanceledException)
+        {
+            metrics.Refused(PeerOperation.Get);
+            return new GetBlobResponse(PeerError.Busy);
+        }
+    }
 
     private static int BytesOf(GetBlobRequest request) =>
         Math.Clamp(request.Length ?? BlobLimits.MaxContentBytes, 0, BlobLimits.MaxContentBytes);

@@ -39,6 +39,10 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
         _ => false,
     };
 
+    /// <summary>Whether a read queue this long should take no new downloads. The disk stays healthy.</summary>
+    public bool IsOverloadedBy(TimeSpan readBacklog, bool hasPeers) =>
+        readBacklog >= (hasPeers ? options.ReadBacklogMaxWithPeers : options.ReadBacklogMax);
+
     public void OnRead()
     {
         if (Volatile.Read(ref _readErrors) != 0)

@@ -10,9 +10,18 @@ public sealed class DiskHealthOptions
     public TimeSpan ProbeIntervalWhenBad { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The timeout of a probe: one small write, sync and read. A slower disk cannot serve requests in time.
+    /// A probe fails once the disk has completed no call for this long. Time in the disk's queues does not count.
     /// </summary>
     public TimeSpan ProbeLimit { get; set; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// The wait in a disk's read queue from which new downloads get Busy. It is long, because no other replica can
+    /// serve them.
+    /// </summary>
+    public TimeSpan ReadBacklogMax { get; set; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The same for a replica with peers. After this long a router would count the node as failed.</summary>
+    public TimeSpan ReadBacklogMaxWithPeers { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// This many consecutive errors of one kind of call fail the disk before its next probe. One bad sector should not
@@ -39,6 +48,8 @@ public sealed class DiskHealthOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ProbeInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ProbeIntervalWhenBad, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ProbeLimit, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ReadBacklogMax, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ReadBacklogMaxWithPeers, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(ConsecutiveErrorsMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ReopenPauseMin, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(ReopenPauseMax, ReopenPauseMin);

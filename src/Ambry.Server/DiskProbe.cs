@@ -4,8 +4,9 @@ using Ambry.Disks;
 namespace Ambry.Server;
 
 /// <summary>
-/// Checks that a disk writes, syncs and reads back within a timeout. A probe that times out fails and is left running;
-/// further probes fail until it ends. One caller at a time.
+/// Checks that a disk writes, syncs and reads back. A probe waits behind other calls for as long as the disk completes
+/// any. It fails once the disk has stalled for the limit, and is left running; further probes fail until it ends. One
+/// caller at a time.
 /// </summary>
 /// <remarks>
 /// The data is evicted from the page cache before the read, if the file system supports that. Otherwise a disk that
@@ -16,6 +17,7 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
     public const string FileName = "disk.probe";
 
     private const int ProbeBytes = 4096;
+    private const int LooksPerLimit = 5;
 
     private Task _running = Task.CompletedTask;
     private long _rounds;
@@ -32,9 +34,10 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
 
         // The loser's continuations must not run inside the timer or the disk's call.
         var answer = new TaskCompletionSource<DiskProbeResult>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var late = new DiskProbeResult(DiskFault.Hung, $"a probe was not answered within {limit.TotalSeconds} s");
+        var late = new DiskProbeResult(
+            DiskFault.Hung, $"a probe was not answered, and the disk completed no call for {limit.TotalSeconds} s");
         await using ITimer timer = time.CreateTimer(
-            _ => answer.TrySetResult(late), null, limit, Timeout.InfiniteTimeSpan);
+            _ => _ = !(disk.Stall < limit) && answer.TrySetResult(late), null, limit, limit / LooksPerLimit);
         _running = ProbeAsync(disk, expectedFolder, mark, ++_rounds, answer);
         return await answer.Task;
     }
@@ -48,6 +51,8 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
     {
         try
         {
+            // The mark is opened on this thread, so a disk thread first finds out whether the folder answers.
+            await disk.CallAsync(calls => calls.ListDirectories(""));
             bool isAnother = mark is not null
                 && await MountRegister.ReadMarkAsync(disk, CancellationToken.None) != mark;
             answer.TrySetResult(isAnother
@@ -89,7 +94,7 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
                 }
             });
             return isThere && opened is { } file
-                ? await WriteAndReadAsync(file, round)
+                ? await WriteAndReadAsync(disk, file, round)
                 : new DiskProbeResult(DiskFault.Gone, $"the folder {expectedFolder} is missing");
         }
         finally
@@ -98,14 +103,14 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
         }
     }
 
-    private async ValueTask<DiskProbeResult> WriteAndReadAsync(IDiskFile file, long round)
+    private async ValueTask<DiskProbeResult> WriteAndReadAsync(IDisk disk, IDiskFile file, long round)
     {
         byte[] written = new byte[ProbeBytes];
         BinaryPrimitives.WriteInt64LittleEndian(written, time.GetUtcNow().UtcTicks);
         BinaryPrimitives.WriteInt64LittleEndian(written.AsSpan(ProbeBytes - sizeof(long)), round);
         await file.WriteAsync(0, [written], CancellationToken.None);
         await file.SyncAsync(CancellationToken.None);
-        file.DropCached();
+        await disk.CallAsync(_ => file.DropCached());
         byte[] read = new byte[ProbeBytes];
         int count = await file.ReadAsync(0, read, CancellationToken.None);
         return count == ProbeBytes && read.AsSpan().SequenceEqual(written)

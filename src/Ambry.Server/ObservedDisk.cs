@@ -16,6 +16,10 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
 
     public int HungCalls => disk.HungCalls;
 
+    public TimeSpan? Stall => disk.Stall;
+
+    public TimeSpan ReadBacklog => disk.ReadBacklog;
+
     public void RequireFree(long bytes)
     {
         try
@@ -105,7 +109,7 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         public bool TryReadCached(long offset, Memory<byte> destination, out int count) =>
             file.TryReadCached(offset, destination, out count);
 
-        public bool MayBeCached(long offset) => file.MayBeCached(offset);
+        public bool MayBeCached(long offset, int length) => file.MayBeCached(offset, length);
 
         public void DropCached() => file.DropCached();
 

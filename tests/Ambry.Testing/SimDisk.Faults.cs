@@ -41,6 +41,10 @@ public sealed partial class SimDisk
         set => Volatile.Write(ref _hungCalls, value);
     }
 
+    public TimeSpan? Stall { get; set; }
+
+    public TimeSpan ReadBacklog { get; set; }
+
     public long TotalBytes => CapacityBytes;
 
     /// <summary>What all files take.</summary>

@@ -47,7 +47,7 @@ public sealed partial class SimDisk
         {
             token.ThrowIfCancellationRequested();
             return disk.ReadBarrier is { IsCompleted: false } barrier
-                ? ReadLaterAsync(barrier, offset, destination)
+                ? ReadLaterAsync(disk.ReadBacklog > TimeSpan.Zero ? barrier.WaitAsync(token) : barrier, offset, destination)
                 : ValueTask.FromResult(Read(offset, destination));
         }
 

@@ -165,7 +165,11 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     }
 
     /// <summary>Reserves bytes. Returns false on timeout and throws on cancellation.</summary>
-    public ValueTask<bool> ReserveAsync(int bytes, CancellationToken token)
+    public ValueTask<bool> ReserveAsync(int bytes, CancellationToken token) =>
+        ReserveAsync(bytes, isUnderWay: false, token);
+
+    /// <summary>As above. A running download may join a full queue, because a refusal would break it off.</summary>
+    public ValueTask<bool> ReserveAsync(int bytes, bool isUnderWay, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         Waiter waiter;
@@ -177,7 +181,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
                 return ValueTask.FromResult(true);
             }
 
-            if (_line.Count >= maxWaiters || bytes > capacityBytes)
+            if ((_line.Count >= maxWaiters && !isUnderWay) || bytes > capacityBytes)
             {
                 return ValueTask.FromResult(false);
             }

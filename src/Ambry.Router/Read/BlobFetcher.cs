@@ -6,9 +6,76 @@ namespace Ambry.Router;
 /// <summary>Fetches one stored blob, or a range of it, from the first replica that can. Thread safe.</summary>
 internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selector)
 {
+    /// <summary>How long a running download waits for overloaded replicas: about a client's read timeout.</summary>
+    public static readonly TimeSpan BusyPatience = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A request with <see cref="GetBlobRequest.IsUnderWay"/> is retried while replicas are busy.</summary>
     /// <param name="exactLength">The required length, or null for any. Another length counts as corruption.</param>
     /// <param name="answerBytes">The bytes that the caller reserved for the response.</param>
     public ValueTask<FetchResult> FetchAsync(
+        GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token) => request.IsUnderWay
+        ? FetchPatientlyAsync(request, exactLength, answerBytes, token)
+        : FetchOnceAsync(request, exactLength, answerBytes, token);
+
+    /// <summary>Fetches a part list, optionally also of a deleted blob.</summary>
+    /// <param name="isNested">Whether the list is a part of another list.</param>
+    public Task<PartListResult> FetchPartsAsync(
+        BlobId id, bool includeDeleted, bool isNested, CancellationToken token) =>
+        FetchPartsAsync(id, includeDeleted, isNested, (0, long.MaxValue), token);
+
+    /// <summary>Fetches a list and keeps only the parts around a range of its content.</summary>
+    public Task<PartListResult> FetchPartsAsync(
+        BlobId id, bool includeDeleted, bool isNested, (long Start, long End) range, CancellationToken token) =>
+        FetchListAsync(new GetBlobRequest(id, 0, null, includeDeleted, includeDeleted), isNested, range, token);
+
+    /// <summary>Fetches a nested list that a running download has reached.</summary>
+    public Task<PartListResult> FetchNextPartsAsync(BlobId id, CancellationToken token) => FetchListAsync(
+        new GetBlobRequest(id, IncludeDeleted: true, IncludeExpired: true) { IsUnderWay = true },
+        isNested: true,
+        (0, long.MaxValue),
+        token);
+
+    private async Task<PartListResult> FetchListAsync(
+        GetBlobRequest request, bool isNested, (long Start, long End) range, CancellationToken token)
+    {
+        BlobId id = request.Id;
+        FetchResult result = await FetchAsync(request, null, 0, token);
+        using GetBlobResponse? response = result.Response;
+        if (response is null)
+        {
+            return new PartListResult(result.Error, [], result.IsAbsent);
+        }
+
+        int listsBelow = CompositeFormat.ListsBelow(id.Kind, isNested);
+        if (CompositeFormat.TryRead(response.Content.Span, listsBelow, range, out BlobPart[] parts, out long skipped))
+        {
+            return new PartListResult(RouterError.None, parts, SkippedBytes: skipped);
+        }
+
+        Log.BadComposite(services.Logger, id);
+        return new PartListResult(RouterError.Corrupt, []);
+    }
+
+    private async ValueTask<FetchResult> FetchPatientlyAsync(
+        GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token)
+    {
+        long began = services.Time.GetTimestamp();
+        while (true)
+        {
+            FetchResult result = await FetchOnceAsync(request, exactLength, answerBytes, token);
+            if (result is not { WasBusy: true, Error: RouterError.Busy or RouterError.Unavailable }
+                || services.Time.GetElapsedTime(began) >= BusyPatience)
+            {
+                return result;
+            }
+
+            await Task.Delay(BusyPause, services.Time, token);
+        }
+    }
+
+    private ValueTask<FetchResult> FetchOnceAsync(
         GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token)
     {
         ClusterView view = services.Map.Current;
@@ -26,34 +93,6 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         return view.IsSingleNode && partition.Replicas.Count == 1 && tracker.TryNext(out Replica only)
             ? AskOnlyReplicaAsync(only, only.DataCenter == view.LocalDataCenter, tracker, fetch, token)
             : new FetchRace(services, view, tracker, fetch).RunAsync(token);
-    }
-
-    /// <summary>Fetches a part list, optionally also of a deleted blob.</summary>
-    /// <param name="isNested">Whether the list is a part of another list.</param>
-    public Task<PartListResult> FetchPartsAsync(
-        BlobId id, bool includeDeleted, bool isNested, CancellationToken token) =>
-        FetchPartsAsync(id, includeDeleted, isNested, (0, long.MaxValue), token);
-
-    /// <summary>Fetches a list and keeps only the parts around a range of its content.</summary>
-    public async Task<PartListResult> FetchPartsAsync(
-        BlobId id, bool includeDeleted, bool isNested, (long Start, long End) range, CancellationToken token)
-    {
-        FetchResult result = await FetchAsync(
-            new GetBlobRequest(id, IncludeDeleted: includeDeleted, IncludeExpired: includeDeleted), null, 0, token);
-        using GetBlobResponse? response = result.Response;
-        if (response is null)
-        {
-            return new PartListResult(result.Error, [], result.IsAbsent);
-        }
-
-        int listsBelow = CompositeFormat.ListsBelow(id.Kind, isNested);
-        if (CompositeFormat.TryRead(response.Content.Span, listsBelow, range, out BlobPart[] parts, out long skipped))
-        {
-            return new PartListResult(RouterError.None, parts, SkippedBytes: skipped);
-        }
-
-        Log.BadComposite(services.Logger, id);
-        return new PartListResult(RouterError.Corrupt, []);
     }
 
     /// <summary>Without a second node there is nothing to hedge, and no latency to compare.</summary>
@@ -74,13 +113,15 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         token.ThrowIfCancellationRequested();
         services.FailureDetector.Report(replica, error);
         tracker.Report(replica, error);
-        return new FetchResult(tracker.Result, null, tracker.IsAbsent);
+        return new FetchResult(tracker.Result, null, tracker.IsAbsent, tracker.WasBusy);
     }
 }
 
 /// <param name="Response">Null unless it succeeded; the receiver disposes it.</param>
 /// <param name="IsAbsent">Whether enough replicas voted "not found".</param>
-internal readonly record struct FetchResult(RouterError Error, GetBlobResponse? Response, bool IsAbsent = false);
+/// <param name="WasBusy">Whether it failed and a replica refused for overload.</param>
+internal readonly record struct FetchResult(
+    RouterError Error, GetBlobResponse? Response, bool IsAbsent = false, bool WasBusy = false);
 
 /// <param name="IsAbsent">Whether enough replicas voted "not found" for the list.</param>
 /// <param name="SkippedBytes">The content before the first of the parts.</param>

@@ -33,9 +33,10 @@ internal sealed class BlockFetch
     public bool TryReserveAhead() => _services.Budget.TryReserveAhead(_ahead);
 
     /// <summary>Makes a firm reservation. Returns false on timeout.</summary>
-    public async ValueTask<bool> ReserveAsync(CancellationToken token)
+    /// <param name="isUnderWay">Whether the download has begun.</param>
+    public async ValueTask<bool> ReserveAsync(bool isUnderWay, CancellationToken token)
     {
-        _isOwn = await _services.Budget.ReserveAsync(Step.Length, token);
+        _isOwn = await _services.Budget.ReserveAsync(Step.Length, isUnderWay, token);
         return _isOwn;
     }
 
@@ -62,7 +63,10 @@ internal sealed class BlockFetch
         try
         {
             var request = new GetBlobRequest(
-                Step.Id, Step.Offset, Step.Length, IncludeDeleted: true, IncludeExpired: true);
+                Step.Id, Step.Offset, Step.Length, IncludeDeleted: true, IncludeExpired: true)
+            {
+                IsUnderWay = true,
+            };
             FetchResult result = await fetcher.FetchAsync(request, Step.Length, Step.Length, token);
             var block = new FetchedBlock(_services.Budget, reservedBytes, result);
             reservedBytes = 0;

@@ -33,6 +33,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
 
     // Whether the newest fetch ended without a wait. Never in a cluster, where the next chunk may be on another node.
     private bool _isCached;
+    private bool _isPriming;
     private bool _primed;
     private bool _ended;
     private bool _disposed;
@@ -40,8 +41,9 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     /// <summary>Fetches the first block, so that a failure is known before the response starts.</summary>
     public async ValueTask<RouterError> PrimeAsync(CancellationToken token)
     {
+        _isPriming = true;
         RouterError error = await AdvanceAsync(token);
-        _primed = error == RouterError.None;
+        (_isPriming, _primed) = (false, error == RouterError.None);
         return error;
     }
 
@@ -177,7 +179,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     private async ValueTask<bool> TryFetchAsync(CursorStep step)
     {
         var again = new BlockFetch(services, step);
-        if (!await again.ReserveAsync(_abort.Token))
+        if (!await again.ReserveAsync(!_isPriming, _abort.Token))
         {
             _failure = RouterError.Busy;
             return false;
@@ -215,7 +217,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
             }
 
             var fetch = new BlockFetch(services, step);
-            if (mustWait ? !await fetch.ReserveAsync(_abort.Token) : !fetch.TryReserveAhead())
+            if (mustWait ? !await fetch.ReserveAsync(!_isPriming, _abort.Token) : !fetch.TryReserveAhead())
             {
                 _stalled = step;
                 _ended = mustWait;

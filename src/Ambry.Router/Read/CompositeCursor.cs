@@ -37,7 +37,7 @@ internal sealed class CompositeCursor(
             }
             else if (list.Parts[list.Next] is { Id.IsList: true } inner && Touches(inner))
             {
-                _pendingList ??= fetcher.FetchPartsAsync(inner.Id, includeDeleted: true, isNested: true, token);
+                _pendingList ??= fetcher.FetchNextPartsAsync(inner.Id, token);
                 if (!wait && !_pendingList.IsCompleted)
                 {
                     return new CursorStep(CursorStepKind.Pending);

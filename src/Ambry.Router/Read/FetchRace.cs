@@ -170,7 +170,7 @@ internal sealed class FetchRace
         _tracker.Report(attempt.Replica, error);
         next = TakeNextLocked(AttemptReason.Failure);
         bool isOver = next is null && (_tracker.IsFinal || _running.Count == 0);
-        return isOver ? new FetchResult(_tracker.Result, null, _tracker.IsAbsent) : null;
+        return isOver ? new FetchResult(_tracker.Result, null, _tracker.IsAbsent, _tracker.WasBusy) : null;
     }
 
     private void Decide(FetchResult result, FetchAttempt last, bool won)

@@ -63,6 +63,9 @@ internal sealed class OperationTracker
     /// </summary>
     public bool IsAbsent => !_gone && !_corrupt && _absences >= _absencesNeeded;
 
+    /// <summary>Whether a replica refused for overload, so that the same read may succeed later.</summary>
+    public bool WasBusy { get; private set; }
+
     /// <summary>The result once no replica is left to ask and none succeeded.</summary>
     public RouterError Result
     {
@@ -117,6 +120,7 @@ internal sealed class OperationTracker
                 _corrupt = true;
                 break;
             default:
+                WasBusy |= error == PeerError.Busy;
                 _failure = RouterErrorMap.Combine(_failure, RouterErrorMap.Of(error));
                 break;
         }

@@ -75,7 +75,7 @@ public sealed class FileDiskFaultTests : IDisposable
     {
         DiskThreads threads = Create(count: 1, hungMax: 1);
         var call = new LateRead(_device);
-        Task<int> read = threads.RunAsync(call).AsTask();
+        Task<int> read = threads.RunAsync(call, default).AsTask();
         await call.Begun.Task;
         _time.Advance(Limit);
         await Should.ThrowAsync<DiskException>(async () => await read);
@@ -97,6 +97,52 @@ public sealed class FileDiskFaultTests : IDisposable
         threads.Dispose();
 
         Should.Throw<ObjectDisposedException>(() => threads.RunToEndAsync(new DiskAction(() => { })).AsTask());
+    }
+
+    [Fact]
+    public async Task Time_in_the_queue_fails_no_call_while_the_device_completes_others()
+    {
+        using var begun = new SemaphoreSlim(0);
+        using var device = new SemaphoreSlim(0);
+        DiskThreads threads = Create(count: 1, hungMax: 1);
+        Task[] calls = [.. Enumerable.Range(0, 4).Select(_ => threads.RunToEndAsync(new DiskAction(() =>
+        {
+            begun.Release();
+            device.Wait();
+        })).AsTask())];
+
+        foreach (Task _ in calls)
+        {
+            (await begun.WaitAsync(TimeSpan.FromMinutes(1))).ShouldBeTrue();
+            _time.Advance(Limit * 0.9);
+            device.Release();
+        }
+
+        await Task.WhenAll(calls);
+    }
+
+    [Fact]
+    public async Task A_cancelled_call_leaves_the_queue_and_never_reaches_the_device()
+    {
+        DiskThreads threads = Create(count: 1, hungMax: 1);
+        (ValueTask hung, Task begun) = Hang(threads);
+        await begun;
+        using var gone = new CancellationTokenSource();
+        int made = 0;
+        Task queued = threads.RunAsync(new DiskAction(() => made++), gone.Token).AsTask();
+        Task atTheDoor = threads.RunAsync(new DiskAction(() => made++), gone.Token).AsTask();
+        _time.Advance(Limit / 2);
+        threads.Backlog.ShouldBe(Limit / 2);
+
+        await gone.CancelAsync();
+
+        await Should.ThrowAsync<OperationCanceledException>(() => queued.WaitAsync(TimeSpan.FromMinutes(1)));
+        await Should.ThrowAsync<OperationCanceledException>(() => atTheDoor.WaitAsync(TimeSpan.FromMinutes(1)));
+        threads.Backlog.ShouldBe(TimeSpan.Zero);
+        _device.Set();
+        await hung;
+        await threads.RunToEndAsync(new DiskAction(() => { }));
+        made.ShouldBe(0);
     }
 
     [Fact]

@@ -233,6 +233,31 @@ public sealed class FileDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task A_disk_stalls_only_while_a_call_runs_and_no_other_completes()
+    {
+        using var device = new ManualResetEventSlim();
+        var time = new FakeTimeProvider();
+        using var disk = new FileDisk(Path.Combine(_root, "slow"), new FileDiskOptions { Time = time });
+        time.Advance(TimeSpan.FromSeconds(10));
+        disk.Stall.ShouldBe(TimeSpan.Zero);
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task slow = disk.CallAsync(_ =>
+        {
+            begun.SetResult();
+            device.Wait(TimeSpan.FromMinutes(1));
+        }).AsTask();
+        await begun.Task;
+
+        time.Advance(TimeSpan.FromSeconds(7));
+        disk.Stall.ShouldBe(TimeSpan.FromSeconds(7));
+        await disk.CallAsync(_ => { });
+
+        SpinWait.SpinUntil(() => disk.Stall == TimeSpan.Zero, TimeSpan.FromSeconds(30)).ShouldBeTrue();
+        device.Set();
+        await slow;
+    }
+
+    [Fact]
     public void A_root_that_is_gone_says_so()
     {
         string root = Path.Combine(_root, "mount");

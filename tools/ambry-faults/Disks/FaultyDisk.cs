@@ -16,6 +16,10 @@ internal sealed class FaultyDisk(FileDisk disk, DiskSwitch state) : IDisk, IDisp
 
     public int HungCalls => disk.HungCalls;
 
+    public TimeSpan? Stall => disk.Stall;
+
+    public TimeSpan ReadBacklog => disk.ReadBacklog;
+
     public bool IsMounted => disk.IsMounted;
 
     public bool FileExists(string path) => disk.FileExists(path);

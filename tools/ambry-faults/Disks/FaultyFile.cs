@@ -18,7 +18,7 @@ internal sealed class FaultyFile(IDiskFile file, string path, FaultyDisk disk) :
 
     public bool OverwritesInPlace => file.OverwritesInPlace;
 
-    public bool MayBeCached(long offset) => file.MayBeCached(offset);
+    public bool MayBeCached(long offset, int length) => file.MayBeCached(offset, length);
 
     public void DropCached() => file.DropCached();
 
