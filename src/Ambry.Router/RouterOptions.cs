@@ -79,7 +79,7 @@ public sealed class RouterOptions
     /// <summary>Further partitions tried when a chunk misses its quorum; from 0.</summary>
     public int SlippedPutAttempts { get; set; } = 1;
 
-    /// <summary>How long puts avoid a partition that reported itself sealed.</summary>
+    /// <summary>How long a partition that reported itself sealed is the last choice of puts.</summary>
     public TimeSpan SealedBackoff { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>

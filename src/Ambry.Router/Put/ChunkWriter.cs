@@ -47,7 +47,7 @@ internal sealed class ChunkWriter(
                 await (last?.Decided ?? Task.CompletedTask);
                 if (tracker is { Reached: true })
                 {
-                    services.NotFounds.OnPut(id);
+                    OnStored(id, choice);
                     return new ChunkResult(RouterError.None, id, buffer.Length);
                 }
 
@@ -58,7 +58,7 @@ internal sealed class ChunkWriter(
 
                 tried = [.. tried, partition.Id];
                 error = tracker?.Failure ?? RouterError.Unavailable;
-                bool isSealed = tracker is not null && CleanUp(id, tracker, error);
+                bool isSealed = tracker is not null && CleanUp(id, tracker, error, choice.WasSealed);
                 slips += isSealed && tried.Length <= MaxSealedTries ? 0 : 1;
                 if (slips > services.Options.SlippedPutAttempts || error == RouterError.BadRequest)
                 {
@@ -127,11 +127,16 @@ internal sealed class ChunkWriter(
     /// Queues a background delete after a missed quorum, because a replica may still have the blob. Runs after all
     /// replicas have responded, or the delete could overtake the put. Returns true if the partition was sealed.
     /// </summary>
-    private bool CleanUp(BlobId id, QuorumTracker tracker, RouterError error)
+    private bool CleanUp(BlobId id, QuorumTracker tracker, RouterError error, bool wasSealed)
     {
-        Log.PutSlipped(services.Logger, id, error);
+        // A full store would otherwise log several lines for each refused upload.
+        if (!wasSealed || !tracker.ReadOnlySeen)
+        {
+            Log.PutSlipped(services.Logger, id, error);
+        }
+
         services.Metrics.PutSlipped(error);
-        if (tracker.ReadOnlySeen)
+        if (tracker.ReadOnlySeen && !wasSealed)
         {
             chooser.MarkSealed(id.Partition);
         }
@@ -142,6 +147,15 @@ internal sealed class ChunkWriter(
         }
 
         return tracker.ReadOnlySeen;
+    }
+
+    private void OnStored(BlobId id, in PartitionChoice choice)
+    {
+        services.NotFounds.OnPut(id);
+        if (choice.WasSealed)
+        {
+            chooser.MarkOpen(id.Partition);
+        }
     }
 
     private BlobId NewId(ClusterView view, PutBlobOptions options, BlobKind kind, PartitionId partition) =>

@@ -10,7 +10,7 @@ namespace Ambry.Router;
 internal sealed class WriteWatch(
     RouterServices services, PartitionChooser chooser, ChunkWriter writer, BackgroundDeleter deleter)
 {
-    private static readonly TimeSpan TrialPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TrialPause = TimeSpan.FromSeconds(2);
 
     /// <summary>The probe blob's TTL, in case the process ends before deleting it.</summary>
     private static readonly TimeSpan TrialLife = TimeSpan.FromHours(1);

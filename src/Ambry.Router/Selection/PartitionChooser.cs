@@ -16,6 +16,12 @@ internal sealed class PartitionChooser(RouterServices services)
     /// </summary>
     private static readonly TimeSpan GradesKept = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>
+    /// A chunk that has tried fewer partitions than this may try a sealed one, which compaction may have opened. That
+    /// covers all partitions of a single process, and bounds the traffic into a cluster that is really full.
+    /// </summary>
+    private const int SealedTriesMax = 4;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<PartitionId, long> _sealedUntil = [];
     private ClusterView? _view;
@@ -27,18 +33,18 @@ internal sealed class PartitionChooser(RouterServices services)
     private int _seenChanges;
     private long _regradeAt;
 
-    /// <summary>Ordered from good to bad. Only the first three are chosen.</summary>
+    /// <summary>Ordered from good to bad. The last is never chosen.</summary>
     private enum Grade : byte
     {
         AllUp,
         QuorumUp,
         QuorumEligible,
-        TooFew,
         Sealed,
+        TooFew,
     }
 
     /// <summary>
-    /// Picks a partition that is not excluded, or returns why there is none: all are sealed or have too few replicas.
+    /// Picks a partition that is not excluded, or returns why not: all are read-only or have too few replicas.
     /// </summary>
     /// <param name="isSmall">Whether the blob should share a sync. The caller then disposes the choice.</param>
     public PartitionChoice Pick(ClusterView view, IReadOnlyList<PartitionId> excluded, bool isSmall = false)
@@ -46,11 +52,14 @@ internal sealed class PartitionChooser(RouterServices services)
         lock (_gate)
         {
             Refresh(view);
-            for (Grade grade = Grade.AllUp; grade <= Grade.QuorumEligible; grade++)
+            Grade worst = excluded.Count < SealedTriesMax ? Grade.Sealed : Grade.QuorumEligible;
+            for (Grade grade = Grade.AllUp; grade <= worst; grade++)
             {
                 if (Deal(grade, excluded) is { } dealt)
                 {
-                    return isSmall ? JoinLocked(dealt, excluded) : new(_candidates[dealt], RouterError.None);
+                    return isSmall && grade != Grade.Sealed
+                        ? JoinLocked(dealt, excluded)
+                        : new(_candidates[dealt], RouterError.None, WasSealed: grade == Grade.Sealed);
                 }
             }
 
@@ -64,12 +73,12 @@ internal sealed class PartitionChooser(RouterServices services)
         lock (_gate)
         {
             Refresh(view);
-            bool isThere = Array.Exists(_grades, grade => grade <= Grade.QuorumEligible);
+            bool isThere = Array.Exists(_grades, grade => grade <= Grade.Sealed);
             return isThere ? RouterError.None : GetShortageLocked();
         }
     }
 
-    /// <summary>Avoids a partition for a while, after it refused new blobs.</summary>
+    /// <summary>Makes a partition the last choice for a while, after it refused new blobs.</summary>
     public void MarkSealed(PartitionId partition)
     {
         long until = services.Time.GetTimestamp() + ToTicks(services.Options.SealedBackoff);
@@ -80,6 +89,16 @@ internal sealed class PartitionChooser(RouterServices services)
         }
 
         Log.PartitionSealed(services.Logger, partition);
+    }
+
+    /// <summary>Ends that early, because the partition has taken a blob.</summary>
+    public void MarkOpen(PartitionId partition)
+    {
+        lock (_gate)
+        {
+            _sealedUntil.Remove(partition);
+            _regradeAt = 0;
+        }
     }
 
     private PartitionChoice JoinLocked(int dealt, IReadOnlyList<PartitionId> excluded)
@@ -135,13 +154,10 @@ internal sealed class PartitionChooser(RouterServices services)
 
     private Grade GetGrade(Partition partition, long now)
     {
-        if (_sealedUntil.TryGetValue(partition.Id, out long until))
+        bool isSealed = _sealedUntil.TryGetValue(partition.Id, out long until);
+        if (isSealed && now >= until)
         {
-            if (now < until)
-            {
-                return Grade.Sealed;
-            }
-
+            isSealed = false;
             _sealedUntil.Remove(partition.Id);
         }
 
@@ -158,10 +174,11 @@ internal sealed class PartitionChooser(RouterServices services)
         }
 
         int target = Math.Min(services.Options.PutSuccessTarget, partition.LocalReplicas.Count);
-        return up == partition.LocalReplicas.Count ? Grade.AllUp
+        return eligible < target ? Grade.TooFew
+            : isSealed ? Grade.Sealed
+            : up == partition.LocalReplicas.Count ? Grade.AllUp
             : up >= target ? Grade.QuorumUp
-            : eligible >= target ? Grade.QuorumEligible
-            : Grade.TooFew;
+            : Grade.QuorumEligible;
     }
 
     /// <summary>
@@ -209,8 +226,9 @@ internal sealed class PartitionChooser(RouterServices services)
 
 /// <param name="Error">Why there is no partition.</param>
 /// <param name="Group">Counts the blob as being written until the choice is disposed, once.</param>
-internal readonly record struct PartitionChoice(Partition? Partition, RouterError Error, SyncGroup? Group = null)
-    : IDisposable
+/// <param name="WasSealed">Whether the partition refused blobs lately, and is chosen for lack of another.</param>
+internal readonly record struct PartitionChoice(
+    Partition? Partition, RouterError Error, SyncGroup? Group = null, bool WasSealed = false) : IDisposable
 {
     public void Dispose() => Group?.Leave();
 }

@@ -194,6 +194,27 @@ public class BlobRouterPutTests
         PutBlobResult result = await world.Router.PutAsync(RouterWorld.Plain, new MemoryStream([1]), default);
 
         result.Error.ShouldBe(RouterError.InsufficientCapacity);
+        world.Peers.ClearCalls();
+        (await world.Router.PutAsync(RouterWorld.Plain, new MemoryStream([1]), default)).Error.ShouldBe(result.Error);
+        world.Peers.Calls.DistinctBy(call => call.Id).Count().ShouldBe(4);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task The_first_put_after_a_full_store_has_room_again_succeeds(int replicas)
+    {
+        var world = new RouterWorld(nodes: replicas, replicas: replicas, partitions: 4);
+        world.Peers.FaultBefore = _ => PeerError.PartitionReadOnly;
+        (await world.Router.PutAsync(RouterWorld.Plain, new MemoryStream([1]), default)).Error
+            .ShouldBe(RouterError.InsufficientCapacity);
+
+        world.Peers.FaultBefore = call => call.Id.Partition.Value == 2 ? PeerError.None : PeerError.PartitionReadOnly;
+
+        (await world.PutAsync([1])).Partition.Value.ShouldBe(2u);
+        world.Peers.ClearCalls();
+        await world.PutAsync([2]);
+        world.Peers.Calls.ShouldAllBe(call => call.Id.Partition.Value == 2);
     }
 
     [Theory]

@@ -175,17 +175,18 @@ public class PartitionChooserTests
     }
 
     [Fact]
-    public void A_sealed_partition_is_left_out_for_a_while_and_all_sealed_means_no_capacity()
+    public void A_sealed_partition_is_the_last_choice_for_a_while()
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, 2);
         var chooser = new PartitionChooser(Services(view));
         chooser.MarkSealed(new PartitionId(0));
         Deal(chooser, view, 10).ShouldAllBe(p => p == 1);
         chooser.MarkSealed(new PartitionId(1));
-        chooser.Pick(view, []).ShouldBe(new PartitionChoice(null, RouterError.InsufficientCapacity));
+        chooser.Pick(view, []).WasSealed.ShouldBeTrue();
 
         _time.Advance(TimeSpan.FromSeconds(30));
 
+        chooser.Pick(view, []).WasSealed.ShouldBeFalse();
         Deal(chooser, view, 10).Distinct().Count().ShouldBe(2);
     }
 

@@ -30,7 +30,7 @@ public class WriteWatchTests
         await WatchAsync(world);
         world.Router.WriteFault.ShouldNotBeNull();
         isFull = false;
-        world.Time.Advance(TimeSpan.FromSeconds(31));
+        world.Time.Advance(TimeSpan.FromSeconds(2));
         await WatchAsync(world);
 
         world.Router.WriteFault.ShouldBeNull();
