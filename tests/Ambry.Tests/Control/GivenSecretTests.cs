@@ -1,5 +1,7 @@
+using System.CommandLine;
 using Ambry.Control;
 using Ambry.Control.Access;
+using Ambry.Testing.Network;
 using Shouldly;
 using Xunit;
 
@@ -14,8 +16,7 @@ public sealed class GivenSecretTests : IDisposable
 
     [Theory]
     [InlineData("plain", "plain")]
-    [InlineData("@none-such", "@none-such")]
-    [InlineData("@", "@")]
+    [InlineData("with@inside", "with@inside")]
     [InlineData("-", "typed")]
     [InlineData(null, null)]
     public void What_is_no_file_is_the_secret_itself(string? given, string? secret) =>
@@ -30,6 +31,58 @@ public sealed class GivenSecretTests : IDisposable
         File.WriteAllText(_file, "\n");
         Should.Throw<UsageException>(() => GivenSecret.Read("@" + _file, TextReader.Null));
         Should.Throw<UsageException>(() => GivenSecret.Read("-", TextReader.Null));
+    }
+
+    [Fact]
+    public void Every_option_that_takes_a_file_refuses_a_missing_one_before_its_verb_runs()
+    {
+        RootCommand root = ControlLine.CreateRoot(new(TextWriter.Null, TextWriter.Null, false, TimeProvider.System));
+        var uses = VerbsOf(root, []).SelectMany(verb => verb.Command.Options
+            .Where(option => option.Description?.Contains("@FILE", StringComparison.Ordinal) == true)
+            .Select(option => (string[])[.. verb.Words, option.Name, $"@{_file}.typo"])).ToArray();
+
+        uses.Select(words => words[^2]).Distinct().Order().ShouldBe(["--secret-key", "--token"]);
+        foreach (string[] words in uses)
+        {
+            // The parser stops at the error of a verb's own validator, which misses other arguments here.
+            ParseResult parsed = root.Parse(words, new ParserConfiguration { ResponseFileTokenReplacer = null });
+            bool validates = parsed.CommandResult.Command.Validators.Count > 0;
+            parsed.Errors.ShouldContain(
+                error => validates || error.Message.Contains("there is no file"), string.Join(' ', words));
+        }
+
+        static IEnumerable<(Command Command, string[] Words)> VerbsOf(Command command, string[] words) =>
+            command.Subcommands.SelectMany(sub => VerbsOf(sub, [.. words, sub.Name])).Prepend((command, words));
+    }
+
+    [Theory]
+    [InlineData("missing", "there is no file")]
+    [InlineData("folder", "there is no file")]
+    [InlineData("nameless", "there is no file")]
+    [InlineData("empty", "has no secret")]
+    [InlineData("locked", "cannot be read")]
+    public async Task A_file_without_a_secret_is_a_usage_error(string kind, string message)
+    {
+        using var locked = kind == "locked" ? File.Open(_file, FileMode.Open, FileAccess.Write) : null;
+        string path = kind switch
+        {
+            "missing" => _file + ".typo",
+            "folder" => Path.GetTempPath(),
+            "nameless" => "",
+            _ => _file,
+        };
+        using var said = new StringWriter();
+
+        int code = await ControlLine.RunAsync(
+            [
+                "credential", "create", "--access-key", "reports", "--secret-key", $"@{path}", "--token", "token",
+                "--admin", $"127.0.0.1:{FreePorts.Next()}",
+            ],
+            new ControlStreams(said, said, ErrorIsTerminal: false, TimeProvider.System),
+            default);
+
+        code.ShouldBe(2, said.ToString());
+        said.ToString().ShouldContain(message);
     }
 
     [Theory]

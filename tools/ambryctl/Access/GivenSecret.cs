@@ -1,3 +1,5 @@
+using System.CommandLine;
+
 namespace Ambry.Control.Access;
 
 /// <summary>
@@ -9,8 +11,25 @@ internal static class GivenSecret
     /// <summary>The help text for these forms.</summary>
     public const string Forms = "@FILE reads it from a file, - from standard input";
 
-    /// <summary>A value that begins with @ but names no file is literal: tokens and keys may begin with @.</summary>
-    /// <exception cref="UsageException">The given source holds no secret.</exception>
+    /// <summary>
+    /// Makes an option that takes these forms. A missing file fails the parsing, before the verb does anything.
+    /// </summary>
+    public static Option<string> CreateOption(string name, string helpName, string description)
+    {
+        var option = new Option<string>(name) { Description = description, HelpName = helpName };
+        option.Validators.Add(result =>
+        {
+            // The file may be a pipe, which can be read only once.
+            if (result.Tokens is [{ Value: ['@', .. var path] }] && !File.Exists(path))
+            {
+                result.AddError(
+                    $"{name}: there is no file '{path}'. A secret that begins with @ must come from a file or from -.");
+            }
+        });
+        return option;
+    }
+
+    /// <exception cref="UsageException">The given source is unreadable or holds no secret.</exception>
     public static string? Read(string? given, TextReader input)
     {
         if (given == "-")
@@ -20,14 +39,21 @@ internal static class GivenSecret
                 : throw new UsageException("standard input has no line with the secret.");
         }
 
-        if (given is not ['@', .. var path] || !File.Exists(path))
+        if (given is not ['@', .. var path])
         {
             return given;
         }
 
-        using var file = new StreamReader(path);
-        return file.ReadLine()?.Trim() is { Length: > 0 } first
-            ? first
-            : throw new UsageException($"{path} has no secret in its first line.");
+        try
+        {
+            using var file = new StreamReader(path);
+            return file.ReadLine()?.Trim() is { Length: > 0 } first
+                ? first
+                : throw new UsageException($"{path} has no secret in its first line.");
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new UsageException($"the secret in '{path}' cannot be read: {fault.Message}");
+        }
     }
 }

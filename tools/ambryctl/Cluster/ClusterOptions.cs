@@ -21,11 +21,8 @@ internal static class ClusterOptions
         HelpName = "HOST:PORT",
     };
 
-    public static readonly Option<string> Token = new("--token")
-    {
-        Description = $"The token of the admin listeners: {GivenSecret.Forms}; or in {TokenVariable}.",
-        HelpName = "TOKEN",
-    };
+    public static readonly Option<string> Token = GivenSecret.CreateOption(
+        "--token", "TOKEN", $"The token of the admin listeners: {GivenSecret.Forms}; or in {TokenVariable}.");
 
     public static readonly Option<bool> DryRun = new("--dry-run")
     {

@@ -20,23 +20,22 @@ internal static class KeyOptions
         HelpName = "KEY",
     };
 
-    public static readonly Option<string> SecretKey = new("--secret-key")
-    {
-        Description = $"The secret of --access-key: {GivenSecret.Forms}.",
-        HelpName = "SECRET",
-    };
+    public static readonly Option<string> SecretKey = GivenSecret.CreateOption(
+        "--secret-key", "SECRET", $"The secret of --access-key: {GivenSecret.Forms}.");
+
+    /// <summary>The length below which the server logs a warning too.</summary>
+    private const int SecretLengthAdvised = 16;
 
     /// <summary>The given secret; null for none.</summary>
     /// <exception cref="UsageException">The option's source holds no secret.</exception>
     public static async Task<string?> ReadSecretAsync(ParseResult parsed, ControlStreams io)
     {
-        string? given = parsed.GetValue(SecretKey);
-        string? secret = GivenSecret.Read(given, Console.In);
-        if (secret is ['@', ..] && secret == given)
+        string? secret = GivenSecret.Read(parsed.GetValue(SecretKey), Console.In);
+        if (secret is { Length: < SecretLengthAdvised })
         {
-            // The file name may be misspelt, in which case the key should not be used.
             await io.Error.WriteLineAsync(
-                $"ambryctl: there is no file {secret[1..]}, so what begins with the @ is the secret itself.");
+                $"ambryctl: warning: a secret of fewer than {SecretLengthAdvised} characters can be guessed from one "
+                + "presigned URL.");
         }
 
         return secret;
