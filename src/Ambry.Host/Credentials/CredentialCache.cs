@@ -208,9 +208,9 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
     private string NoteShort(string accessKey, string secret)
     {
-        if (secret.Length < NewCredential.SecretKeyLengthMin && _logged.TryAdd(accessKey, true))
+        if (secret.Length < NewCredential.SecretKeyLengthAdvised && _logged.TryAdd(accessKey, true))
         {
-            Log.SecretShort(_logger, accessKey, NewCredential.SecretKeyLengthMin);
+            Log.SecretShort(_logger, accessKey, NewCredential.SecretKeyLengthAdvised);
         }
 
         return secret;

@@ -5,10 +5,13 @@ namespace Ambry.Identity.Accounts;
 internal sealed record NewCredential(string? AccessKey, string? SecretKey)
 {
     /// <summary>
-    /// The minimum for new secrets: one presigned URL allows offline guessing, and human-chosen secrets are not random.
-    /// Existing secrets may be shorter.
+    /// A shorter secret gets a warning: one presigned URL allows offline guessing, and human-chosen secrets are not
+    /// random.
     /// </summary>
-    public const int SecretKeyLengthMin = 16;
+    public const int SecretKeyLengthAdvised = 16;
+
+    /// <summary>The same minimum as for the root key, and as at MinIO.</summary>
+    private const int SecretKeyLengthMin = 8;
 
     /// <summary>The same minimum as for the root key.</summary>
     private const int AccessKeyLengthMin = 3;

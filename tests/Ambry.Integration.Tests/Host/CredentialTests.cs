@@ -92,7 +92,7 @@ public sealed class CredentialTests
     [InlineData("key", null, "", "both")]
     [InlineData("k/y", "long enough, or not", "", "access key")]
     [InlineData("ab", "long-enough-for-one", "", "access key")]
-    [InlineData("key", "15-is-too-short", "", "secret key has 16 to 128")]
+    [InlineData("key", "7-short", "", "secret key has 8 to 128")]
     [InlineData("key", "with a space in it", "", "secret key")]
     [InlineData(null, null, "long", "note")]
     public void A_key_that_cannot_be_one_is_told_why(string? access, string? secret, string note, string fault) =>

@@ -213,7 +213,7 @@ public sealed class AccessFileTests
     [InlineData("users:\n  bob:\n    groups:\n    - staff", "line 4: there is no group 'staff'")]
     [InlineData("users:\n  by-hand:", "line 2: the user by-hand exists already and belongs to the IAM API")]
     [InlineData("name: b\nusers:\n  ann:", "line 3: the user ann exists already and belongs to the access file 'def")]
-    [InlineData("users:\n  bob:\n    keys: {accessKey: bob, secretKey: short}", "line 3: a secret key has 16")]
+    [InlineData("users:\n  bob:\n    keys: {accessKey: bob, secretKey: short}", "line 3: a secret key has 8")]
     [InlineData("users:\n  bob:\n    keys: {accessKey: bob}", "line 3: an item of 'keys' needs exactly one of")]
     [InlineData("users: {b: {keys: {accessKey: ROOTKEY, secretKey: 0123456789abcdef}}}", "ROOTKEY exists already")]
     [InlineData("users: {b: {keys: {accessKey: of-root, secretKey: 0123456789abcdef}}}", "of-root exists already")]
