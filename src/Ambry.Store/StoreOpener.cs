@@ -86,6 +86,7 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         {
             await recovery.LoadFilesAsync(token);
             log = await OpenLogAsync(recovery.Hint, token);
+            await SealedSegmentCheck.RunAsync(log, recovery.NewestRecords, token);
             var journal = new Journal(services.Options.JournalEntries);
             (BlobIndex index, RecoveryReport report) = await recovery.RunAsync(
                 new LogIndexSource(log), journal, token);

@@ -29,6 +29,9 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         .Select(file => (LogRecoveryHint?)file.Newest)
         .LastOrDefault();
 
+    /// <summary>The newest record of each loaded file that has one.</summary>
+    public IEnumerable<LogRecoveryHint> NewestRecords => _files.Where(file => file.Count > 0).Select(f => f.Newest);
+
     /// <summary>Opens the files that are intact and drops the others.</summary>
     public async ValueTask LoadFilesAsync(CancellationToken token)
     {
