@@ -43,6 +43,14 @@ internal sealed class ShardGenerations(IDisk disk, string folder, ILogger logger
             await ReadAsync(token).ConfigureAwait(false);
         }
 
+        // A state is removed only after the pointer to its successor is durable.
+        if (!new ShardFiles(disk, CurrentFolder, 0).Exists
+            && disk.ListDirectories(folder).Select(NumberOf).Where(number => number > Current)
+                .Any(number => new ShardFiles(disk, FolderOf(number), 0) is { Exists: true, IsHalfMade: false }))
+        {
+            throw new CorruptRecordException($"{_path} is missing or names a state that was replaced.");
+        }
+
         await RemoveOthersAsync(token).ConfigureAwait(false);
     }
 

@@ -1,3 +1,4 @@
+using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Metadata.Storage.Snapshots;
@@ -44,6 +45,21 @@ public sealed class SwappableShardStateTests
         next[EngineModel.Bytes("zz")] = EngineModel.Bytes("1");
         (await state.ScanAsync(default, default, int.MaxValue, None)).ShouldBe(next);
         await state.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_state_whose_pointer_is_lost_is_not_deleted_as_a_left_over()
+    {
+        var disk = new SimDisk();
+        var state = await OpenAsync(disk, 1);
+        await StageAsync(state, ShardImportTests.RandomState(new Random(1), 100), Made);
+        (await state.TrySwapAsync(Made, None)).ShouldBeTrue();
+        await state.DisposeAsync();
+        disk.Delete($"{Folder}/current");
+
+        await Should.ThrowAsync<CorruptRecordException>(async () => await OpenAsync(disk, 501));
+
+        disk.ListDirectories(Folder).ShouldBe(["state-00000001"]);
     }
 
     [Fact]
