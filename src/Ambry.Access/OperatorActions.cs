@@ -57,6 +57,7 @@ public static class OperatorActions
         ["ambry:PutUploadCors"] = OperatorRight.Operate,
         ["ambry:RebuildMapping"] = OperatorRight.Operate,
         ["ambry:RemoveMappingMember"] = OperatorRight.Operate,
+        ["ambry:ReplaceDisk"] = OperatorRight.Operate,
         ["ambry:RevokeSessions"] = OperatorRight.Operate,
         ["ambry:SealSecrets"] = OperatorRight.Operate,
         ["ambry:SwitchReplica"] = OperatorRight.Operate,

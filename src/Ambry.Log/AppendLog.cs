@@ -30,6 +30,7 @@ public sealed class AppendLog : IAppendLog
         IDisk disk, string folder, AppendLogOptions options, RecoveredLog recovered, TimeProvider time, ILogger logger)
     {
         _options = options;
+        Id = recovered.LogId;
         _segments = new LogSegmentSet(recovered.Segments);
         _queue = new AppendQueue(disk, folder, options);
         _loop = new AppendLoop(disk, folder, options, _queue, _segments, recovered, time, logger);
@@ -46,6 +47,9 @@ public sealed class AppendLog : IAppendLog
 
         _running = _loop.RunAsync();
     }
+
+    /// <summary>Assigned when the log is created; a copy has the same id.</summary>
+    public Guid Id { get; }
 
     public long DurableLsn => _loop.DurableLsn;
 

@@ -48,6 +48,9 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
     public DataNodeId Self => _setup.Self;
 
+    /// <inheritdoc cref="MemberComponents.MembershipIndex"/>
+    public long MembershipIndex => _parts.MembershipIndex;
+
     internal IReadOnlyList<RaftShard> Shards => _shards;
 
     /// <summary>The buckets of the system shard as applied here.</summary>

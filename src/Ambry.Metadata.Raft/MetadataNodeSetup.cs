@@ -24,6 +24,15 @@ public sealed record MetadataNodeSetup
     /// </summary>
     public required IReadOnlyList<DataNodeId> FirstMembers { get; init; }
 
+    /// <summary>A former <see cref="MetadataNode.MembershipIndex"/>. A folder with less does not open.</summary>
+    public long MembershipIndexMin { get; init; }
+
+    /// <summary>
+    /// Set for a member that lost its folder: it may join a group that has data, but never forms an empty one. Called
+    /// when all first members turn out to be empty.
+    /// </summary>
+    public Action? RefuseEmptyGroup { get; init; }
+
     public required IMetadataClient Client { get; init; }
 
     public required IIdSource Ids { get; init; }

@@ -50,6 +50,7 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
         int shardCount = await MetadataManifest.ReadOrCreateAsync(disk, folder, options.ShardCount, token);
         var logOptions = new AppendLogOptions { SegmentBytes = options.LogSegmentBytes, Mode = options.Durability };
         _log = await AppendLog.OpenAsync(disk, $"{folder}/log", logOptions, time, logger, token);
+        options.OnLogOpened?.Invoke(_log);
         _logGauge = options.Metrics.Watch(MetadataGauge.LogBytes, () => _log.UsedBytes);
         _nodeLog = new NodeLog(_log, shardCount);
         WasEmpty = _nodeLog is { FirstIndex: 1, DurableIndex: 0 };

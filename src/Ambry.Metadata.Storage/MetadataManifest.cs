@@ -31,8 +31,11 @@ internal static class MetadataManifest
 
         if (!disk.FileExists(path))
         {
-            await CreateAsync(disk, folder, shardCount, token);
-            return shardCount;
+            // Shards without a manifest have lost it. Their keys were placed by their number, not by the option.
+            int found = disk.ListDirectories(folder).Count(name => name.StartsWith("shard-", StringComparison.Ordinal));
+            int count = found > 0 ? found : shardCount;
+            await CreateAsync(disk, folder, count, token);
+            return count;
         }
 
         var (stored, level) = await ReadAsync(disk, path, token);
@@ -66,7 +69,8 @@ internal static class MetadataManifest
         int shardCount = BinaryPrimitives.ReadUInt16LittleEndian(bytes.AsSpan(6));
         return isIntact && level >= CommandLevel.First && shardCount > 0
             ? (shardCount, level)
-            : throw new CorruptRecordException($"{path} is not the manifest of a metadata store.");
+            : throw new CorruptRecordException(
+                $"{path} is not the manifest of a metadata store. Without this file, a start writes it anew.");
     }
 
     private static async ValueTask WriteAsync(

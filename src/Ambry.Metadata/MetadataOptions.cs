@@ -45,6 +45,11 @@ public sealed record MetadataOptions
     /// <summary>Receives the store's metrics.</summary>
     public MetadataMetrics Metrics { get; init; } = MetadataMetrics.None;
 
+    /// <summary>
+    /// Receives the node log after its recovery, before anything is appended. An exception aborts the opening.
+    /// </summary>
+    public Action<AppendLog>? OnLogOpened { get; init; }
+
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     internal void Validate()
     {

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Ambry.Host;
 using Ambry.Host.Configuration;
+using Ambry.Host.Fences;
 using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -67,7 +68,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
     /// <param name="options">Null for an empty, temporary server on a free port, with random keys.</param>
     /// <param name="cancellationToken">Cancels the start; it has no effect afterwards.</param>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
-    /// <exception cref="IOException">The port or the folder is in use or unusable.</exception>
+    /// <exception cref="IOException">The port or the folder is in use, unusable or incomplete.</exception>
     public static async Task<AmbryServer> StartAsync(
         AmbryServerOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -123,6 +124,8 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
 
             // The listener's own message names a flag of the executable.
             string cause = _node is null ? fault.Message : (fault.InnerException ?? fault).Message;
+            cause = cause.Replace(
+                AcceptLossFlag.Option.Name, $"{nameof(AmbryServerOptions.AcceptLoss)} for", StringComparison.Ordinal);
             throw new IOException($"The S3 server cannot start: {cause}", fault);
         }
         catch

@@ -11,6 +11,12 @@ public sealed class AmbryServerOptions
     /// </summary>
     public string? DataFolder { get; set; }
 
+    /// <summary>
+    /// The parts of <see cref="DataFolder"/> that may be missing or older than they were, like `--accept-loss`. None,
+    /// the default, makes such a start fail.
+    /// </summary>
+    public StoreParts AcceptLoss { get; set; }
+
     /// <summary>The port on 127.0.0.1. Zero, the default, picks a free one.</summary>
     public int Port { get; set; }
 

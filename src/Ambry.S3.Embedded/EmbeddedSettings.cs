@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Ambry.Host;
 using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
+using Ambry.Host.Fences;
 using Ambry.Log;
 using Ambry.S3.Names;
 using Microsoft.Extensions.Logging;
@@ -16,6 +17,7 @@ internal sealed class EmbeddedSettings
     private const int MetadataSegmentBytes = 10 * 1024 * 1024;
 
     private readonly int _port;
+    private readonly AcceptedLoss _acceptedLoss;
     private readonly StartupBucket[] _buckets;
 
     /// <exception cref="ArgumentException">An option is invalid.</exception>
@@ -27,6 +29,7 @@ internal sealed class EmbeddedSettings
         }
 
         _port = options.Port;
+        _acceptedLoss = (AcceptedLoss)options.AcceptLoss;
         _buckets = [.. options.Buckets.Select(name => new StartupBucket(name, Policy: null))];
         Folder = options.DataFolder is { } folder ? Path.GetFullPath(folder) : null;
         Region = options.Region;
@@ -52,6 +55,7 @@ internal sealed class EmbeddedSettings
         return dev with
         {
             S3 = dev.S3! with { Listen = dev.S3.Listen with { Port = _port }, Region = Region, Buckets = _buckets },
+            AcceptedLoss = _acceptedLoss,
             SegmentBytes = DevLayout.SegmentBytesMin,
             MetadataStore = dev.MetadataStore with { SegmentBytes = MetadataSegmentBytes },
 

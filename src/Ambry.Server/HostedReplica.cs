@@ -21,6 +21,7 @@ internal sealed class HostedReplica(
     private volatile BlobStore? _store;
     private volatile string _openError = "is not open yet";
     private volatile bool _isDefect;
+    private volatile bool _isDamaged;
     private volatile bool _isBehind;
     private volatile bool _isFirst;
     private volatile bool _isStopped;
@@ -50,6 +51,9 @@ internal sealed class HostedReplica(
     public string Folder { get; } = StoreOpener.FolderOf(place.Partition);
 
     public bool IsOutOfService => _isDefect;
+
+    /// <summary>Whether the last opening found files missing, damaged or outdated.</summary>
+    public bool IsDamaged => _isDamaged;
 
     public bool IsStopped => _isStopped;
 
@@ -98,6 +102,7 @@ internal sealed class HostedReplica(
         {
             _isBehind = isBehind;
             _isOutrun = false;
+            _isDamaged = store.Status.State == StoreState.Quarantined;
             _store = store;
         }
     }
@@ -114,7 +119,7 @@ internal sealed class HostedReplica(
         }
     }
 
-    public void OnNotOpened(string reason) => _openError = reason;
+    public void OnNotOpened(string reason, bool isDamaged) => (_openError, _isDamaged) = (reason, isDamaged);
 
     /// <summary>Marks the store as caught up, unless it was replaced meanwhile.</summary>
     public bool OnInSync(BlobStore store)
@@ -227,6 +232,7 @@ internal sealed class HostedReplica(
             IsSealed = store?.IsSealed ?? false,
             IsReadOnly = _partitionState == PartitionState.ReadOnly,
             IsStopped = _isStopped,
+            IsDamaged = _isDamaged,
             Incarnation = store?.IncarnationId,
             LastLsn = store?.LastLsn ?? 0,
             Disabled = [.. Enum.GetValues<PeerOperation>().Where(IsDisabled)],

@@ -76,20 +76,25 @@ public sealed class MountRegister
     }
 
     /// <summary>
-    /// Admits a disk at a mount path and returns its id, assigning one to a new disk. If the path was a mount point and
-    /// no longer is, it must hold the same disk's content.
+    /// Admits a disk at a mount path and returns its id, assigning one to a new disk. A path that was a mount point
+    /// must hold the same disk's content. Being a mount point proves nothing: systemd and container engines bind an
+    /// empty folder onto itself.
     /// </summary>
     /// <returns>Null if the id could not be written, as on a full disk.</returns>
-    /// <exception cref="DiskException">Nothing is mounted there. Nothing was written.</exception>
+    /// <exception cref="DiskException">The known disk is not there. Nothing was written.</exception>
     internal async ValueTask<Guid?> AdmitAsync(IDisk disk, string mountPath, CancellationToken token)
     {
         Guid? mark = await ReadMarkAsync(disk, token);
         bool isMounted = disk.IsMounted;
-        if (!isMounted && _known.TryGetValue(mountPath, out Guid known) && known != mark)
+        if (_known.TryGetValue(mountPath, out Guid known) && known != mark)
         {
+            string found = !isMounted ? "nothing is mounted"
+                : mark is null ? $"there is no {MarkName}"
+                : $"disk {mark} is mounted";
             throw new DiskException(
                 DiskFault.Gone,
-                $"nothing is mounted at {mountPath}, where disk {known} was; nothing is written there",
+                $"{found} at {mountPath}, where disk {known} was; nothing is written there. Mount that disk, or mount "
+                + $"a new one and run 'ambryctl disk replace {mountPath}'",
                 null);
         }
 
@@ -98,7 +103,7 @@ public sealed class MountRegister
             Guid id = mark ?? await MarkAsync(disk, token);
             if (isMounted)
             {
-                await RememberAsync(mountPath, id, token);
+                await SetAsync(mountPath, id, token);
             }
 
             return id;
@@ -109,6 +114,11 @@ public sealed class MountRegister
             return null;
         }
     }
+
+    internal bool Knows(string mountPath) => _known.ContainsKey(mountPath);
+
+    /// <summary>Durably frees a path for the next disk that is admitted there.</summary>
+    internal ValueTask ForgetAsync(string mountPath, CancellationToken token) => SetAsync(mountPath, null, token);
 
     /// <summary>Returns null if the id is missing or incomplete.</summary>
     internal static async ValueTask<Guid?> ReadMarkAsync(IDisk disk, CancellationToken token)
@@ -127,17 +137,23 @@ public sealed class MountRegister
         return id;
     }
 
-    private async ValueTask RememberAsync(string mountPath, Guid id, CancellationToken token)
+    private async ValueTask SetAsync(string mountPath, Guid? id, CancellationToken token)
     {
         await EnterAsync();
         try
         {
-            if (_known.TryGetValue(mountPath, out Guid known) && known == id)
+            if (_known.TryGetValue(mountPath, out Guid known) ? known == id : id is null)
             {
                 return;
             }
 
-            Dictionary<string, Guid> next = new(_known) { [mountPath] = id };
+            Dictionary<string, Guid> next = new(_known);
+            next.Remove(mountPath);
+            if (id is { } admitted)
+            {
+                next.Add(mountPath, admitted);
+            }
+
             string text = string.Concat(
                 next.OrderBy(disk => disk.Key, StringComparer.Ordinal).Select(disk => $"{disk.Value} {disk.Key}\n"));
             await _data.WriteAtomicAsync(FileName, Encoding.UTF8.GetBytes(text), token);

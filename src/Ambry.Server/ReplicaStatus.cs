@@ -38,6 +38,9 @@ public sealed record ReplicaStatus(
     /// <summary>Stopped by the operator on this node.</summary>
     public bool IsStopped { get; init; }
 
+    /// <summary>Opening found its files missing, damaged or outdated.</summary>
+    public bool IsDamaged { get; init; }
+
     /// <summary>The store's incarnation; null without a store.</summary>
     public Guid? Incarnation { get; init; }
 

@@ -22,6 +22,8 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     private readonly ReplicaAdmin _admin;
     private readonly NodeWorkers _workers;
     private readonly LayoutFollower _layout;
+    private readonly DiskReplacer _replacer;
+    private readonly ReplicaPositions? _positions;
     private readonly ServerMetrics _metrics;
     private readonly ILogger _logger;
 
@@ -45,6 +47,8 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         _admin = new ReplicaAdmin(_state, opener, replication, _logger);
         _workers = new NodeWorkers(_state, setup, opener, replication, IndexFlush, Maintenance);
         _layout = new LayoutFollower(_state, opener, replication, _workers, _logger);
+        _replacer = new DiskReplacer(setup, opener);
+        _positions = setup.Positions;
     }
 
     public DataNodeId Id { get; }
@@ -93,7 +97,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
 
             faults.AddRange(Replicas
                 .Where(r => !r.IsServing && !r.IsStopped && r.Reason is not null)
-                .Select(r => $"partition {r.Partition} does not serve: {r.Reason}"));
+                .Select(r => $"partition {r.Partition} does not serve: {r.Reason}{RemedyOf(r)}"));
             return new NodeHealth(faults.Count == 0, faults);
         }
     }
@@ -187,6 +191,16 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     public ValueTask ApplyAsync(ClusterView view, CancellationToken token) =>
         _layout.ApplyAsync(view, token);
 
+    /// <summary>Admits the disk that is now at the mount path of a failed one, and creates its replicas anew.</summary>
+    /// <exception cref="IOException">The new disk or the data folder is unusable.</exception>
+    public ValueTask<DiskReplacement> ReplaceDiskAsync(string mountPath, CancellationToken token) =>
+        _state.Hosted.Disks.FirstOrDefault(disk => disk.MountPath == mountPath) is { } failed
+            ? _replacer.ReplaceAsync(failed, token)
+            : ValueTask.FromResult(DiskReplacement.UnknownPath);
+
+    /// <summary>Updates <see cref="StorageNodeSetup.Positions"/>. Also works after the node has closed.</summary>
+    public void UpdatePositions() => _positions?.Update(_state.Hosted);
+
     /// <summary>Compacts one partition or all now. Returns null if a round is already running.</summary>
     public ValueTask<CompactionRound?> TryCompactAsync(PartitionId? partition, CancellationToken token) =>
         partition is { } one ? Maintenance.TryCompactAsync(one, token) : Maintenance.TryCompactAsync(token);
@@ -206,6 +220,12 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         _metrics.Unregister();
         Log.Closed(_logger, Id);
     }
+
+    private string RemedyOf(ReplicaStatus replica) =>
+        replica.IsDamaged && View.FindPartition(replica.Partition) is { Replicas.Count: > 1 }
+            ? $" (stop the node and move {replica.MountPath}/{StoreOpener.FolderOf(replica.Partition)} aside: the next "
+                + "start copies it from its peers)"
+            : "";
 
     private static ReplicationEngine? ReplicateWith(StorageNodeSetup setup) => setup.Replication is not { } client
         ? null

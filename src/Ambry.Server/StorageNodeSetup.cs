@@ -26,6 +26,9 @@ public sealed record StorageNodeSetup(
     /// <summary>Identifies disks by id. Without it, an empty mount point counts as a new disk.</summary>
     public MountRegister? Mounts { get; init; }
 
+    /// <summary>The recorded positions of the replicas. Without them, a missing replica counts as a new one.</summary>
+    public ReplicaPositions? Positions { get; init; }
+
     public ReplicationOptions ReplicationOptions { get; init; } = new();
 
     /// <summary>Notified of every record replicated from a peer.</summary>

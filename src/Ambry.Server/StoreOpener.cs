@@ -33,6 +33,8 @@ internal sealed class StoreOpener(
 
     public DataNodeId Node => setup.Node;
 
+    public Func<string, IDisk> OpenDisk => openDisk;
+
     /// <summary>The current layout.</summary>
     public ClusterView View
     {
@@ -105,6 +107,8 @@ internal sealed class StoreOpener(
         try
         {
             await DiscardAsync(disk.Disk!, replica, token);
+            var check = new CheckedOpening(setup.Positions, disk.Disk!, replica, _logger);
+            check.RequireStore();
             bool isBehind = await ReplicaBeginning.PrepareAsync(
                 disk.Disk!,
                 replica.Folder,
@@ -112,9 +116,10 @@ internal sealed class StoreOpener(
                 _options.DurabilityMode,
                 isLeaving: place.State == ReplicaState.Inactive,
                 token);
-            replica.OnOpened(
-                await BlobStore.OpenAsync(OptionsOf(place), disk.Disk!, replica.Folder, setup.Time, _logger, token),
-                isBehind);
+            BlobStore store = await BlobStore.OpenAsync(
+                OptionsOf(place), disk.Disk!, replica.Folder, setup.Time, _logger, token);
+            isBehind |= await check.IsRolledBackAsync(store, token);
+            replica.OnOpened(store, isBehind);
             await SettleAsync(replica, token);
             if (isBehind)
             {
@@ -126,7 +131,7 @@ internal sealed class StoreOpener(
         catch (Exception e) when (e is not OperationCanceledException)
         {
             // No fault of a single replica may stop the node.
-            replica.OnNotOpened($"did not open: {e.Message}");
+            replica.OnNotOpened($"did not open: {e.Message}", isDamaged: e is not IOException);
             Log.ReplicaNotOpened(_logger, place.Partition, place.MountPath, e);
             return e is IOException ? StoreOpening.TryAgain : StoreOpening.Hopeless;
         }

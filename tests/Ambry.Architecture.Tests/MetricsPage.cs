@@ -5,6 +5,7 @@ using Ambry.Disks;
 using Ambry.Gateway;
 using Ambry.Handles;
 using Ambry.Host.Connections;
+using Ambry.Host.Credentials;
 using Ambry.Host.Metrics;
 using Ambry.Metadata;
 using Ambry.Network;
@@ -88,6 +89,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         Measure(new HandleMetrics(collected._meters.Create(new MeterOptions(HandleMetrics.MeterName))));
         Measure(new ListenerMetrics(collected._meters));
         ReadinessMetrics.Watch(collected._meters.Create(new MeterOptions(ReadinessMetrics.MeterName)), () => null);
+        KeyRingCheck.Watch(collected._meters, _ => 0);
         var replication = new ReplicationMetrics(collected._meters);
         Measure(replication);
         collected.Observe(replication);

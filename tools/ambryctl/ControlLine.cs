@@ -32,6 +32,7 @@ internal static class ControlLine
             DumpCommand.Create(io),
             VerifyCommand.Create(io),
             ClusterCommand.Create(io),
+            DiskCommand.Create(io),
             MetadataCommand.Create(io),
             UserCommand.Create(io),
             QuotaCommand.Create(io),

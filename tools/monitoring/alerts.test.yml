@@ -103,6 +103,23 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: ambry_secrets_unreadable{job="ambry",instance="a",accepted="false"}
+        values: 2+0x90
+      - series: ambry_secrets_unreadable{job="ambry",instance="b",accepted="false"}
+        values: 0+0x90
+      - series: ambry_secrets_unreadable{job="ambry",instance="b",accepted="true"}
+        values: 2+0x90
+    alert_rule_test:
+      - { alertname: AmbrySecretsUnreadable, eval_time: 1m, exp_alerts: [] }
+      - alertname: AmbrySecretsUnreadable
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, instance: a, accepted: "false" }
+            exp_annotations:
+              summary: "The key ring of a does not open all access keys and master keys."
+
+  - interval: 1m
+    input_series:
       - series: ambry_server_disk_state{job="ambry",instance="a",mount="d0",state="Failed"}
         values: 1+0x90
       - series: ambry_server_disk_state{job="ambry",instance="b",mount="d0",state="Healthy"}

@@ -50,6 +50,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot flush metadata to its disk."
 
+      - alert: AmbrySecretsUnreadable
+        expr: ambry_secrets_unreadable{accepted="false"} > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The key ring of {{ $labels.instance }} does not open all access keys and master keys."
+
       - alert: AmbryDiskUnhealthy
         expr: ambry_server_disk_state{state!="Healthy"} == 1
         for: 2m

@@ -62,6 +62,7 @@ internal static class AdminActions
         ["DELETE /users/{}/quota"] = "ambry:PutQuota",
         ["POST /compact"] = "ambry:Compact",
         ["GET /disks/check"] = "ambry:CheckDisk",
+        ["POST /disks/replace"] = "ambry:ReplaceDisk",
         ["POST /replicas/{}/stop"] = "ambry:SwitchReplica",
         ["POST /replicas/{}/start"] = "ambry:SwitchReplica",
         ["POST /replication/pause"] = "ambry:SwitchReplication",

@@ -166,7 +166,8 @@ internal sealed class ClusterMapStore : IDisposable
         ClusterLayoutResult read = ClusterLayout.Parse(json);
         if (read.Layout is not { } layout)
         {
-            throw new StartupException($"{file} does not hold: {string.Join("; ", read.Faults)}");
+            throw new StartupException(
+                $"{file} does not hold: {string.Join("; ", read.Faults)}. Put it back from a copy or another node.");
         }
 
         return HasDataCenter(layout, dataCenter)

@@ -3,6 +3,7 @@ using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
 using Ambry.Host.Encryption;
+using Ambry.Host.Fences;
 using Ambry.Host.Handles;
 using Ambry.Host.Minio;
 using Ambry.Host.Sessions;
@@ -39,6 +40,8 @@ internal sealed record ServerOptions
     public required DataCenterId DataCenter { get; init; }
 
     public required string DataFolder { get; init; }
+
+    public AcceptedLoss AcceptedLoss { get; init; }
 
     public string? FirstClusterMap { get; init; }
 

@@ -19,6 +19,10 @@ internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string
 
     private const int FileBytesMax = 64 * 1024;
 
+    /// <summary>The variable or file that the ring is read from, for messages.</summary>
+    public string Origin =>
+        environment(Variable) is { Length: > 0 } ? $"in {Variable}" : configured ?? $"{disk.Name}/{FileName}";
+
     /// <summary>Null when no source has a key ring.</summary>
     /// <exception cref="StartupException">The key ring is invalid or unreadable.</exception>
     public async ValueTask<KeyRing?> ReadAsync(CancellationToken token)
@@ -62,7 +66,8 @@ internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string
         }
         catch (FormatException fault)
         {
-            throw new StartupException($"{origin} does not hold: {fault.Message}.", fault);
+            throw new StartupException(
+                $"{origin} does not hold: {fault.Message}. Put a damaged key ring back from a copy.", fault);
         }
     }
 }

@@ -23,6 +23,9 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
     /// <summary>Null where no S3 client is served.</summary>
     public CredentialCache? Accounts { get; init; }
 
+    /// <summary>Counts the secrets that the ring does not open.</summary>
+    public KeyRingCheck? Check { get; init; }
+
     /// <summary>Returns null until the metadata store is open.</summary>
     public required Func<ISystemSettings?> Settings { get; init; }
 
@@ -39,6 +42,11 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
         try
         {
             await FollowRingAsync(token);
+            if (Check is not null && Settings() is { } settings)
+            {
+                await Check.RecountAsync(settings, token);
+            }
+
             return Alone() is { } metadataStore && await SealAsync(metadataStore, token) ? 1 : 0;
         }
         catch (Exception fault) when (fault is StartupException or IOException)

@@ -7,6 +7,7 @@ using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Connections;
 using Ambry.Host.Encryption;
+using Ambry.Host.Fences;
 using Ambry.Host.Serving;
 using Ambry.Host.Sessions;
 using Ambry.Log;
@@ -189,7 +190,7 @@ internal static class DevCommand
             TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin, IdentityFlags.AccessFile,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
             AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, CacheUploads,
-            KeysWithoutTls, Vault, VaultToken, Verbose,
+            KeysWithoutTls, Vault, VaultToken, AcceptLossFlag.Option, Verbose,
         };
         AddPairCheck(command, TlsCertificate, TlsKey);
         AddPairCheck(command, AdminTlsCertificate, AdminTlsKey);
@@ -320,6 +321,7 @@ internal static class DevCommand
             S3 = ReadS3(parsed, defaults.S3!),
             Identity = IdentityFlags.Read(parsed, ReadTls(parsed, TlsCertificate, TlsKey)),
             Admin = (admin ?? defaults.Admin) with { IsSecure = adminTls is not null },
+            AcceptedLoss = AcceptLossFlag.Read(parsed),
             AdminTls = adminTls,
             AdminTokens = token is null ? [] : [AdminTokenSetting.First(token)],
             Durability = parsed.GetValue(Durability),

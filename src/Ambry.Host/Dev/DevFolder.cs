@@ -1,12 +1,15 @@
 using Ambry.Disks;
 using Ambry.Host.Configuration;
+using Ambry.Host.Fences;
 
 namespace Ambry.Host.Dev;
 
 /// <summary>Checks and prepares the data folder of `ambry dev`, which no operator has set up.</summary>
 internal static class DevFolder
 {
-    public static bool HoldsStore(string folder) => Path.Exists(Path.Combine(folder, DevLayout.FileName));
+    public static bool HoldsStore(string folder) =>
+        Path.Exists(Path.Combine(folder, DevLayout.FileName))
+        || Path.Exists(Path.Combine(folder, FenceCopies.FileName));
 
     /// <summary>Tries the S3 address early, so that a failing first start creates no folder or keys.</summary>
     /// <exception cref="StartupException">The path is a file, or the address is in use.</exception>
@@ -28,7 +31,7 @@ internal static class DevFolder
     /// <exception cref="StartupException">The disk is too small for a new store.</exception>
     public static void Prepare(FileDisk disk, ServerOptions options)
     {
-        if (!disk.FileExists(DevLayout.FileName))
+        if (!HoldsStore(options.DataFolder))
         {
             NewStoreSpace.Require(disk, options.SegmentBytes, options.MetadataStore.SegmentBytes);
         }

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Ambry.Disks;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
+using Ambry.Host.Fences;
 using Ambry.Host.Settings;
 using Ambry.Log;
 using Ambry.Metadata;
@@ -55,6 +56,9 @@ internal sealed class ProcessMetadata
     /// <summary>Null unless this process is a Raft member.</summary>
     public MetadataNode? Member { get; private set; }
 
+    /// <summary>See <see cref="MetadataNode.MembershipIndex"/>; 0 unless this process is a Raft member.</summary>
+    public long MembershipIndex => Member?.MembershipIndex ?? 0;
+
     /// <summary>Null until it is open, and where there is none.</summary>
     public ISystemSettings? Settings => Store?.Settings;
 
@@ -71,7 +75,8 @@ internal sealed class ProcessMetadata
         {
             if (Member is { IsReady: false })
             {
-                return "this member of the metadata store has shards without a leader, or waits to be added; see "
+                return _setup.Check?.Fault
+                    ?? "this member of the metadata store has shards without a leader, or waits to be added; see "
                     + "'ambryctl mapping status'";
             }
 
@@ -181,6 +186,7 @@ internal sealed class ProcessMetadata
         CacheBytes = _settings.CacheBytes,
         Limits = _settings.Limits,
         Metrics = _metrics,
+        OnLogOpened = _setup.Check is { } check ? check.OnLogOpened : null,
     };
 
     private MetadataNodeSetup ToMember(IDisk disk, DataNodeId self) => new()
@@ -190,6 +196,8 @@ internal sealed class ProcessMetadata
         Options = ToOptions(),
         Self = self,
         FirstMembers = _settings.Members,
+        MembershipIndexMin = _setup.Check?.MembershipIndexMin ?? 0,
+        RefuseEmptyGroup = _setup.Check is { IsRejoining: true } check ? check.OnEmptyGroup : null,
         ElectionTimeout = _settings.ElectionTimeout,
         Client = _setup.Peers!,
         Ids = _setup.Ids,
@@ -228,4 +236,8 @@ internal sealed record ProcessMetadataSetup(
     IIdSource Ids,
     TimeProvider Time,
     ILoggerFactory Logs,
-    IMeterFactory? Meters);
+    IMeterFactory? Meters)
+{
+    /// <summary>Null opens the folder as it is.</summary>
+    public MetadataCheck? Check { get; init; }
+}

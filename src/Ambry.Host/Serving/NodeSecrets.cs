@@ -4,6 +4,7 @@ using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
 using Ambry.Host.Encryption;
+using Ambry.Host.Fences;
 using Ambry.Host.MetadataStore;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
@@ -44,18 +45,35 @@ internal sealed class NodeSecrets
     /// <summary>Null without an S3 listener.</summary>
     public CredentialCache? Accounts { get; }
 
+    /// <summary>Null until <see cref="CheckRingAsync"/>.</summary>
+    public KeyRingCheck? RingCheck { get; private set; }
+
     /// <exception cref="StartupException">The root keys or the key ring are unusable.</exception>
     public static async Task<NodeSecrets> OpenAsync(NodeContext node, FileDisk disk, CancellationToken token)
     {
         RootCredentials? root = node.Options.S3 is null
             ? null
             : await RootCredentials.LoadAsync(disk, node.Options.Variables, token);
+        if (root is { IsNew: true } && disk.FileExists(FenceCopies.FileName))
+        {
+            Log.RootKeysRenewed(
+                node.Logs.CreateLogger("Ambry.Host.Credentials"), $"{disk.Name}/{RootCredentials.FileName}");
+        }
+
         bool isAlone = node.Options.MetadataStore.Place == MetadataPlace.Local;
         var environment = await KeyRingCommand.ExtendEnvironmentAsync(
             node.Options.Encryption.RingCommand, node.Options.Variables, token);
         var ring = new KeyRingFile(disk, node.Options.KeyRing, environment);
-        var seal = new SecretSeal(isAlone ? await ring.ReadOrMakeAsync(token) : await ring.ReadAsync(token), isAlone);
+        var seal = new SecretSeal(await ring.ReadAsync(token), isAlone);
         return new NodeSecrets(node, disk, root, ring, seal);
+    }
+
+    /// <summary>Checks the ring of a standalone process. The gateway of a cluster checks it when it opens.</summary>
+    /// <exception cref="StartupException">The ring does not open the stored secrets.</exception>
+    public Task CheckRingAsync(ProcessMetadata metadata, NodeFence fence, CancellationToken token)
+    {
+        RingCheck = new KeyRingCheck(_node, Seal, _ring, fence);
+        return Seal.IsAlone ? RingCheck.RequireAsync(metadata.Settings!, token) : Task.CompletedTask;
     }
 
     /// <summary>Null until the metadata store is available, or without an S3 listener.</summary>
@@ -109,6 +127,7 @@ internal sealed class NodeSecrets
         {
             RootKeys = Root is { FromEnvironment: false } ? new RootKeyFile(_disk, Accounts!, logger) : null,
             Accounts = Accounts,
+            Check = RingCheck,
             Settings = () => metadata.Settings,
             Alone = () => metadata.Store as LocalMetadataStore,
         };

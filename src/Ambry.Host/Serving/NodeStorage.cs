@@ -3,6 +3,7 @@ using Ambry.Disks;
 using Ambry.Host.Cluster;
 using Ambry.Host.Components;
 using Ambry.Host.Configuration;
+using Ambry.Host.Fences;
 using Ambry.Protocol;
 using Ambry.Server;
 using Microsoft.Extensions.Logging;
@@ -11,7 +12,7 @@ namespace Ambry.Host.Serving;
 
 /// <summary>Opens the disks of the data role and keeps them in step with the cluster map.</summary>
 /// <param name="layer">See <see cref="ServerCommand.Create"/>.</param>
-internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, Func<FileDisk, IDisk> layer)
+internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, NodeFence fence, Func<FileDisk, IDisk> layer)
 {
     private readonly ServerOptions _options = node.Options;
 
@@ -19,16 +20,19 @@ internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, Func<F
     {
         MountRegister? mounts = _options.IsDev ? null : await MountRegister.OpenAsync(dataFolder, node.Ids, token);
         ClusterView first = maps.Live.Current;
+        fence.Content.Begin(first, fence.Metadata);
         var setup = new StorageNodeSetup(
             first, _options.Node!.Value, ToStorageOptions(), node.Ids, node.Time, node.Logs.CreateLogger<StorageNode>())
         {
             Meters = node.Meters,
             Pool = node.Content,
             Mounts = mounts,
+            Positions = fence.Content.Positions,
             Replication = peers,
             ReplicationOptions = _options.Replication,
         };
         StorageNode storage = node.Lifetime.Own(await StorageNode.OpenAsync(setup, OpenDisk, token));
+        fence.Content.End(storage);
         var loops = node.Lifetime.Own(new StorageLoops(storage, node.Time, node.WorkerLog, node.Lifetime.Stopping));
         await loops.FollowAsync();
         OpenFileLimit.Compare(storage.Replicas.Count, node.Logs.CreateLogger("Ambry.Host"));
@@ -39,6 +43,7 @@ internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, Func<F
             {
                 await storage.ApplyAsync(view, stop);
                 await RegisterMountsAsync(mounts, view, stop);
+                await fence.AdvanceAsync();
             }
             finally
             {

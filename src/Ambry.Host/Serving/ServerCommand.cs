@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Ambry.Disks;
 using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
+using Ambry.Host.Fences;
 using Ambry.Host.Minio;
 
 namespace Ambry.Host.Serving;
@@ -39,7 +40,7 @@ internal static class ServerCommand
         DevCommand.ShareTuning(command);
         command.Validators.Add(RequireOneForm);
         command.SetAction((parsed, token) => parsed.GetValue(Config) is { } file
-            ? RunAsync(Path.GetFullPath(file), parsed.GetValue(Check), layer ?? (disk => disk), token)
+            ? RunAsync(Path.GetFullPath(file), parsed, layer ?? (disk => disk), token)
             : MinioCommand.RunAsync(parsed, parsed.GetValue(Check), token));
         return command;
     }
@@ -47,8 +48,9 @@ internal static class ServerCommand
     private static void RequireOneForm(CommandResult result)
     {
         string[] folders = [.. result.GetResult(MinioFlags.Folders)?.Tokens.Select(token => token.Value) ?? []];
+        Option[] withConfig = [Config, Check, AcceptLossFlag.Option];
         string? flag = result.Children.OfType<OptionResult>()
-            .FirstOrDefault(given => !given.Implicit && given.Option != Config && given.Option != Check)?.Option.Name;
+            .FirstOrDefault(given => !given.Implicit && !withConfig.Contains(given.Option))?.Option.Name;
         if (result.GetResult(Config) is not null && (flag ?? folders.FirstOrDefault()) is { } extra)
         {
             result.AddError($"'{extra}' does not go with --config: the file holds all settings.");
@@ -61,7 +63,7 @@ internal static class ServerCommand
     }
 
     private static async Task<int> RunAsync(
-        string file, bool isCheck, Func<FileDisk, IDisk> layer, CancellationToken token)
+        string file, ParseResult parsed, Func<FileDisk, IDisk> layer, CancellationToken token)
     {
         // Idle pool threads of a node do not spin: nodes that share cores lost a quarter of their small reads to it.
         // The runtime reads this when it starts its first pool thread, so it must precede every await.
@@ -89,8 +91,9 @@ internal static class ServerCommand
             return Failed;
         }
 
-        if (!isCheck)
+        if (!parsed.GetValue(Check))
         {
+            options = options with { AcceptedLoss = AcceptLossFlag.Read(parsed) };
             return await new ServerProcess(options) { Layer = layer }.RunAsync(token);
         }
 

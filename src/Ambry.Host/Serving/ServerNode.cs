@@ -7,13 +7,16 @@ using Ambry.Host.Components;
 using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Encryption;
+using Ambry.Host.Fences;
 using Ambry.Host.Jobs;
 using Ambry.Host.MetadataStore;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
+using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Metadata.Storage.Engine;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Server;
@@ -52,6 +55,8 @@ internal sealed class ServerNode : IAsyncDisposable
     }
 
     public ClusterMapStore Maps { get; private set; } = null!;
+
+    public NodeFence Fence { get; private set; } = null!;
 
     /// <summary>Null unless map edits are committed through a replicated metadata store.</summary>
     public SharedClusterMap? SharedMap { get; private set; }
@@ -140,6 +145,7 @@ internal sealed class ServerNode : IAsyncDisposable
         FileDisk disk = LockFolder();
         Secrets = await NodeSecrets.OpenAsync(_node, disk, token);
         Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
+        Fence = _node.Lifetime.Own(await NodeFence.OpenAsync(_node, disk, Maps, token));
         _network = _options.IsDev ? null : await NodeNetwork.OpenAsync(_node, token);
 
         // Opening a log reserves space. A delete needs the metadata log, so that log is served first on a tight disk.
@@ -148,10 +154,11 @@ internal sealed class ServerNode : IAsyncDisposable
         await (isMember ? Task.CompletedTask : OpenMetadataAsync(layer(disk), token));
         if (_options.Has(NodeRole.Data))
         {
-            Storage = await new NodeStorage(_node, Maps, layer).OpenAsync(disk, ReplicationClient(), token);
+            Storage = await new NodeStorage(_node, Maps, Fence, layer).OpenAsync(disk, ReplicationClient(), token);
         }
 
         await (isMember ? OpenMetadataAsync(layer(disk), token) : Task.CompletedTask);
+        await Fence.AdvanceFromAsync(MetadataStore, Storage, token);
         _network?.Listen(Storage, MetadataStore.Member);
         FollowSettings();
         if (MetadataStore.Place == MetadataPlace.Local)
@@ -214,8 +221,18 @@ internal sealed class ServerNode : IAsyncDisposable
     {
         var setup = new ProcessMetadataSetup(
             _network?.Client, _options.Durability, _options.S3 is not null, Ids, _node.Time, _node.Logs, _node.Meters);
-        MetadataStore = new ProcessMetadata(_options.MetadataStore, setup);
-        await MetadataStore.OpenOwnAsync(_node.Lifetime, disk, _options.Node, token);
+        MetadataStore = new ProcessMetadata(_options.MetadataStore, setup with { Check = Fence.Metadata });
+        await Fence.BeforeMetadataAsync(Storage, token);
+        try
+        {
+            await MetadataStore.OpenOwnAsync(_node.Lifetime, disk, _options.Node, token);
+        }
+        catch (Exception damage) when (damage is MetadataLostException or CorruptRecordException)
+        {
+            throw Fence.Metadata.Refuse(damage.Message);
+        }
+
+        await Secrets.CheckRingAsync(MetadataStore, Fence, token);
     }
 
     /// <summary>Subscribes to the access keys and the cluster map in the metadata store's settings.</summary>
@@ -287,7 +304,10 @@ internal sealed class ServerNode : IAsyncDisposable
     private async Task<ShardedMetadataStore> WaitForStoreAndKeysAsync(CancellationToken token)
     {
         await Secrets.WaitForKeysAsync(token);
-        return await MetadataStore.StoreAsync(token);
+        ShardedMetadataStore store = await MetadataStore.StoreAsync(token);
+        await Fence.WaitForMarkAsync(token);
+        await (Seal.IsAlone ? Task.CompletedTask : Secrets.RingCheck!.WaitAsync(store.Settings, token));
+        return store;
     }
 
     /// <summary>A shard's leader deletes the blobs of its deleted objects, regardless of the process's roles.</summary>
@@ -333,7 +353,8 @@ internal sealed class ServerNode : IAsyncDisposable
         }
     }
 
-    private string? FaultOfGateway() => Gateway is { IsOpen: false } ? "the S3 gateway is not open yet" : null;
+    private string? FaultOfGateway() =>
+        Gateway is { IsOpen: false } ? Secrets.RingCheck?.Fault ?? "the S3 gateway is not open yet" : null;
 
     private string? FaultOfStorage() => Storage switch
     {

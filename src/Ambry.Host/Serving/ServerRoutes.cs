@@ -30,6 +30,7 @@ internal static class ServerRoutes
             CompactRoute.Create(async token =>
                 readiness.Reason is null && node() is { } open ? await open.TryCompactAsync(token) : null),
             .. StorageRoutes.Create(() => node()?.Storage),
+            DiskReplaceRoute.Create(node),
             MetricsRoute.Create(metrics, () => readiness.Reason ?? ReadinessMetrics.CauseOf(node())),
         ];
 }

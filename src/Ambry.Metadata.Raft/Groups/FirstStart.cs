@@ -42,10 +42,14 @@ internal sealed class FirstStart(MetadataNodeSetup setup, MemberComponents parts
 
             if (Array.TrueForAll(areNew, isNew => isNew == true))
             {
-                break;
-            }
+                if (setup.RefuseEmptyGroup is not { } refuse)
+                {
+                    break;
+                }
 
-            if (!hasLogged)
+                refuse();
+            }
+            else if (!hasLogged)
             {
                 Log.WaitingForFirstMembers(logger, setup.Self.ToString());
                 hasLogged = true;

@@ -33,6 +33,9 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
     /// <summary>Whether this member has been in a group before and may be bound by earlier promises.</summary>
     public bool HasPast { get; private set; }
 
+    /// <summary>The sum of the log indexes of the groups' durable memberships. It never decreases.</summary>
+    public long MembershipIndex => Members.Sum(members => members.Version);
+
     public async ValueTask OpenAsync(CancellationToken token)
     {
         bool isMigrating = false;
@@ -86,6 +89,7 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
         _log = await AppendLog.OpenAsync(
             _disk, $"{_folder}/log", RaftLogs.LogOptions(setup.Options), setup.Time, logger, token)
             .ConfigureAwait(false);
+        setup.Options.OnLogOpened?.Invoke(_log);
         _logGauge = setup.Options.Metrics.Watch(MetadataGauge.LogBytes, () => _log?.UsedBytes ?? 0);
         _logs = await RaftLogs.OpenAsync(_log, shardCount, setup.LogOptions, logger, token).ConfigureAwait(false);
     }
@@ -192,8 +196,20 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
         bool isAlone = first.Nodes.Count == 1 && first.Nodes[0] == setup.Self;
         for (int i = 0; i < Logs.ShardCount; i++)
         {
+            // The file is durable before the first entry. With the first members instead, the group could split.
+            string path = MemberStorage.PathOf(folder, i);
+            if (!Logs.NeedsMigration && Logs.For(i).LastIndex > 0 && !_disk.FileExists(path))
+            {
+                throw new MetadataLostException($"{path} is missing, and with it the members of shard {i}.");
+            }
+
             Members.Add(
                 await MemberStorage.OpenAsync(_disk, folder, i, first, !isAlone, token).ConfigureAwait(false));
+        }
+
+        if (MembershipIndex < setup.MembershipIndexMin)
+        {
+            throw new MetadataLostException($"{folder} has an older list of members than this member knew.");
         }
     }
 }

@@ -66,13 +66,15 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         }
     }
 
+    public static string PathOf(string folder, int shard) => $"{folder}/members-{shard:D4}";
+
     /// <summary>Reads the file, or starts with the initial members if it is absent.</summary>
     /// <param name="isLearner">Whether to start as a learner if the file is absent.</param>
     /// <exception cref="CorruptRecordException">The file is damaged.</exception>
     public static async ValueTask<MemberStorage> OpenAsync(
         IDisk disk, string folder, int shard, MemberSet first, bool isLearner, CancellationToken token)
     {
-        string path = $"{folder}/members-{shard:D4}";
+        string path = PathOf(folder, shard);
         if (!disk.FileExists(path))
         {
             var kept = new Kept(0, first, isLearner, null);

@@ -65,6 +65,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
         var log = await AppendLog.OpenAsync(disk, $"{folder}/{LogFolder}", logOptions, time, logger, token)
             .ConfigureAwait(false);
         await log.DisposeAsync().ConfigureAwait(false);
+        await new RestoreMark(options.CheckSetting is not null).WriteAsync(disk, folder, token).ConfigureAwait(false);
         await MetadataManifest.CreateAsync(disk, folder, summary.Shards, token).ConfigureAwait(false);
         disk.Delete(_mark);
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
@@ -96,6 +97,8 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
             disk.DeleteDirectory(path);
         }
 
+        disk.Delete($"{folder}/{RestoreMark.FileName}");
+        disk.Delete($"{folder}/{RestoreMark.FileName}.tmp");
         disk.Delete($"{folder}/{MetadataManifest.FileName}");
         disk.Delete($"{folder}/{MetadataManifest.FileName}.tmp");
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);

@@ -41,7 +41,7 @@ public sealed class ConsistencyJobsTests
         var before = await HeadsAsync(client, own);
         (await ambry.TerminateAsync()).ShouldBe(0);
         Directory.Delete(Path.Combine(ambry.DataFolder, "mapping"), recursive: true);
-        await ambry.StartAsync();
+        await ambry.StartAsync("--accept-loss", "metadata");
         (await client.SendAsync("HEAD", "/first/small")).Status.ShouldBe(404);
 
         (await RunAsync(ambry, "rebuild?dryRun=true")).ShouldBe(("done", "a rehearsal"));
@@ -69,7 +69,7 @@ public sealed class ConsistencyJobsTests
         (await client.SendAsync("PUT", "/first/lost", body: Small)).Status.ShouldBe(200);
         (await ambry.TerminateAsync()).ShouldBe(0);
         Directory.Delete(Path.Combine(ambry.DataFolder, "disk0"), recursive: true);
-        await ambry.StartAsync();
+        await ambry.StartAsync("--accept-loss", "content");
 
         (await RunAsync(ambry, "verify")).ShouldBe(("found", "keys have lost their blobs"));
 

@@ -69,14 +69,19 @@ internal sealed class DiskWorld : IAsyncDisposable
     /// <summary>Knows the disks by more than their mount paths.</summary>
     public MountRegister? Mounts { get; set; }
 
+    public StorageNodeOptions Options { get; init; } = new();
+
+    public ReplicaPositions? Positions { get; set; }
+
     public void Replace(int disk, IDisk by) => _mounts[Mount(disk)] = by;
 
     public async Task OpenAsync()
     {
         var setup = new StorageNodeSetup(
-            _view, Id, new StorageNodeOptions(), new SequentialIds(seed: 3), Time, Logger)
+            _view, Id, Options, new SequentialIds(seed: 3), Time, Logger)
         {
             Mounts = Mounts,
+            Positions = Positions,
         };
         _node = await StorageNode.OpenAsync(
             setup, mount => mount == Unopenable ? throw new IOException("gone") : _mounts[mount], default);

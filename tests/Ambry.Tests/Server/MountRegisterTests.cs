@@ -68,18 +68,56 @@ public sealed class MountRegisterTests
     }
 
     [Fact]
-    public async Task Another_disk_that_is_mounted_there_takes_the_place_and_plain_folders_are_never_missed()
+    public async Task An_empty_mount_point_that_is_bound_onto_itself_is_no_new_disk()
     {
         await (await OpenAsync(_first)).DisposeAsync();
-        await using (DiskWorld replaced = await OpenAsync(new SimDisk { IsMounted = true }))
+        SimDisk bound = new() { IsMounted = true };
+
+        await using DiskWorld world = await OpenAsync(bound);
+
+        world.StatusOf(0).State.ShouldBe(DiskState.Failed);
+        world.StatusOf(0).Reason!.ShouldContain("ambryctl disk replace /d0");
+        (await world.PutAsync(0, 1)).ShouldNotBe(PeerError.None);
+        (bound.ListFiles("").Count, bound.ListDirectories("").Count).ShouldBe((0, 0));
+
+        // The other disk of the world is a plain folder, which the register does not know.
+        world.StatusOf(1).State.ShouldBe(DiskState.Healthy);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Another_disk_takes_the_place_when_the_operator_replaces_the_first(bool whileRunning)
+    {
+        await (await OpenAsync(_first)).DisposeAsync();
+        SimDisk second = new() { IsMounted = true };
+        var mount = new SimDiskMount(whileRunning ? _first : new SimDisk());
+        await using (DiskWorld world = await OpenAsync(mount, new ReplicaPositions([])))
         {
-            replaced.StatusOf(0).State.ShouldBe(DiskState.Healthy);
-            (await replaced.PutAsync(0, 1)).ShouldBe(PeerError.None);
+            world.Node.UpdatePositions();
+            mount.Mounted = new SimDisk();
+            await ProbeAsync(world);
+            (await world.Node.ReplaceDiskAsync("/d0", default)).ShouldBe(DiskReplacement.NotMounted);
+            (await world.Node.ReplaceDiskAsync("/d1", default)).ShouldBe(DiskReplacement.NotFailed);
+            (await world.Node.ReplaceDiskAsync("/d2", default)).ShouldBe(DiskReplacement.UnknownPath);
+            mount.Mounted = second;
+            await ProbeAsync(world);
+            world.StatusOf(0).State.ShouldBe(DiskState.Failed);
+
+            world.Replace(0, second);
+            (await world.Node.ReplaceDiskAsync("/d0", default)).ShouldBe(DiskReplacement.Replaced);
+
+            await ProbeAsync(world);
+            (await world.PutAsync(0, 1)).ShouldBe(PeerError.None);
         }
 
-        // The other disk of the world is a folder: emptied, it begins anew.
-        await using DiskWorld wiped = await OpenAsync(new SimDisk { IsMounted = true });
-        wiped.StatusOf(1).State.ShouldBe(DiskState.Healthy);
+        await using (DiskWorld restarted = await OpenAsync(second))
+        {
+            (await restarted.GetAsync(0, 1)).ShouldBe(PeerError.None);
+        }
+
+        await using DiskWorld swapped = await OpenAsync(_first);
+        swapped.StatusOf(0).State.ShouldBe(DiskState.Failed);
     }
 
     [Fact]
@@ -98,11 +136,18 @@ public sealed class MountRegisterTests
         (await world.GetAsync(0, 1)).ShouldBe(PeerError.None);
     }
 
-    private async Task<DiskWorld> OpenAsync(IDisk disk)
+    private static async Task ProbeAsync(DiskWorld world)
+    {
+        world.Time.Advance(new DiskHealthOptions().ProbeInterval);
+        await world.RunAsync(0);
+    }
+
+    private async Task<DiskWorld> OpenAsync(IDisk disk, ReplicaPositions? positions = null)
     {
         var world = new DiskWorld
         {
             Mounts = await MountRegister.OpenAsync(_data, new SequentialIds(seed: 5), default),
+            Positions = positions,
         };
         world.Replace(0, disk);
         await world.OpenAsync();

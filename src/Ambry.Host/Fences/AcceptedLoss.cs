@@ -1,0 +1,29 @@
+using System.CommandLine;
+
+namespace Ambry.Host.Fences;
+
+/// <summary>The parts of a store whose loss the operator accepts for one start.</summary>
+[Flags]
+internal enum AcceptedLoss
+{
+    None = 0,
+    Keys = 1,
+    Metadata = 2,
+    Content = 4,
+}
+
+/// <summary>The flag `--accept-loss`. It is no configuration key, because it must not outlast its cause.</summary>
+internal static class AcceptLossFlag
+{
+    public static readonly Option<string[]> Option = new Option<string[]>("--accept-loss")
+    {
+        Description = "Start although this part of the store is missing or older than it was; may be repeated. Give it "
+            + "once, after a refused start has named it.",
+    }.AcceptOnlyFromAmong("keys", "metadata", "content");
+
+    public static AcceptedLoss Read(ParseResult parsed) => (parsed.GetValue(Option) ?? []).Aggregate(
+        AcceptedLoss.None, (all, word) => all | Enum.Parse<AcceptedLoss>(word, ignoreCase: true));
+
+    /// <summary>The words that accept a loss, for a message.</summary>
+    public static string For(AcceptedLoss part) => $"{Option.Name} {part.ToString().ToLowerInvariant()}";
+}

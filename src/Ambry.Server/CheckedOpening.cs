@@ -1,0 +1,53 @@
+using Ambry.Disks;
+using Ambry.Replication;
+using Ambry.Store;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Server;
+
+/// <summary>
+/// Compares a replica with its recorded position while it opens. The only copy of a partition does not open with less.
+/// A replica with peers opens, and catches up first. The caller holds the disk lock.
+/// </summary>
+internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, HostedReplica replica, ILogger logger)
+{
+    /// <summary>Call it before opening the store, which would create an empty one.</summary>
+    /// <exception cref="InvalidDataException">The only copy is gone.</exception>
+    public void RequireStore()
+    {
+        if (!replica.HasPeers && positions?.Find(replica.Partition) is { IsOnlyCopy: true }
+            && !new ReplicaFlags(disk, replica.Folder).HasStore)
+        {
+            throw new InvalidDataException($"its folder or its {BlobStore.DescriptorFileName} is missing");
+        }
+    }
+
+    /// <summary>Returns whether the store lost records that peers must supply. Closes it on an exception.</summary>
+    /// <exception cref="InvalidDataException">The only copy lost records.</exception>
+    public async ValueTask<bool> IsRolledBackAsync(BlobStore store, CancellationToken token)
+    {
+        if (positions?.FindLoss(store) is not { } loss)
+        {
+            return false;
+        }
+
+        try
+        {
+            if (!replica.HasPeers)
+            {
+                throw new InvalidDataException(loss);
+            }
+
+            // The tokens may cover the lost records. Syncing the flag also makes their deletion durable.
+            Log.ReplicaRolledBack(logger, replica.Partition, replica.Host.MountPath, loss);
+            disk.Delete($"{replica.Folder}/{TokenFile.FileName}");
+            await new ReplicaFlags(disk, replica.Folder).SetAsync(ReplicaFlags.Bootstrap, token);
+            return true;
+        }
+        catch
+        {
+            await store.DisposeAsync();
+            throw;
+        }
+    }
+}

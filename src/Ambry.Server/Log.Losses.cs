@@ -1,0 +1,15 @@
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Server;
+
+/// <content>Replicas and disks that lost data.</content>
+internal static partial class Log
+{
+    [LoggerMessage(4580, LogLevel.Warning,
+        "The replica of {Partition} on {MountPath} was rolled back: {Loss}. It catches up with its peers")]
+    public static partial void ReplicaRolledBack(ILogger logger, PartitionId partition, string mountPath, string loss);
+
+    [LoggerMessage(4581, LogLevel.Warning, "The operator replaced the disk at {MountPath}")]
+    public static partial void DiskReplaced(ILogger logger, string mountPath);
+}

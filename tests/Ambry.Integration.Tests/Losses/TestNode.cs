@@ -1,0 +1,106 @@
+using System.Diagnostics.Metrics;
+using Amazon.Runtime;
+using Amazon.S3;
+using Ambry.Host;
+using Ambry.Host.Configuration;
+using Ambry.Host.Fences;
+using Ambry.Host.Serving;
+using Ambry.Integration.Tests.Cluster;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Ambry.Integration.Tests.Losses;
+
+/// <summary>A node with its S3 listener inside the test's process, which starts many times. Not thread safe.</summary>
+internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
+{
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
+    private ServiceProvider? _services;
+    private GatewayListeners? _listeners;
+    private ServerNode? _node;
+
+    public ServerNode Node => _node!;
+
+    public string Folder => options.DataFolder;
+
+    public IMeterFactory Meters => _services!.GetRequiredService<IMeterFactory>();
+
+    /// <summary>Whether a message tells the operator what to do.</summary>
+    public static bool NamesRemedy(string? message) =>
+        ((string[])["Put ", "Restore it", "Correct it", " aside"]).Any(words => message?.Contains(words) == true);
+
+    public string PathOf(string name) => Path.Combine(Folder, name);
+
+    /// <summary>Signs with the given key, or else with the root key.</summary>
+    public AmazonS3Client Connect(string? accessKey = null, string? secretKey = null) => new(
+        new BasicAWSCredentials(accessKey ?? Node.Secrets.Root!.AccessKey, secretKey ?? Node.Secrets.Root!.SecretKey),
+        new AmazonS3Config
+        {
+            ServiceURL = _listeners!.S3Url.ToString(),
+            AuthenticationRegion = options.S3!.Region,
+            ForcePathStyle = true,
+            MaxErrorRetry = 0,
+        });
+
+    /// <summary>Returns null once the node is ready. Otherwise it stops the node and returns the refusal.</summary>
+    public async Task<string?> TryStartAsync(AcceptedLoss accepted = AcceptedLoss.None)
+    {
+        string? refusal = null;
+        try
+        {
+            await OpenAsync(accepted);
+            await ClusterFixture.UntilAsync(
+                () => Task.FromResult(NamesRemedy(refusal = Node.Fault) || (refusal is null && IsInSync())),
+                Limit,
+                "the node is neither ready nor names a remedy");
+        }
+        catch (StartupException refused)
+        {
+            refusal = refused.Message;
+        }
+
+        if (refusal is not null)
+        {
+            await StopAsync();
+        }
+
+        return refusal;
+    }
+
+    /// <summary>Opens the node without waiting for its readiness.</summary>
+    public async Task OpenAsync(AcceptedLoss accepted = AcceptedLoss.None)
+    {
+        _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+        ILoggerFactory logs = NullLoggerFactory.Instance;
+
+        // The node's loops must not run on the few threads of the test framework.
+        await Task.Run(async () =>
+        {
+            _node = await ServerNode.OpenAsync(options with { AcceptedLoss = accepted }, d => d, logs, Meters, default);
+            _listeners = new GatewayListeners(LogLevel.None, certificate: null);
+            await _listeners.StartAsync(options, _node, logs, () => null, default);
+        });
+    }
+
+    public async Task StartAsync(AcceptedLoss accepted = AcceptedLoss.None) =>
+        (await TryStartAsync(accepted)).ShouldBeNull();
+
+    public async Task<string> RefuseAsync(AcceptedLoss accepted = AcceptedLoss.None) =>
+        (await TryStartAsync(accepted)).ShouldNotBeNull("the node is ready");
+
+    public Task StopAsync() => Task.Run(async () =>
+    {
+        await using (_services)
+        await using (_node)
+        await using (_listeners)
+        {
+            (_services, _node, _listeners) = (null, null, null);
+        }
+    });
+
+    public async ValueTask DisposeAsync() => await StopAsync();
+
+    private bool IsInSync() => Node.WriteFault is null && Node.Storage!.Replicas.All(replica => replica.IsInSync);
+}
