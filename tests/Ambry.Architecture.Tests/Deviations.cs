@@ -108,7 +108,7 @@ internal static class Deviations
         "The loser of a race between conditional writes gets 412 or 404 and need not retry. Only a copy whose "
             + "source keeps changing gets 409.",
         "Signature Version 2 is accepted, as in AWS's older regions, and must cover every sub-resource. "
-            + "`s3.oldUrlLifeMax` limits the life of its URLs; `0s` refuses the version everywhere.",
+            + "`s3.oldUrlLifeMax`, if set, limits the life of its URLs; `0s` refuses the version everywhere.",
         "Unfinished multipart uploads stay unless `s3.abandonedUploadsAfter` is set.",
         "A browser form is refused if a second file follows the first, or if its policy has no condition on "
             + "the bucket.",

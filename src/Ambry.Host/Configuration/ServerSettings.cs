@@ -111,11 +111,12 @@ internal static class ServerSettings
 
     public static readonly SettingsKey<TimeSpan> S3OldUrlLifeMax = SettingsKeys.Duration(
         "s3.oldUrlLifeMax",
-        "366d",
+        null,
         "0s",
         "3650d",
-        "The longest life of a URL with signature version 2, which is boto3's default; `0s` disables version 2. URLs "
-        + "of version 4 live for 7 days at most.");
+        "The longest life of a URL with signature version 2, which is boto3's default; `0s` disables version 2. "
+        + "Without it there is no bound, and a life above a year is logged. "
+        + "URLs of version 4 live for 7 days at most.");
 
     public static readonly SettingsKey<bool> S3RequestLog = SettingsKeys.Switch(
         "s3.requestLog",

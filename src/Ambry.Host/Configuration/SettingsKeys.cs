@@ -93,19 +93,20 @@ internal static class SettingsKeys
         };
     }
 
-    public static SettingsKey<TimeSpan> Duration(string name, string absent, string least, string most, string meaning)
+    /// <param name="absent">Null for a bound that is off by default: <see cref="TimeSpan.MaxValue"/>.</param>
+    public static SettingsKey<TimeSpan> Duration(string name, string? absent, string least, string most, string meaning)
     {
-        Quantity.TryParseDuration(absent, out TimeSpan value);
+        Quantity.TryParseDuration(absent ?? least, out TimeSpan value);
         Quantity.TryParseDuration(least, out TimeSpan min);
         Quantity.TryParseDuration(most, out TimeSpan max);
         return new SettingsKey<TimeSpan>
         {
             Name = name,
             Type = "duration",
-            Default = Quote(absent),
+            Default = absent is null ? null : Quote(absent),
             Range = $"{least} to {most}",
             Meaning = meaning,
-            Absent = value,
+            Absent = absent is null ? TimeSpan.MaxValue : value,
             Parse = (JsonElement element, out TimeSpan duration, out string fault) =>
             {
                 duration = default;

@@ -134,6 +134,12 @@ internal static class DevCommand
         ServerSettings.S3AbandonedUploadsAfter,
         "After how long without a new part a multipart upload is aborted, such as 7d; 0s for never.");
 
+    private static readonly Option<string> OldUrlLifeMax = new(DevFlags.NameOf(ServerSettings.S3OldUrlLifeMax))
+    {
+        Description = "The longest life of a URL with signature version 2, such as 7d; 0s disables version 2.",
+        HelpName = "DURATION",
+    };
+
     private static readonly Option<bool> CacheUploads = new(DevFlags.NameOf(ServerSettings.CacheUploads))
     {
         Description = "Write all uploads through the page cache: their first read is faster, and uploads are slower.",
@@ -190,7 +196,7 @@ internal static class DevCommand
             TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin, IdentityFlags.AccessFile,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
             AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, CacheUploads,
-            KeysWithoutTls, Vault, VaultToken, AcceptLossFlag.Option, Verbose,
+            KeysWithoutTls, Vault, VaultToken, OldUrlLifeMax, AcceptLossFlag.Option, Verbose,
         };
         AddPairCheck(command, TlsCertificate, TlsKey);
         AddPairCheck(command, AdminTlsCertificate, AdminTlsKey);
@@ -205,6 +211,7 @@ internal static class DevCommand
         AddBytesCheck(MetadataCache, 0, long.MaxValue);
         AddBytesCheck(NameCache, 0, long.MaxValue);
         AddDurationCheck(DeletedRetention);
+        AddDurationCheck(OldUrlLifeMax);
         AddDurationCheck(AbandonedUploadsAfter);
         command.SetAction((parsed, token) => RunAsync(Read(parsed, parsed.GetValue(Data)!), token));
         return command;
@@ -357,6 +364,9 @@ internal static class DevCommand
             TrustedProxies = parsed.GetValue(TrustedProxy) ?? [],
             CorsOrigins = parsed.GetValue(CorsOrigin) ?? [],
             AbandonedUploadsAfter = abandoned,
+            OldUrlLifeMax = Quantity.TryParseDuration(parsed.GetValue(OldUrlLifeMax) ?? "", out TimeSpan life)
+                ? life
+                : defaults.OldUrlLifeMax,
             LifecycleRate = parsed.GetValue(LifecycleFlags.Rate),
             LifecycleDay = parsed.GetValue(LifecycleFlags.Day) ?? defaults.LifecycleDay,
         };

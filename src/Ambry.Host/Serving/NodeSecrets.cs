@@ -11,6 +11,7 @@ using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
 using Ambry.Metadata.Storage;
+using Ambry.S3.Auth;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Serving;
@@ -75,6 +76,16 @@ internal sealed class NodeSecrets
         RingCheck = new KeyRingCheck(_node, Seal, _ring, fence);
         return Seal.IsAlone ? RingCheck.RequireAsync(metadata.Settings!, token) : Task.CompletedTask;
     }
+
+    public SignatureOptions SignatureOptionsOf(S3Options s3) => new()
+    {
+        OldUrlLifeMax = s3.OldUrlLifeMax,
+        AcceptsAnyRegion = s3.AcceptsAnyRegion,
+        OnUnboundedUrl = new LongUrlWarnings(
+            _node.Options.NameOf(ServerSettings.S3OldUrlLifeMax),
+            _node.Time,
+            _node.Logs.CreateLogger("Ambry.Host.Credentials")).OnUrl,
+    };
 
     /// <summary>Null until the metadata store is available, or without an S3 listener.</summary>
     public IamServices? FindIam(ProcessMetadata metadata) => Accounts is not null && metadata.Settings is { } settings

@@ -270,7 +270,7 @@ internal sealed class ServerNode : IAsyncDisposable
             LogsRequests = s3.LogsRequests,
             LifecycleDay = s3.LifecycleDay,
             AllowsCustomerKeysWithoutTls = _options.Encryption.AllowsCustomerKeysWithoutTls,
-            Signatures = new() { OldUrlLifeMax = s3.OldUrlLifeMax, AcceptsAnyRegion = s3.AcceptsAnyRegion },
+            Signatures = Secrets.SignatureOptionsOf(s3),
             AllowsRegionDiscovery = _options.Minio is not null,
         };
         var setup = new S3ComponentSetup(

@@ -10,10 +10,13 @@ public sealed record SignatureOptions
     public TimeSpan PresignedLifeMax { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// The maximum remaining lifetime of a version 2 URL; AWS has no limit. Zero rejects all version 2 signatures,
-    /// including in forms. The default is a leap year, so that one-year links work.
+    /// The maximum remaining lifetime of a version 2 URL; by default there is none, as at AWS. Zero rejects all version
+    /// 2 signatures, including in forms.
     /// </summary>
-    public TimeSpan OldUrlLifeMax { get; init; } = TimeSpan.FromDays(366);
+    public TimeSpan OldUrlLifeMax { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>Receives the access key and the expiry of each valid version 2 URL that no limit bounds.</summary>
+    public Action<string, DateTimeOffset>? OnUnboundedUrl { get; init; }
 
     /// <summary>Whether a signature may name any region, as at a MinIO server that has none configured.</summary>
     public bool AcceptsAnyRegion { get; init; }

@@ -24,12 +24,17 @@ public sealed partial class SignatureVerifier
             parameters[OldSignature.ExpiresName]!,
             parameters[OldSignature.SignatureName]!,
             virtualHostBucket);
-        if (expiry - now > _options.OldUrlLifeMax + _options.ClockSkewMax)
+        if (expiry - now - _options.ClockSkewMax > _options.OldUrlLifeMax)
         {
             throw AuthErrors.TooLongOld(expiry, _options.OldUrlLifeMax, now);
         }
 
         CheckSession(session, credential);
+        if (_options.OldUrlLifeMax == TimeSpan.MaxValue)
+        {
+            _options.OnUnboundedUrl?.Invoke(credential.AccessKey, expiry);
+        }
+
         return AcceptOld(credential, parameters[ContentHash] ?? request.Headers[ContentHash], isPresigned: true);
     }
 

@@ -72,14 +72,18 @@ public class OldUrlCoverageTests
     }
 
     [Fact]
-    public void A_life_has_a_bound()
+    public void A_life_has_a_bound_only_if_the_operator_sets_one()
     {
         var request = new OldUrlSigner(AuthWorld.AccessKey, AuthWorld.Secret, Expiry).Presign("GET", "/bucket/key");
+        var options = new SignatureOptions { OldUrlLifeMax = TimeSpan.FromDays(366) };
+        var bounded = new SignatureVerifier(_world, _world.Clock, AuthWorld.Region, options);
         _world.Clock.AdjustTime(DateTimeOffset.FromUnixTimeSeconds(Expiry).AddDays(-366));
-        _world.Verifier.Authenticate(request).ShouldNotBeNull();
+        bounded.Authenticate(request).ShouldNotBeNull();
         _world.Clock.AdjustTime(DateTimeOffset.FromUnixTimeSeconds(Expiry).AddDays(-367));
-        _world.Refuse(request, "AccessDenied", 403).Message.ShouldBe(
+        Should.Throw<S3Exception>(() => bounded.Authenticate(request)).Message.ShouldBe(
             "A URL signed with version 2 must expire within 31622400 seconds from now");
+        _world.Clock.AdjustTime(DateTimeOffset.FromUnixTimeSeconds(Expiry).AddYears(-20));
+        _world.Verifier.Authenticate(request).ShouldNotBeNull();
     }
 
     [Fact]
