@@ -72,4 +72,13 @@ internal static partial class Log
 
     [LoggerMessage(5118, LogLevel.Information, "Metadata shard {Shard}: fetched anew, at index {Index}; all is well.")]
     public static partial void Recovered(ILogger logger, int shard, long index);
+
+    [LoggerMessage(5140, LogLevel.Warning, "Metadata shard {Shard}: the leader of term {Term} steps down: {Cause}.")]
+    public static partial void Deposed(ILogger logger, int shard, long term, string cause);
+
+    [LoggerMessage(
+        5141,
+        LogLevel.Information,
+        "Metadata shard {Shard}: the leader of term {Term} steps down as planned: {Cause}.")]
+    public static partial void Resigned(ILogger logger, int shard, long term, string cause);
 }

@@ -15,6 +15,9 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     private const int ProposalCommandsMax = 1000;
     private const int ProposalBytesMax = 512 * 1024;
 
+    /// <summary>Assumed by a member that waits to be added, and so knows of no others.</summary>
+    private const int UsualMembers = 3;
+
     private static readonly TimeSpan DrainPoll = TimeSpan.FromMilliseconds(50);
 
     private readonly MetadataNodeSetup _setup;
@@ -50,6 +53,12 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
     /// <inheritdoc cref="MemberComponents.MembershipIndex"/>
     public long MembershipIndex => _parts.MembershipIndex;
+
+    /// <summary>
+    /// Each shard has a stream from every other member, and a second while a broken one closes. One more member may be
+    /// joining or leaving.
+    /// </summary>
+    public int StreamsNeeded => 2 * _shards.Sum(shard => Math.Max(shard.Members.Count, UsualMembers));
 
     internal IReadOnlyList<RaftShard> Shards => _shards;
 
@@ -220,7 +229,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
         var given = led[_setup.Ids.NextInt(led.Length)];
         Log.Balancing(_logger, led.Length, _shards.Count, given.Number);
-        return await given.HandOverAsync(token).ConfigureAwait(false);
+        return await given.HandOverAsync("it leads more than its share", token).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -50,6 +50,19 @@ internal static class DotNextInternals
             ? AsReplicated<TResult>(status)
             : ExcludeFromCommit(answer);
 
+    /// <summary>Whether a log read with this result is a leader's request to a follower.</summary>
+    public static bool IsReplication<TResult>() => typeof(TResult) == typeof(Result<ReplicationStatus>);
+
+    /// <summary>
+    /// The library's leader steps down after one round in which a majority of the requests throw. This answer counts
+    /// for leadership but not for a commit, and is the only one that leaves the follower's next index unchanged.
+    /// </summary>
+    public static TResult NoAnswer<TResult>() => (TResult)(object)new Result<ReplicationStatus>
+    {
+        Term = 0,
+        Value = new ReplicationStatus { Result = HeartbeatResult.UnsupportedVersion, LastIndex = 0 },
+    };
+
     /// <summary>The library shows that it has stopped by itself only by throwing from this property.</summary>
     public static bool HasStopped(RaftCluster cluster)
     {

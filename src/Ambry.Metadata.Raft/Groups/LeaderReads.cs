@@ -11,6 +11,9 @@ internal sealed class LeaderReads(RaftGroup group, RaftGroupSetup setup, LeaseCl
 
     public LeaseInstant Now => clock.Now;
 
+    /// <summary>The age of the newest requests that a majority accepted in a term.</summary>
+    public TimeSpan SinceConfirmed(long term) => _lease.Age(term);
+
     /// <summary>
     /// Completes when the local state has every change that any member acknowledged before the call: at once under a
     /// lease, otherwise after a majority responds. Returns false if this member does not lead or cannot confirm it.

@@ -46,7 +46,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
 
         if (node == setup.Self)
         {
-            await group.ResignAsync(token).ConfigureAwait(false);
+            await group.ResignAsync("it is being removed", token).ConfigureAwait(false);
             return MetadataError.NoLeader;
         }
 

@@ -1,13 +1,21 @@
+using System.Collections.Frozen;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Groups;
 
 /// <summary>
 /// Lowers the consensus library's log level. It logs every unanswered request as an error, and the group reports the
-/// failures that matter.
+/// failures that matter. Events of every round are dropped, so that the debug log shows elections and failures.
 /// </summary>
 internal sealed class QuietLoggers(ILoggerFactory inner) : ILoggerFactory
 {
+    // The library reports DotNextInternals.NoAnswer as UnsupportedVersion.
+    private static readonly FrozenSet<string> EveryRound = new[]
+    {
+        "ReplicationStarted", "ReplicaSize", "ReplicationSuccessful", "CommitSuccessful", "CommitFailed", "SlowMember",
+        "TimeoutReset", "DowngradingToFollowerState", "DowngradedToFollowerState", "UnsupportedVersion",
+    }.Select(name => "DotNext.Net.Cluster." + name).ToFrozenSet(StringComparer.Ordinal);
+
     public ILogger CreateLogger(string categoryName) => new Quiet(inner.CreateLogger(categoryName));
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
@@ -31,7 +39,7 @@ internal sealed class QuietLoggers(ILoggerFactory inner) : ILoggerFactory
             Exception? exception,
             Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel))
+            if (IsEnabled(logLevel) && !EveryRound.Contains(eventId.Name ?? ""))
             {
                 inner.Log(LogLevel.Debug, eventId, state, exception, formatter);
             }

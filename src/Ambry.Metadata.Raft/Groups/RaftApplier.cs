@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Ambry.Metadata.Commands;
+using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Raft.Groups;
@@ -13,11 +13,15 @@ internal sealed class RaftApplier(
 {
     private const int ReadBytesMax = 1 << 20;
 
-    private readonly ConcurrentDictionary<BatchId, TaskCompletionSource<CommandOutcome[]?>> _expected = new();
+    private readonly ConcurrentDictionary<BatchId, Expectation> _expected = new();
     private readonly ShardMachine _machine = new(state, buckets);
     private readonly SemaphoreSlim _gate = new(1, 1);
     private CancellationTokenSource _stop = new();
     private Task _loop = Task.CompletedTask;
+
+    // Guarded by _gate. The loop itself applied every entry after _unbrokenFrom, up to the one in _last.
+    private long _unbrokenFrom;
+    private (long Index, long Term) _last;
 
     /// <summary>Call once, and again after each <see cref="StopAsync"/>.</summary>
     public void Start()
@@ -35,9 +39,12 @@ internal sealed class RaftApplier(
         await _loop.ConfigureAwait(false);
     }
 
-    /// <summary>The outcomes of a batch, once it is applied here; null when this member has stopped applying.</summary>
-    public Task<CommandOutcome[]?> ExpectAsync(BatchId id) =>
-        _expected.GetOrAdd(id, _ => new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    /// <summary>
+    /// The outcomes of a batch that is about to be proposed in a term, once it is applied here. NoLeader if it can
+    /// never be applied, and Unavailable when this member has stopped applying.
+    /// </summary>
+    public Task<BatchResult> ExpectAsync(BatchId id, long term) =>
+        _expected.GetOrAdd(id, new Expectation(term, log.Applied.Value)).Result.Task;
 
     public void Forget(BatchId id) => _expected.TryRemove(id, out _);
 
@@ -95,10 +102,37 @@ internal sealed class RaftApplier(
             return;
         }
 
+        if (from != _last.Index + 1)
+        {
+            _unbrokenFrom = from - 1;
+        }
+
         foreach (var entry in await log.Log.ReadAsync(from, to, ReadBytesMax, token).ConfigureAwait(false))
         {
             await ApplyAsync(entry, token).ConfigureAwait(false);
             log.Applied.Advance(entry.Index);
+            if (entry.Term > _last.Term)
+            {
+                RefuseOlderThan(entry.Term);
+            }
+
+            _last = (entry.Index, entry.Term);
+        }
+    }
+
+    /// <summary>
+    /// Terms never fall along the log, so no batch of an older term follows. One that has not been seen was overwritten
+    /// and may be sent again, unless an installed snapshot may contain it.
+    /// </summary>
+    private void RefuseOlderThan(long term)
+    {
+        foreach (var (id, waiting) in _expected)
+        {
+            if (waiting.Term < term && _expected.TryRemove(id, out _))
+            {
+                var error = waiting.AppliedBefore >= _unbrokenFrom ? MetadataError.NoLeader : MetadataError.Unavailable;
+                waiting.Result.TrySetResult(BatchResult.Failed(error));
+            }
         }
     }
 
@@ -116,7 +150,7 @@ internal sealed class RaftApplier(
         var outcomes = await _machine.ApplyAsync(entry.Index, batch, token).ConfigureAwait(false);
         if (_expected.TryRemove(id, out var waiting))
         {
-            waiting.TrySetResult(outcomes);
+            waiting.Result.TrySetResult(BatchResult.Applied(outcomes));
         }
     }
 
@@ -126,9 +160,16 @@ internal sealed class RaftApplier(
         {
             if (_expected.TryRemove(id, out var waiting))
             {
-                waiting.TrySetResult(null);
+                waiting.Result.TrySetResult(BatchResult.Failed(MetadataError.Unavailable));
             }
         }
+    }
+
+    /// <param name="AppliedBefore">The batch's entry, if it gets one, comes after this index.</param>
+    private sealed record Expectation(long Term, long AppliedBefore)
+    {
+        public TaskCompletionSource<BatchResult> Result { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     private sealed class Pause(SemaphoreSlim gate) : IDisposable

@@ -51,6 +51,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         _transport = new RaftTransport(setup.Shard, setup.Client);
         var addition = new MemberAddition(this, setup);
         Reads = new LeaderReads(this, setup, LeaseClock.For(setup.Time), _logger);
+        Leadership = new Leadership(this, setup, _logger);
         Membership = new MembershipChanges(this, setup, addition, _logger);
         var host = new RaftLogHost(this, setup, addition, _logger);
         State = RaftLogState.Create(setup.Log, host, setup.State.AppliedIndex);
@@ -62,6 +63,8 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     public RaftApplier Applier { get; }
 
     public LeaderReads Reads { get; }
+
+    public Leadership Leadership { get; }
 
     public MembershipChanges Membership { get; }
 
@@ -166,7 +169,8 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     }
 
     /// <summary>Steps down if this member leads and is not the only one.</summary>
-    public async ValueTask<bool> ResignAsync(CancellationToken token)
+    /// <param name="cause">For the log.</param>
+    public async ValueTask<bool> ResignAsync(string cause, CancellationToken token)
     {
         // Resign only locally: the library's remote call would deadlock if addressed to this member.
         if (!IsLeader || Members.Count < 2 || _cluster is not ICluster cluster)
@@ -176,12 +180,14 @@ internal sealed partial class RaftGroup : IAsyncDisposable
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         limit.CancelAfter(_setup.Timing.ElectionMax);
+        Leadership.Intend(cause);
         try
         {
             return await cluster.ResignAsync(limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (!token.IsCancellationRequested)
         {
+            Leadership.Intend(null);
             Log.ResignFailed(_logger, failure, _setup.Shard);
             return false;
         }
@@ -217,7 +223,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     public async ValueTask DrainAsync(CancellationToken token)
     {
         _isDraining = true;
-        await ResignAsync(token).ConfigureAwait(false);
+        await ResignAsync(Leadership.Stopping, token).ConfigureAwait(false);
         if (Members.Count > 1 && _cluster is { } cluster)
         {
             await cluster.EnableStandbyModeAsync(token).ConfigureAwait(false);
@@ -272,6 +278,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
             }
 
             _isDisposed = true;
+            Leadership.Intend(Leadership.Stopping);
             await StopClusterAsync().ConfigureAwait(false);
         }
         finally
@@ -317,6 +324,8 @@ internal sealed partial class RaftGroup : IAsyncDisposable
             throw;
         }
 
+        // A group of one reports its leader before it leads.
+        Leadership.Watch(cluster);
         if (MustNotLead)
         {
             await cluster.EnableStandbyModeAsync(token).ConfigureAwait(false);
@@ -378,6 +387,11 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         if (leader is not null)
         {
             _setup.Metrics.LeaderChanged();
+        }
+
+        if (leader is { IsRemote: false })
+        {
+            Leadership.Watch(cluster);
         }
     }
 

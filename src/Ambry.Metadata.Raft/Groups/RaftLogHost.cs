@@ -1,6 +1,7 @@
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
+using DotNext.Net.Cluster;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Groups;
@@ -98,6 +99,23 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupSetup setup, MemberA
         {
             _ = ScheduleRoundAsync();
         }
+    }
+
+    public async ValueTask<bool> ToleratesAsync(MemberUnavailableException failure, CancellationToken token)
+    {
+        if (!group.Leadership.Tolerates(failure))
+        {
+            return false;
+        }
+
+        // A refused connection fails at once, and waiting reads would start round after round.
+        await Task.Delay(RoundPause, setup.Time, token).ConfigureAwait(false);
+        if (group.State.LastCommittedEntryIndex < group.State.LastEntryIndex)
+        {
+            OnFollowerBehind();
+        }
+
+        return true;
     }
 
     /// <summary>Schedules another replication round soon, but not one per response of the fastest member.</summary>

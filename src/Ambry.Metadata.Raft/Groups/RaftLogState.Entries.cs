@@ -63,13 +63,15 @@ internal sealed partial class RaftLogState
 
     ValueTask<TResult> IAuditTrail<IRaftLogEntry>.ReadAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token) =>
-        ReadAsync(reader, startIndex, endIndex, token);
+        DotNextInternals.IsReplication<TResult>()
+            ? FollowerRound.RunAsync(this, _host, reader, startIndex, endIndex, token)
+            : ReadAsync(reader, startIndex, endIndex, token);
 
     ValueTask<TResult> IAuditTrail.ReadAsync<TResult>(
         ILogEntryConsumer<ILogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token) =>
         ReadAsync(reader, startIndex, endIndex, token);
 
-    private new async ValueTask<TResult> ReadAsync<TResult>(
+    internal new async ValueTask<TResult> ReadAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token)
     {
         if (endIndex < startIndex)

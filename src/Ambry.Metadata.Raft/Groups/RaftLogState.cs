@@ -312,5 +312,8 @@ internal interface IRaftLogHost
     /// </summary>
     void OnFollowerBehind();
 
+    /// <summary>Reports a failed request to a follower. Returns false if it must count against this leader.</summary>
+    ValueTask<bool> ToleratesAsync(MemberUnavailableException failure, CancellationToken token);
+
     void OnLogFailed(Exception failure);
 }

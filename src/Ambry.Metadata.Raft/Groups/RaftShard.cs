@@ -67,6 +67,8 @@ internal sealed class RaftShard : IShard
     /// <summary>Whether this member is a learner, which neither votes nor leads.</summary>
     public bool IsLearner => _setup.Members.IsLearner;
 
+    private bool TakesCommands => IsLeader && !_group.Leadership.IsInDoubt;
+
     /// <summary>Joins the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
     {
@@ -106,14 +108,14 @@ internal sealed class RaftShard : IShard
     /// to the next leader, so no outcome is left unknown.
     /// </summary>
     /// <returns>Also false if the proposals in flight do not finish in time.</returns>
-    public ValueTask<bool> ResignAsync(CancellationToken token) =>
-        _commands.WhilePausedAsync(_group.ResignAsync, _setup.Timing.RequestTimeout, token);
+    public ValueTask<bool> ResignAsync(string cause, CancellationToken token) =>
+        _commands.WhilePausedAsync(stop => _group.ResignAsync(cause, stop), _setup.Timing.RequestTimeout, token);
 
     /// <summary>Transfers leadership, if another member wins the election.</summary>
     /// <returns>False if this member still leads, or did not lead.</returns>
-    public async ValueTask<bool> HandOverAsync(CancellationToken token)
+    public async ValueTask<bool> HandOverAsync(string cause, CancellationToken token)
     {
-        if (!await ResignAsync(token).ConfigureAwait(false))
+        if (!await ResignAsync(cause, token).ConfigureAwait(false))
         {
             return false;
         }
@@ -125,7 +127,7 @@ internal sealed class RaftShard : IShard
     /// <summary>Steps down permanently, before shutdown.</summary>
     public async ValueTask DrainAsync(CancellationToken token)
     {
-        await ResignAsync(token).ConfigureAwait(false);
+        await ResignAsync(Leadership.Stopping, token).ConfigureAwait(false);
         await _group.DrainAsync(token).ConfigureAwait(false);
     }
 
@@ -138,13 +140,13 @@ internal sealed class RaftShard : IShard
     public async ValueTask<CommandOutcome> EnqueueAsync(ReadOnlyMemory<byte> command, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        return IsLeader
+        return TakesCommands
             ? await _queue.SubmitAsync(command, MetadataError.NoLeader, token).ConfigureAwait(false)
             : new CommandOutcome(MetadataError.NoLeader);
     }
 
     public async ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command) =>
-        IsLeader
+        TakesCommands
             ? await _queue.SubmitWithRetryAsync(command, MetadataError.NoLeader).ConfigureAwait(false)
             : new CommandOutcome(MetadataError.NoLeader);
 
@@ -166,7 +168,7 @@ internal sealed class RaftShard : IShard
 
     private async ValueTask<BatchResult> ProposeAsync(ReadOnlyMemory<byte>[] commands)
     {
-        if (!IsLeader)
+        if (!TakesCommands)
         {
             return BatchResult.Failed(MetadataError.NoLeader);
         }
@@ -183,11 +185,12 @@ internal sealed class RaftShard : IShard
         }
 
         var id = new BatchId(_origin, Interlocked.Increment(ref _number));
-        var waiting = _group.Applier.ExpectAsync(id);
+        long term = _group.State.Term;
+        var waiting = _group.Applier.ExpectAsync(id, term);
         try
         {
             byte[] entry = BatchEnvelope.Encode(id, BatchCodec.Encode(commands));
-            return await ReplicateAsync(new RaftProposal(_group.State.Term, entry), waiting).ConfigureAwait(false);
+            return await ReplicateAsync(new RaftProposal(term, entry), waiting).ConfigureAwait(false);
         }
         finally
         {
@@ -209,10 +212,10 @@ internal sealed class RaftShard : IShard
     }
 
     /// <summary>
-    /// The next leader may still commit the entry after leadership was lost. Its outcomes then arrive through the log,
-    /// so this waits for the full proposal timeout.
+    /// The next leader may still commit the entry after leadership was lost. The log then shows whether it did, so
+    /// this waits for the full proposal timeout.
     /// </summary>
-    private async ValueTask<BatchResult> ReplicateAsync(RaftProposal proposal, Task<CommandOutcome[]?> waiting)
+    private async ValueTask<BatchResult> ReplicateAsync(RaftProposal proposal, Task<BatchResult> waiting)
     {
         long began = _setup.Time.GetTimestamp();
         var timeout = _setup.Timing.ProposalTimeout;
@@ -235,13 +238,6 @@ internal sealed class RaftShard : IShard
         }
 
         var rest = timeout - _setup.Time.GetElapsedTime(began);
-        return await OutcomesAsync(waiting, rest).ConfigureAwait(false) is { } outcomes
-            ? BatchResult.Applied(outcomes)
-            : BatchResult.Failed(MetadataError.Unavailable);
-    }
-
-    private async ValueTask<CommandOutcome[]?> OutcomesAsync(Task<CommandOutcome[]?> waiting, TimeSpan rest)
-    {
         try
         {
             return await waiting.WaitAsync(rest > TimeSpan.Zero ? rest : TimeSpan.Zero, _setup.Time)
@@ -249,7 +245,7 @@ internal sealed class RaftShard : IShard
         }
         catch (TimeoutException)
         {
-            return null;
+            return BatchResult.Failed(MetadataError.Unavailable);
         }
     }
 
@@ -262,7 +258,7 @@ internal sealed class RaftShard : IShard
         if (Interlocked.Exchange(ref _hasLeftToOthers, 1) == 0)
         {
             await Task.Yield();
-            await HandOverAsync(CancellationToken.None).ConfigureAwait(false);
+            await HandOverAsync("its disk is full", CancellationToken.None).ConfigureAwait(false);
         }
     }
 

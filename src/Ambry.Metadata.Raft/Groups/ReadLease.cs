@@ -43,7 +43,8 @@ internal sealed class ReadLease(LeaseClock clock, TimeSpan length)
         while (Interlocked.CompareExchange(ref _grant, grant, present) != present);
     }
 
-    private TimeSpan Age(long term) => Volatile.Read(ref _grant) is { } grant && grant.Term == term
+    /// <summary>The time since the last renewal in a term; the largest value if there was none.</summary>
+    public TimeSpan Age(long term) => Volatile.Read(ref _grant) is { } grant && grant.Term == term
         ? clock.ElapsedSince(grant.Asked)
         : TimeSpan.MaxValue;
 

@@ -33,5 +33,7 @@ internal sealed class NodeShard(RaftShard shard) : IMemberShard
 
     /// <summary>The election determines which other member takes over.</summary>
     public async ValueTask<MetadataError> GiveLeadershipAsync(DataNodeId? to, CancellationToken token) =>
-        await shard.HandOverAsync(token).ConfigureAwait(false) ? MetadataError.None : MetadataError.NoLeader;
+        await shard.HandOverAsync("an operator moves the leadership", token).ConfigureAwait(false)
+            ? MetadataError.None
+            : MetadataError.NoLeader;
 }

@@ -5,11 +5,11 @@ using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Raft.Groups;
 using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
 using Ambry.Metadata.Storage;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Testing.Metadata;
@@ -19,17 +19,30 @@ namespace Ambry.Testing.Metadata;
 /// time,
 /// with time-outs short enough for tests.
 /// </summary>
-internal sealed class MetadataCluster(int shards = 1) : IAsyncDisposable
+/// <param name="print">Receives the members' log at the end. A test's output is shown if the test fails.</param>
+internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IAsyncDisposable
 {
     /// <summary>Long enough for a busy machine: what should come in seconds.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// A pause of the process may still start an election. A command then waits for its outcome, which the next leader
+    /// decides, and does not end as Unavailable.
+    /// </summary>
+    public static readonly RaftTiming Patient = RaftTiming.For(TimeSpan.FromSeconds(2)) with
+    {
+        SupervisionPeriod = TimeSpan.FromSeconds(1),
+        ProposalTimeout = Patience,
+        ReadTimeout = Patience,
+        MemberTimeout = Patience,
+    };
 
     private readonly ConcurrentDictionary<DataNodeId, IDisk> _disks = new();
     private readonly ConcurrentDictionary<DataNodeId, MetadataNode> _nodes = new();
 
     public MemoryMetadataNetwork Network { get; } = new();
 
-    public ILoggerFactory Logs { get; init; } = NullLoggerFactory.Instance;
+    public ClusterLog Log { get; } = new();
 
     public MetadataOptions Options { get; init; } = new()
     {
@@ -38,10 +51,7 @@ internal sealed class MetadataCluster(int shards = 1) : IAsyncDisposable
         MaintenancePeriod = TimeSpan.FromHours(1),
     };
 
-    /// <summary>Longer than in earnest: tests run beside each other, and a leader that gets no processor for a second
-    /// is not what they are about.</summary>
-    public RaftTiming Timing { get; init; } =
-        RaftTiming.For(TimeSpan.FromSeconds(2)) with { SupervisionPeriod = TimeSpan.FromSeconds(1) };
+    public RaftTiming Timing { get; init; } = Patient;
 
     public RaftLogOptions LogOptions { get; init; } = new();
 
@@ -69,7 +79,7 @@ internal sealed class MetadataCluster(int shards = 1) : IAsyncDisposable
                 Client = Network.ClientOf(node),
                 Ids = new RandomIdSource(),
                 Time = TimeProvider.System,
-                Logs = Logs,
+                Logs = Log.Of(node),
                 Timing = Timing,
                 LogOptions = LogOptions,
                 Snapshots = Snapshots,
@@ -228,6 +238,48 @@ internal sealed class MetadataCluster(int shards = 1) : IAsyncDisposable
         throw new TimeoutException("Nobody answered.");
     }
 
+    /// <summary>
+    /// Waits until every member has applied all acknowledged commands of a shard, and returns each member's content.
+    /// Equal indexes are not enough: followers learn of the last commit only with the next heartbeat.
+    /// </summary>
+    public async ValueTask<string[][]> SettledContentsAsync(int shard)
+    {
+        await ReadAsync(shard, new GetQuery(null, StateKeys.NextBucket));
+        IShardState[] states = [.. _nodes.Values.Select(node => node.Shards[shard].State)];
+        while (true)
+        {
+            long newest = states.Max(state => state.AppliedIndex);
+            await UntilAsync(() => states.All(state => state.AppliedIndex >= newest), $"entry {newest} on all");
+            string[][] contents = await Task.WhenAll(states.Select(ContentOfAsync));
+            if (states.All(state => state.AppliedIndex == newest))
+            {
+                return contents;
+            }
+        }
+    }
+
+    /// <summary>A client that is no member, and whose calls outlast any election.</summary>
+    public ValueTask<ClusterMetadataStore> ClientAsync(params DataNodeId[] seeds) => ClusterMetadataStore.OpenAsync(
+        new ClusterMetadataSetup
+        {
+            Seeds = seeds,
+            Client = Network.ClientOf(Name(9)),
+            Ids = new RandomIdSource(),
+            Time = RunningTime.Instance,
+            Logs = Log.Of(Name(9)),
+            StatusPeriod = TimeSpan.FromMilliseconds(200),
+            ElectionTimeout = Patience,
+            CallTimeout = Patience,
+            AttemptTimeout = Patience,
+        },
+        CancellationToken.None);
+
+    private static async Task<string[]> ContentOfAsync(IShardState state) =>
+    [
+        .. (await state.ScanAsync(default, default, 100_000, CancellationToken.None)).Select(item =>
+            $"{Convert.ToHexString(item.Key.Span)}: {item.Value.Length} bytes, {Crc32C.Compute(item.Value.Span):X8}"),
+    ];
+
     public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes.Values.ToArray())
@@ -236,5 +288,6 @@ internal sealed class MetadataCluster(int shards = 1) : IAsyncDisposable
         }
 
         await Task.WhenAll(_nodes.Values.Select(node => node.DisposeAsync().AsTask()));
+        print(Log.Take());
     }
 }

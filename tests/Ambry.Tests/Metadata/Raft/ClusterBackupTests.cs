@@ -1,17 +1,16 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Raft;
-using Ambry.Protocol;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Ambry.Tests.Metadata.Snapshots;
-using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Backups of a replicated mapping, asked for by a process that is no member.</summary>
-public sealed class ClusterBackupTests
+public sealed class ClusterBackupTests(ITestOutputHelper output)
 {
     private static CancellationToken None => CancellationToken.None;
 
@@ -21,7 +20,7 @@ public sealed class ClusterBackupTests
         byte[] backup;
         BucketRecord bucket;
         ObjectVersion last;
-        await using (var cluster = new MetadataCluster(shards: 2))
+        await using (var cluster = new MetadataCluster(output.WriteLine, shards: 2))
         {
             await cluster.OpenAllAsync(3);
             await using var client = await ClientAsync(cluster);
@@ -42,7 +41,7 @@ public sealed class ClusterBackupTests
     [Fact]
     public async Task A_member_that_is_gone_does_not_keep_a_backup_from_being_made()
     {
-        await using var cluster = new MetadataCluster(shards: 2);
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 2);
         await cluster.OpenAllAsync(3);
         await using var client = await ClientAsync(cluster);
         var bucket = await BackupTesting.FillAsync(client, client.Settings, 22, 30);
@@ -63,18 +62,7 @@ public sealed class ClusterBackupTests
     }
 
     private static ValueTask<ClusterMetadataStore> ClientAsync(MetadataCluster cluster) =>
-        ClusterMetadataStore.OpenAsync(
-            new ClusterMetadataSetup
-            {
-                Seeds = [MetadataCluster.Name(1), MetadataCluster.Name(2), MetadataCluster.Name(3)],
-                Client = cluster.Network.ClientOf(MetadataCluster.Name(9)),
-                Ids = new RandomIdSource(),
-                Time = TimeProvider.System,
-                Logs = NullLoggerFactory.Instance,
-                StatusPeriod = TimeSpan.FromMilliseconds(200),
-                CallTimeout = TimeSpan.FromSeconds(20),
-            },
-            None);
+        cluster.ClientAsync(MetadataCluster.Name(1), MetadataCluster.Name(2), MetadataCluster.Name(3));
 
     private static async Task ShouldHaveAsync(IMetadataStore store, BucketRecord bucket, ObjectVersion last)
     {

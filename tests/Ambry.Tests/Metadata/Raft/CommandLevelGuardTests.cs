@@ -5,16 +5,17 @@ using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>The leader checks for itself, because a caller's check may be stale when its request arrives.</summary>
-public sealed class CommandLevelGuardTests : IAsyncLifetime
+public sealed class CommandLevelGuardTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly DataNodeId First = MetadataCluster.Name(1);
     private static readonly DataNodeId Older = MetadataCluster.Name(2);
 
-    private readonly MetadataCluster _cluster = new();
+    private readonly MetadataCluster _cluster = new(output.WriteLine);
 
     public async Task InitializeAsync()
     {

@@ -4,12 +4,13 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>These fail when another version of DotNext breaks an assumption of <see cref="DotNextInternals"/>.
 /// </summary>
-public sealed class DotNextInternalsTests
+public sealed class DotNextInternalsTests(ITestOutputHelper output)
 {
     [Fact]
     public void The_library_has_the_pinned_version() =>
@@ -35,7 +36,7 @@ public sealed class DotNextInternalsTests
     [Fact]
     public async Task Answers_of_followers_pass_through_the_log_in_the_flow_of_their_request()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(2);
         await cluster.SubmitAsync(0, MetadataLoad.Create("one"));
 

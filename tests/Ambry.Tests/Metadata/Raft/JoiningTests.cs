@@ -5,11 +5,12 @@ using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A newcomer that is a member and has not heard of it: the group needs its vote.</summary>
-public sealed class JoiningTests
+public sealed class JoiningTests(ITestOutputHelper output)
 {
     private static readonly DataNodeId One = MetadataCluster.Name(1);
     private static readonly DataNodeId Two = MetadataCluster.Name(2);
@@ -20,7 +21,7 @@ public sealed class JoiningTests
     [InlineData(true)]
     public async Task The_first_of_two_is_elected_by_a_second_that_never_heard_that_it_is_one(bool isRestarted)
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAsync(One, One);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Two);
@@ -49,7 +50,7 @@ public sealed class JoiningTests
     [Fact]
     public async Task Of_three_the_second_is_elected_by_a_third_that_never_heard_that_it_is_one()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAsync(One, One);
         await cluster.OpenAsync(Two);
         await cluster.UntilAsync(() => cluster.Nodes[One].Shards[0].IsLeader, "a leader");
@@ -69,13 +70,13 @@ public sealed class JoiningTests
 
         (await cluster.SubmitAsync(0, MetadataLoad.Create("late"))).Error.ShouldBe(MetadataError.None);
         (await cluster.ReadAsync(0, MetadataLoad.Find("early"))).Rows.Count.ShouldBe(1);
-        cluster.Nodes[Three].Shards[0].Members.Count.ShouldBe(3);
+        await cluster.UntilAsync(() => cluster.Nodes[Three].Shards[0].Members.Count == 3, "the third to know");
     }
 
     [Fact]
     public async Task A_newcomer_that_cannot_be_told_is_not_added_and_nothing_changes()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAsync(One, One);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         await cluster.OpenAsync(Two);
@@ -93,7 +94,7 @@ public sealed class JoiningTests
     [Fact]
     public async Task One_that_lacks_what_was_committed_is_not_welcome_and_stays_on_probation()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAsync(One, One);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         var two = await cluster.OpenAsync(Two);

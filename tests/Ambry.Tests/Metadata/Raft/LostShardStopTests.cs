@@ -1,10 +1,11 @@
 using Ambry.Testing;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A member that stops, again and again, while it fetches its copy of a shard.</summary>
-public sealed class LostShardStopTests : LostShardTest
+public sealed class LostShardStopTests(ITestOutputHelper output) : LostShardTest(output)
 {
     [Theory]
     [InlineData(1)]

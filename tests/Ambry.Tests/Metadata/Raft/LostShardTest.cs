@@ -6,6 +6,7 @@ using Ambry.Protocol;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Shouldly;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
@@ -13,15 +14,15 @@ namespace Ambry.Tests.Metadata.Raft;
 /// Three members, each with two shards; the second is the one that suffers. Its tests are two classes, so that they run
 /// beside each other: most of their time is waiting for elections.
 /// </summary>
-public abstract class LostShardTest
+public abstract class LostShardTest(ITestOutputHelper output)
 {
     private protected const int Shard = 1;
-    private const int ValueBytes = 60_000;
+    private protected const int ValueBytes = 60_000;
     private protected const string Folder = "mapping/shard-0001";
 
     private int _next;
 
-    private protected static MetadataCluster NewCluster() => new()
+    private protected MetadataCluster NewCluster() => new(output.WriteLine)
     {
         Options = new MetadataOptions
         {
@@ -29,7 +30,7 @@ public abstract class LostShardTest
             LogSegmentBytes = 1 << 20,
             MaintenancePeriod = TimeSpan.FromHours(1),
         },
-        Timing = RaftTiming.For(TimeSpan.FromSeconds(2)) with { SupervisionPeriod = TimeSpan.FromMilliseconds(200) },
+        Timing = MetadataCluster.Patient with { SupervisionPeriod = TimeSpan.FromMilliseconds(200) },
         LogOptions = new RaftLogOptions { RetainBytes = 0 },
         Engine = new ShardEngineOptions
         {
@@ -63,12 +64,7 @@ public abstract class LostShardTest
     {
         var shard = cluster.Nodes[victim].Shards[Shard];
         await cluster.UntilAsync(() => !shard.State.HasFailed && !shard.State.IsDamaged, "the copy to be whole");
-        var other = cluster.Nodes.Values.First(node => node.Self != victim).Shards[Shard];
-        await cluster.UntilAsync(
-            () => shard.State.AppliedIndex == other.State.AppliedIndex, "the copy to be up to date");
-        string[] expected = await KeysAsync(other.State);
-        expected.ShouldNotBeEmpty();
-        (await KeysAsync(shard.State)).ShouldBe(expected);
+        await ExpectSameAsync(cluster);
 
         foreach (var node in cluster.Nodes.Keys.Where(node => node != victim).Take(1).ToArray())
         {
@@ -79,11 +75,15 @@ public abstract class LostShardTest
         (await cluster.LeaderAsync(Shard)).ShouldNotBeNull();
     }
 
-    private static async Task<string[]> KeysAsync(IShardState state) =>
-    [
-        .. (await state.ScanAsync(default, default, 100_000, CancellationToken.None))
-            .Select(item => $"{Convert.ToHexString(item.Key.Span)}={item.Value.Length}"),
-    ];
+    private protected static async Task ExpectSameAsync(MetadataCluster cluster)
+    {
+        string[][] contents = await cluster.SettledContentsAsync(Shard);
+        contents[0].ShouldNotBeEmpty();
+        foreach (string[] content in contents)
+        {
+            content.ShouldBe(contents[0]);
+        }
+    }
 
     private protected async Task ExpectShortLogAsync(MetadataCluster cluster, DataNodeId node)
     {

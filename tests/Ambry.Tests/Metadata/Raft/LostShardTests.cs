@@ -1,7 +1,10 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.State;
 using Ambry.Testing;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
@@ -9,7 +12,7 @@ namespace Ambry.Tests.Metadata.Raft;
 /// A member whose copy of a shard is damaged, gone or has stopped fetches it from another member by itself, and its
 /// node log does not grow meanwhile.
 /// </summary>
-public sealed class LostShardTests : LostShardTest
+public sealed class LostShardTests(ITestOutputHelper output) : LostShardTest(output)
 {
     [Theory]
     [InlineData("damaged")]
@@ -30,6 +33,43 @@ public sealed class LostShardTests : LostShardTest
 
         await ExpectWholeAsync(cluster, victim);
         await ExpectShortLogAsync(cluster, victim);
+    }
+
+    /// <summary>
+    /// A setting's record holds its version, the log index times 65,536, as a number of three bytes below index 32 and
+    /// of four from there on. So a late write shows as one byte more.
+    /// </summary>
+    [Fact]
+    public async Task Followers_at_one_index_may_both_lack_the_last_write_and_then_agree_in_every_byte()
+    {
+        await using var cluster = NewCluster();
+        await cluster.OpenAllAsync(3);
+        var write = new PutSettingCommand("setting-22", new byte[ValueBytes], null);
+        await cluster.SubmitAsync(Shard, write);
+        for (int i = 0; i < 32; i++)
+        {
+            await cluster.SubmitAsync(Shard, new PutSettingCommand("other", new byte[1], null));
+        }
+
+        await ExpectSameAsync(cluster);
+        var leader = await cluster.LeaderAsync(Shard);
+        var followers = cluster.Nodes.Values.Where(node => node != leader).Select(node => node.Shards[Shard]).ToArray();
+        Task<CommandOutcome> writing;
+        using (await followers[0].Group.Applier.PauseAsync(default))
+        using (await followers[1].Group.Applier.PauseAsync(default))
+        {
+            writing = cluster.SubmitAsync(Shard, write).AsTask();
+            await cluster.UntilAsync(() => writing.IsCompleted || !leader.Leads(Shard), "the write");
+            followers[0].State.AppliedIndex.ShouldBe(followers[1].State.AppliedIndex);
+            (await LengthAsync(followers[0].State)).ShouldBe(60_007);
+        }
+
+        (await writing).Error.ShouldBe(MetadataError.None);
+        await ExpectSameAsync(cluster);
+        (await LengthAsync(followers[1].State)).ShouldBe(60_008);
+
+        static async Task<int?> LengthAsync(IShardState state) =>
+            (await state.GetAsync(StateKeys.Setting("setting-22"), default))?.Length;
     }
 
     [Fact]

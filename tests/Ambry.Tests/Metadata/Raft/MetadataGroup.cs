@@ -1,8 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Raft;
-using Ambry.Protocol;
 using Ambry.Testing.Metadata;
-using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
 
@@ -36,6 +34,9 @@ public sealed class MetadataGroup : IAsyncLifetime
         }
     }
 
+    /// <summary>The members' log since the last call.</summary>
+    internal string TakeLog() => _cluster?.Log.Take() ?? "";
+
     /// <summary>For the ids of one test.</summary>
     internal int NextSeed() => _seed++;
 
@@ -43,21 +44,9 @@ public sealed class MetadataGroup : IAsyncLifetime
     {
         if (_store is null)
         {
-            _cluster = new MetadataCluster { Options = options };
+            _cluster = new MetadataCluster(print: _ => { }) { Options = options };
             await _cluster.OpenAllAsync(3);
-            _store = await ClusterMetadataStore.OpenAsync(
-                new ClusterMetadataSetup
-                {
-                    Seeds = [MetadataCluster.Name(1)],
-                    Client = _cluster.Network.ClientOf(MetadataCluster.Name(9)),
-                    Ids = new RandomIdSource(),
-                    Time = TimeProvider.System,
-                    Logs = NullLoggerFactory.Instance,
-                    // What no fault of a member may take; the machine may be busy.
-                    CallTimeout = MetadataCluster.Patience,
-                    AttemptTimeout = MetadataCluster.Patience,
-                },
-                None);
+            _store = await _cluster.ClientAsync(MetadataCluster.Name(1));
         }
 
         return _store;

@@ -50,6 +50,8 @@ internal sealed class MetadataLoad(MetadataCluster cluster, string prefix)
                 $"{Acknowledged} acknowledged buckets on {node.Self}");
         }
 
+        string[][] contents = await cluster.SettledContentsAsync(0);
+        Array.ForEach(contents, content => content.ShouldBe(contents[0]));
         foreach (string name in _acknowledged.Keys.Take(20))
         {
             (await cluster.ReadAsync(0, Find(name))).Rows.Count.ShouldBe(1, name);

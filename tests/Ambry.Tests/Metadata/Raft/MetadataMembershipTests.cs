@@ -7,17 +7,18 @@ using Ambry.Testing.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Growing and shrinking: from one member to three, a fourth for a while, and what a late one is
 /// given.</summary>
-public sealed class MetadataMembershipTests
+public sealed class MetadataMembershipTests(ITestOutputHelper output)
 {
     [Fact]
     public async Task One_member_grows_to_three_and_the_first_may_go()
     {
-        await using var cluster = new MetadataCluster(shards: 2);
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 2);
         var one = MetadataCluster.Name(1);
         await cluster.OpenAsync(one, one);
         var load = new MetadataLoad(cluster, "grow");
@@ -43,7 +44,7 @@ public sealed class MetadataMembershipTests
     [Fact]
     public async Task A_fourth_member_comes_and_another_goes()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
         var load = new MetadataLoad(cluster, "four");
         load.Start(writers: 4);
@@ -66,7 +67,7 @@ public sealed class MetadataMembershipTests
     [Fact]
     public async Task The_members_are_remembered_over_a_restart()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         var one = MetadataCluster.Name(1);
         var two = MetadataCluster.Name(2);
         await cluster.OpenAsync(one, one);
@@ -88,7 +89,7 @@ public sealed class MetadataMembershipTests
     public async Task A_member_that_the_log_does_not_reach_takes_the_state_from_the_leader()
     {
         var fake = new FakeSnapshots();
-        await using var cluster = new MetadataCluster
+        await using var cluster = new MetadataCluster(output.WriteLine)
         {
             OpenState = fake.OpenerOf,
             Snapshots = fake.Of,
@@ -127,7 +128,7 @@ public sealed class MetadataMembershipTests
     [Fact]
     public async Task The_folder_of_a_single_member_is_taken_over()
     {
-        await using var cluster = new MetadataCluster(shards: 2);
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 2);
         var one = MetadataCluster.Name(1);
         var disk = cluster.DiskOf(one);
         await using (var single = await LocalMetadataStore.OpenAsync(

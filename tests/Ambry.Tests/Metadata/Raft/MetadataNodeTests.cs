@@ -5,16 +5,17 @@ using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Members of a mapping: who leads, what is kept when some of them go, and who may be asked.</summary>
-public sealed class MetadataNodeTests
+public sealed class MetadataNodeTests(ITestOutputHelper output)
 {
     [Fact]
     public async Task Three_members_elect_a_leader_and_replicate()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
 
         (await cluster.SubmitAsync(0, MetadataLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
@@ -45,7 +46,7 @@ public sealed class MetadataNodeTests
     [InlineData(2)]
     public async Task Killing_leaders_under_load_loses_nothing_that_was_acknowledged(int seed)
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
         var load = new MetadataLoad(cluster, "kill");
         load.Start(writers: 8);
@@ -65,7 +66,7 @@ public sealed class MetadataNodeTests
     [InlineData(3)]
     public async Task Killing_all_under_load_loses_nothing_that_was_acknowledged(int seed)
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
         var load = new MetadataLoad(cluster, "all");
         load.Start(writers: 8);
@@ -89,7 +90,7 @@ public sealed class MetadataNodeTests
     [InlineData(7)]
     public async Task Power_that_fails_at_any_disk_call_of_members_that_fold_and_cut_their_logs_loses_nothing(int seed)
     {
-        await using var cluster = new MetadataCluster
+        await using var cluster = new MetadataCluster(output.WriteLine)
         {
             Options = new MetadataOptions { ShardCount = 1, LogSegmentBytes = 64 * 1024 },
             LogOptions = new RaftLogOptions { RetainBytes = 0, CopyBytesMax = 0 },
@@ -124,13 +125,18 @@ public sealed class MetadataNodeTests
 
         await load.WaitForMoreAsync(50);
         await load.StopAndExpectAllAsync();
-        cluster.Nodes.Values.ShouldAllBe(node => node.Status().Shards[0].LogBaseIndex > 0);
+        await cluster.UntilAsync(
+            () => cluster.Nodes.Values.All(node => node.Status().Shards[0].LogBaseIndex > 0), "all logs to be cut");
     }
 
     [Fact]
     public async Task A_leader_that_hangs_is_replaced_and_comes_back()
     {
-        await using var cluster = new MetadataCluster();
+        // The writers wait for the hung leader until their proposals time out.
+        await using var cluster = new MetadataCluster(output.WriteLine)
+        {
+            Timing = MetadataCluster.Patient with { ProposalTimeout = TimeSpan.FromSeconds(5) },
+        };
         await cluster.OpenAllAsync(3);
         var load = new MetadataLoad(cluster, "hang");
         load.Start(writers: 4);
@@ -149,7 +155,7 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task A_leader_that_is_cut_off_answers_no_read_from_before()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("first"))).Error.ShouldBe(MetadataError.None);
         var old = await cluster.LeaderAsync(0);
@@ -191,30 +197,31 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task Without_a_majority_nothing_is_answered_and_afterwards_everything_is_there()
     {
-        await using var cluster = new MetadataCluster
-        {
-            Timing = new MetadataCluster().Timing with { ProposalTimeout = TimeSpan.FromSeconds(1) },
-        };
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("before"))).Error.ShouldBe(MetadataError.None);
         var leader = await cluster.LeaderAsync(0);
         cluster.Network.Isolate(leader.Self);
 
         var command = Ambry.Metadata.Commands.CommandCodec.Encode(MetadataLoad.Create("lost"));
-        (await leader.Shards[0].SubmitAsync(command, default)).Error
-            .ShouldBeOneOf(MetadataError.Unavailable, MetadataError.NoLeader);
+        var lost = leader.Shards[0].SubmitAsync(command, default).AsTask();
         await cluster.UntilAsync(() => !leader.Shards[0].IsLeader, "the leader to step down");
         (await leader.Shards[0].SubmitAsync(command, default)).Error.ShouldBe(MetadataError.NoLeader);
+        await cluster.UntilAsync(
+            () => cluster.Log.With(leader.Self.Host, "Warning", "steps down").Length > 0, "the warning");
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
         cluster.Network.Rejoin(leader.Self);
 
-        (await cluster.SubmitAsync(0, MetadataLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
+        // The next leader's entries prove that the command had no effect, so its sender may repeat it.
+        (await lost).Error.ShouldBe(MetadataError.NoLeader);
+        (await cluster.ReadAsync(0, MetadataLoad.Find("lost"))).Rows.ShouldBeEmpty();
         (await cluster.ReadAsync(0, MetadataLoad.Find("before"))).Rows.Count.ShouldBe(1);
     }
 
     [Fact]
     public async Task A_member_that_stops_gives_leadership_away_first()
     {
-        await using var cluster = new MetadataCluster(shards: 2);
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 2);
         await cluster.OpenAllAsync(3);
         var leader = await cluster.LeaderAsync(0);
         await cluster.LeaderAsync(1);
@@ -222,6 +229,7 @@ public sealed class MetadataNodeTests
         await cluster.StopAsync(leader.Self);
 
         (await cluster.SubmitAsync(0, MetadataLoad.Create("after"))).Error.ShouldBe(MetadataError.None);
+        cluster.Log.With(leader.Self.Host, "steps down").ShouldNotBeEmpty();
         await cluster.OpenAsync(leader.Self);
         await cluster.UntilAsync(
             () => cluster.Nodes[leader.Self].BucketCache.Find("after") is not null, "the member to catch up");
@@ -230,7 +238,7 @@ public sealed class MetadataNodeTests
     [Fact]
     public async Task Leadership_is_spread_over_the_members()
     {
-        await using var cluster = new MetadataCluster(shards: 6);
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 6);
         await cluster.OpenAllAsync(3);
 
         await cluster.UntilAsync(

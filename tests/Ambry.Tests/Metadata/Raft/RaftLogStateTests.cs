@@ -342,6 +342,22 @@ public sealed class RaftLogStateTests
         _host.CaughtUp.ShouldBe(1);
     }
 
+    [Fact]
+    public async Task A_queued_round_that_can_commit_nothing_is_skipped_and_confirms_no_lease()
+    {
+        var state = await OpenAsync(term: 1);
+        await FollowAsync(state, 1, 1, 1, 1, 1, 1, 1);
+        const HeartbeatResult taken = HeartbeatResult.ReplicatedWithLeaderTerm;
+        await state.CommitAsync(4);
+        (await AnswerOfAsync(state, 2, taken)).ShouldBe(taken);
+        _host.Confirmed.Clear();
+
+        await state.CommitAsync(5);
+
+        (await AnswerOfAsync(state, 2, taken)).ShouldBe(HeartbeatResult.UnsupportedVersion);
+        _host.Confirmed.ShouldBeEmpty();
+    }
+
     /// <summary>What the library is told when a member answers this to what it is sent from an entry on.</summary>
     private static async Task<HeartbeatResult> AnswerOfAsync(
         IPersistentState state, long start, HeartbeatResult answer, long term = 1)
@@ -465,6 +481,9 @@ public sealed class RaftLogStateTests
         public void OnConfirmed(Heartbeat heartbeat) => Confirmed.Add(heartbeat);
 
         public void OnFollowerBehind() => Behind++;
+
+        public ValueTask<bool> ToleratesAsync(MemberUnavailableException failure, CancellationToken token) =>
+            ValueTask.FromResult(false);
 
         public void OnLogFailed(Exception failure) => Failure = failure;
     }

@@ -1,5 +1,4 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Raft;
 using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Ambry.Testing;
@@ -8,11 +7,12 @@ using Ambry.Tests.Metadata.Snapshots;
 using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A mapping that came back from a backup, or was a single process's, becomes a replicated one.</summary>
-public sealed class RestoredMetadataTests
+public sealed class RestoredMetadataTests(ITestOutputHelper output)
 {
     private static readonly DataNodeId One = MetadataCluster.Name(1);
 
@@ -23,10 +23,10 @@ public sealed class RestoredMetadataTests
     [InlineData(false)]
     public async Task It_grows_to_three_members_and_the_first_may_go(bool isRestored)
     {
-        await using var cluster = new MetadataCluster(shards: 2);
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 2);
         var (bucket, last) = await MakeAsync(cluster, isRestored);
         await cluster.OpenAsync(One, One);
-        await using (var client = await ClientAsync(cluster, One))
+        await using (var client = await cluster.ClientAsync(One))
         {
             foreach (int number in (int[])[2, 3])
             {
@@ -39,7 +39,7 @@ public sealed class RestoredMetadataTests
 
         await cluster.KillAsync(One, seed: 1);
 
-        await using var later = await ClientAsync(cluster, MetadataCluster.Name(2));
+        await using var later = await cluster.ClientAsync(MetadataCluster.Name(2));
         (await later.FindBucketAsync("bucket", None))!.Id.ShouldBe(bucket.Id);
         (await later.FindObjectAsync(bucket, MetadataSamples.Key("last"), None)).Version!.Number
             .ShouldBe(last.Number);
@@ -66,18 +66,4 @@ public sealed class RestoredMetadataTests
 
         return (bucket, last);
     }
-
-    private static ValueTask<ClusterMetadataStore> ClientAsync(MetadataCluster cluster, DataNodeId seed) =>
-        ClusterMetadataStore.OpenAsync(
-            new ClusterMetadataSetup
-            {
-                Seeds = [seed],
-                Client = cluster.Network.ClientOf(MetadataCluster.Name(9)),
-                Ids = new RandomIdSource(),
-                Time = TimeProvider.System,
-                Logs = NullLoggerFactory.Instance,
-                StatusPeriod = TimeSpan.FromMilliseconds(200),
-                CallTimeout = TimeSpan.FromSeconds(20),
-            },
-            None);
 }

@@ -4,17 +4,18 @@ using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Members that can take no changes leave leading to those that can.</summary>
-public sealed class UnfitLeaderTests
+public sealed class UnfitLeaderTests(ITestOutputHelper output)
 {
     [Fact]
     public async Task Members_with_a_damaged_copy_vote_for_the_one_that_is_whole()
     {
         var whole = MetadataCluster.Name(3);
-        await using var cluster = new MetadataCluster
+        await using var cluster = new MetadataCluster(output.WriteLine)
         {
             OpenState = node => (_, _) => ValueTask.FromResult<IShardState>(
                 new MemoryShardState(isDurable: false) { IsDamaged = node != whole }),
@@ -29,7 +30,7 @@ public sealed class UnfitLeaderTests
     [Fact]
     public async Task A_leader_whose_disk_is_full_gives_way_to_one_that_has_room()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
         var full = (await cluster.LeaderAsync(0)).Self;

@@ -2,19 +2,21 @@ using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
+using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A member that comes back with an empty disk has forgotten what it acknowledged and whom it voted
 /// for.</summary>
-public sealed class WipedMemberTests
+public sealed class WipedMemberTests(ITestOutputHelper output)
 {
     [Fact]
     public async Task It_elects_nobody_who_lacks_what_it_acknowledged_and_votes_when_it_has_caught_up()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         await cluster.OpenAllAsync(3);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         var leader = (await cluster.LeaderAsync(0)).Self;
@@ -42,7 +44,7 @@ public sealed class WipedMemberTests
     [Fact]
     public async Task First_members_begin_only_when_all_are_there()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         DataNodeId[] names = [.. Enumerable.Range(1, 3).Select(MetadataCluster.Name)];
         await cluster.OpenAsync(names[0], names);
         await cluster.OpenAsync(names[1], names);
@@ -58,10 +60,11 @@ public sealed class WipedMemberTests
     [Fact]
     public async Task A_single_process_s_folder_does_not_start_together_with_others()
     {
-        await using var cluster = new MetadataCluster(shards: 2);
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 2);
         DataNodeId[] names = [.. Enumerable.Range(1, 3).Select(MetadataCluster.Name)];
         await using (var single = await LocalMetadataStore.OpenAsync(
-            cluster.DiskOf(names[0]), "mapping", cluster.Options, TimeProvider.System, cluster.Logs, default))
+            cluster.DiskOf(names[0]), "mapping", cluster.Options, TimeProvider.System, NullLoggerFactory.Instance,
+            default))
         {
             (await single.CreateBucketAsync("old", "o", "r", 0, MetadataSamples.Time, default)).Error
                 .ShouldBe(MetadataError.None);

@@ -8,11 +8,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Snapshots;
 
 /// <summary>0.1.0 opens only a folder whose manifest has version 1.</summary>
-public sealed class DowngradeTests
+public sealed class DowngradeTests(ITestOutputHelper output)
 {
     private const string Folder = "mapping";
 
@@ -41,7 +42,7 @@ public sealed class DowngradeTests
     [Fact]
     public async Task A_replica_records_the_level_too()
     {
-        await using var cluster = new MetadataCluster();
+        await using var cluster = new MetadataCluster(output.WriteLine);
         var node = MetadataCluster.Name(1);
         await cluster.OpenAsync(node, node);
         await cluster.SubmitAsync(
