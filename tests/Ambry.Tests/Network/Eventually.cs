@@ -1,3 +1,4 @@
+using Ambry.Testing;
 using Shouldly;
 
 namespace Ambry.Tests.Network;
@@ -7,10 +8,10 @@ internal static class Eventually
 {
     public static async Task ShouldBeTrueAsync(Func<bool> condition, string what)
     {
-        long start = TimeProvider.System.GetTimestamp();
+        long start = RunningTime.Instance.GetTimestamp();
         while (!condition())
         {
-            (TimeProvider.System.GetElapsedTime(start) < NetworkKit.Patience).ShouldBeTrue(what);
+            (RunningTime.Instance.GetElapsedTime(start) < NetworkKit.Patience).ShouldBeTrue(what);
             await Task.Yield();
         }
     }

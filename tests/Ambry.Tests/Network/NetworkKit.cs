@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -34,7 +35,7 @@ internal sealed class NetworkKit : IAsyncDisposable
     public DataNodeId Node { get; }
 
     public static NetworkServices Services(TimeProvider? time = null, MemoryPool<byte>? pool = null) =>
-        new(time ?? TimeProvider.System, NullLogger.Instance) { Pool = pool ?? MemoryPool<byte>.Shared };
+        new(time ?? RunningTime.Instance, NullLogger.Instance) { Pool = pool ?? MemoryPool<byte>.Shared };
 
     public static BlobId Id(int number) => new(
         new DataCenterId(1), 2, 3, new PartitionId(7), BlobKind.Simple, new Guid(number, 1, 2, new byte[8]));

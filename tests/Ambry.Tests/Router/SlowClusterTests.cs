@@ -3,6 +3,7 @@ using System.Globalization;
 using Ambry.Network;
 using Ambry.Protocol;
 using Ambry.Router;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Ambry.Tests.Network;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -39,7 +40,7 @@ public class SlowClusterTests(ITestOutputHelper output)
             client,
             options,
             new SequentialIds(7),
-            TimeProvider.System,
+            RunningTime.Instance,
             NullLogger<BlobRouter>.Instance);
         var clock = Stopwatch.StartNew();
 

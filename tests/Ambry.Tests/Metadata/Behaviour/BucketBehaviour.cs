@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Metadata;
+using Ambry.Testing;
 using Shouldly;
 using Xunit;
 
@@ -257,9 +258,9 @@ public abstract class BucketBehaviour(StoreSource source) : MetadataStoreBehavio
     /// <summary>A copy of the listing may follow within a second.</summary>
     private async Task<BucketRecord?> FindBucketAsync(BucketRecord expected)
     {
-        long begun = TimeProvider.System.GetTimestamp();
+        long begun = RunningTime.Instance.GetTimestamp();
         var found = await Store.FindBucketAsync(expected.Name, Token);
-        while (found != expected && TimeProvider.System.GetElapsedTime(begun) < TimeSpan.FromSeconds(5))
+        while (found != expected && RunningTime.Instance.GetElapsedTime(begun) < TimeSpan.FromSeconds(5))
         {
             await Task.Yield();
             found = await Store.FindBucketAsync(expected.Name, Token);

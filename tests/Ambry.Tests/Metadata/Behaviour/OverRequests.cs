@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Raft;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Ambry.Tests.Metadata.Remote;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -22,7 +23,7 @@ public sealed class OverRequests : StoreSource
             Seeds = _members.Names,
             Client = _members.ClientOf(null),
             Ids = new SequentialIds(1),
-            Time = TimeProvider.System,
+            Time = RunningTime.Instance,
             Logs = NullLoggerFactory.Instance,
             Options = options,
         };

@@ -3,6 +3,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft;
 using Ambry.Objects;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Ambry.Testing.Router;
 using Ambry.Tests.Network;
@@ -76,9 +77,9 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreTest
         var ids = new SequentialIds(2);
         var objects = new ObjectStore(
             other,
-            new InMemoryBlobRouter(ids, TimeProvider.System),
+            new InMemoryBlobRouter(ids, RunningTime.Instance),
             ids,
-            TimeProvider.System,
+            RunningTime.Instance,
             NullLogger<ObjectStore>.Instance);
         var old = (await objects.FindBucketAsync(Bucket.Name, Token)).Value!;
         (await Store.DeleteBucketAsync(Bucket, Token)).ShouldBe(MetadataError.None);
@@ -316,7 +317,7 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreTest
             Seeds = [_members.Names[0]],
             Client = _members.ClientOf(null),
             Ids = new SequentialIds(1),
-            Time = TimeProvider.System,
+            Time = RunningTime.Instance,
             Logs = NullLoggerFactory.Instance,
             OpenTimeout = NetworkKit.Patience,
             Options = new MetadataOptions { MaintenancePeriod = TimeSpan.FromHours(1) },

@@ -3,6 +3,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Raft.Remote;
+using Ambry.Testing;
 using Ambry.Testing.Metadata;
 using Ambry.Testing.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -25,7 +26,7 @@ public sealed class ManySettingsTests : IAsyncLifetime
             Seeds = _members.Names,
             Client = _members.ClientOf(null),
             Ids = new SequentialIds(1),
-            Time = TimeProvider.System,
+            Time = RunningTime.Instance,
             Logs = NullLoggerFactory.Instance,
         },
         default);

@@ -317,7 +317,7 @@ public sealed class RemoteShardTests : IAsyncDisposable
     public async Task A_limit_that_passes_as_the_call_ends_harms_nobody()
     {
         var time = new LateTimers();
-        var directory = new MetadataDirectory([_members.Names[0]], TimeProvider.System, NullLogger.Instance);
+        var directory = new MetadataDirectory([_members.Names[0]], RunningTime.Instance, NullLogger.Instance);
         var caller = new MemberCaller(
             directory, _members.ClientOf(null), Limits, new SequentialIds(1), time, NullLogger.Instance);
         var read = new ReadRequest(0, MayForward: false, new GetQuery(null, StateKeys.NextBucket));
@@ -338,13 +338,13 @@ public sealed class RemoteShardTests : IAsyncDisposable
     private async Task<RemoteShard> OpenAsync(
         SequentialIds? ids = null, ILocalMember? local = null, RemoteLimits? limits = null)
     {
-        var directory = new MetadataDirectory([_members.Names[0]], TimeProvider.System, NullLogger.Instance);
+        var directory = new MetadataDirectory([_members.Names[0]], RunningTime.Instance, NullLogger.Instance);
         var caller = new MemberCaller(
             directory,
             _members.ClientOf(null),
             limits ?? Limits,
             ids ?? new SequentialIds(1),
-            TimeProvider.System,
+            RunningTime.Instance,
             NullLogger.Instance);
         var poll = new MemberPoll(caller, TimeSpan.FromSeconds(1), NullLogger.Instance);
         await poll.RunOnceAsync(Token);

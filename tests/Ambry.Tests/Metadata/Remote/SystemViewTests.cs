@@ -2,6 +2,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Protocol;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Ambry.Tests.Network;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -92,9 +93,9 @@ public sealed class SystemViewTests : IAsyncDisposable
     /// <summary>Of a process that knows all members and who leads.</summary>
     private async Task<(SystemView View, MemberPoll Poll)> OpenAsync(IMetadataClient client)
     {
-        var directory = new MetadataDirectory([_members.Names[0]], TimeProvider.System, NullLogger.Instance);
+        var directory = new MetadataDirectory([_members.Names[0]], RunningTime.Instance, NullLogger.Instance);
         var caller = new MemberCaller(
-            directory, client, Limits, new SequentialIds(1), TimeProvider.System, NullLogger.Instance);
+            directory, client, Limits, new SequentialIds(1), RunningTime.Instance, NullLogger.Instance);
         var poll = new MemberPoll(caller, NetworkKit.Patience, NullLogger.Instance);
         await poll.RunOnceAsync(Token);
         var system = new RemoteShard(0, caller, local: null, NetworkKit.Patience);
