@@ -48,6 +48,8 @@ public sealed class ClusterView
     /// <summary>Whether one node has all replicas.</summary>
     public bool IsSingleNode => _replicasByNode.Count == 1;
 
+    public int NodeCount => _replicasByNode.Count;
+
     /// <summary>
     /// Partitions that accept new blobs and have a quorum of writable local replicas: two, or the only one.
     /// </summary>

@@ -3,6 +3,9 @@ namespace Ambry.Protocol;
 /// <summary>A metadata replica's server side of <see cref="IMetadataClient"/>. Thread safe.</summary>
 public interface IMetadataService
 {
+    /// <summary>How many streams the other members may have open to this one. It grows as members are added.</summary>
+    int StreamsNeeded => 0;
+
     /// <param name="request">Valid until the call completes; may be malformed.</param>
     ValueTask<MetadataAnswer> CallMetadataAsync(ReadOnlyMemory<byte> request, CancellationToken token);
 

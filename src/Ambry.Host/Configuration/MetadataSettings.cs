@@ -17,6 +17,8 @@ internal sealed record MetadataSettings(
     long CacheBytes,
     TimeSpan ElectionTimeout)
 {
+    public PeerTimeouts PeerTimeouts { get; init; } = PeerTimeouts.Default;
+
     /// <summary>The per-owner limits that this process enforces.</summary>
     public BucketLimits Limits { get; init; } = new();
 

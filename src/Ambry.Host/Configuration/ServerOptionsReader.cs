@@ -112,6 +112,7 @@ internal sealed class ServerOptionsReader
             _file.Get(ServerSettings.MetadataCache),
             _file.Get(ServerSettings.MetadataElectionTimeout))
         {
+            PeerTimeouts = PeerTimeouts.Read(_file),
             Limits = new BucketLimits
             {
                 BucketsPerOwner = _file.Get(ServerSettings.MetadataBucketsPerOwner),

@@ -166,7 +166,7 @@ internal sealed class ProcessMetadata
     {
         try
         {
-            _cluster = await ClusterMetadataStore.OpenAsync(ToCluster(), token);
+            _cluster = await ClusterMetadataStore.OpenAsync(_settings.PeerTimeouts.ApplyToCalls(ToCluster()), token);
             _opened.SetResult(_cluster);
             return true;
         }

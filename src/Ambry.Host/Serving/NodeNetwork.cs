@@ -21,14 +21,16 @@ internal sealed class NodeNetwork
         {
             Pool = node.Content,
         };
-        Client = node.Lifetime.Own(new TcpPeerClient(
-            new TcpPeerClientOptions { Tls = identity.Tls, Secrets = identity.Secrets, Routes = node.Options.Routes },
-            _services));
+        var options =
+            new TcpPeerClientOptions { Tls = identity.Tls, Secrets = identity.Secrets, Routes = node.Options.Routes };
+        Client = node.Lifetime.Own(new TcpPeerClient(Timeouts.Apply(options), _services));
     }
 
     public TcpPeerClient Client { get; }
 
     public IReadOnlyList<string> Warnings => PeerWarnings.Of(_node.Options, _listener?.UnprovenPeers ?? []);
+
+    private PeerTimeouts Timeouts => _node.Options.MetadataStore.PeerTimeouts;
 
     /// <exception cref="StartupException">A certificate or secret cannot be used.</exception>
     public static async Task<NodeNetwork> OpenAsync(NodeContext node, CancellationToken token) => new(
@@ -38,20 +40,21 @@ internal sealed class NodeNetwork
 
     /// <summary>Starts serving peers, if the node has an address for them.</summary>
     /// <exception cref="StartupException">The address cannot be used.</exception>
-    public void Listen(IPeerService? blobs, IMetadataService? metadata)
+    public void Listen(IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount)
     {
         if (_node.Options.PeerListen is not { } listen)
         {
             return;
         }
 
-        var options = new PeerListenerOptions
+        PeerListenerOptions options = Timeouts.Apply(new PeerListenerOptions
         {
             Listen = listen.ToEndPoint(),
             Tls = _identity.Tls,
             Secrets = _identity.Secrets,
             Node = _node.Options.Node,
-        };
+            NodeCount = nodeCount,
+        });
         _listener = _node.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
         try
         {

@@ -159,7 +159,7 @@ internal sealed class ServerNode : IAsyncDisposable
 
         await (isMember ? OpenMetadataAsync(layer(disk), token) : Task.CompletedTask);
         await Fence.AdvanceFromAsync(MetadataStore, Storage, token);
-        _network?.Listen(Storage, MetadataStore.Member);
+        _network?.Listen(Storage, MetadataStore.Member, () => Maps.Live.Current.NodeCount);
         FollowSettings();
         if (MetadataStore.Place == MetadataPlace.Local)
         {

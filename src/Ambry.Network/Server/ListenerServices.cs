@@ -12,7 +12,9 @@ internal sealed class ListenerServices(
 
     public IMetadataService? MetadataStore => metadataStore;
 
-    public int MaxStreams => maxStreams;
+    public int StreamsNeeded => metadataStore?.StreamsNeeded ?? 0;
+
+    public int MaxStreams => maxStreams + StreamsNeeded;
 
     public RefusalLog Refusals => refusals;
 
@@ -27,7 +29,7 @@ internal sealed class ListenerServices(
             return PeerError.BadRequest;
         }
 
-        if (Interlocked.Increment(ref _streams) <= maxStreams)
+        if (Interlocked.Increment(ref _streams) <= MaxStreams)
         {
             return PeerError.None;
         }

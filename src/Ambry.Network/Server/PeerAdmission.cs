@@ -33,10 +33,11 @@ internal sealed class PeerAdmission
     public int Waiting => _places.Count;
 
     /// <summary>Closes the socket and returns null if the peer fails authentication or times out.</summary>
-    public async ValueTask<AdmittedPeer?> AdmitAsync(Socket socket)
+    /// <param name="extraSlots">Slots beyond those of the options.</param>
+    public async ValueTask<AdmittedPeer?> AdmitAsync(Socket socket, int extraSlots)
     {
         var address = AddressOf(socket);
-        UnprovenPlaces.Visitor visitor = _places.Enter(address, socket);
+        UnprovenPlaces.Visitor visitor = _places.Enter(address, socket, extraSlots);
         using var limit = new CancellationTokenSource(_options.BeginTimeout, _services.Time);
         string refusal = "";
         try

@@ -11,7 +11,11 @@ namespace Ambry.Network;
 /// </summary>
 public sealed class PeerListener : IAsyncDisposable
 {
-    private const int Backlog = 512;
+    /// <summary>Linux's default maximum. Members connect once for each shard when they start.</summary>
+    private const int Backlog = 4096;
+
+    /// <summary>Two small and two bulk connections, for blobs and again for the metadata store.</summary>
+    private const int ConnectionsPerNode = 8;
 
     /// <summary>The timeout resolution, and how often a drain checks for completion.</summary>
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(100);
@@ -81,6 +85,9 @@ public sealed class PeerListener : IAsyncDisposable
     /// <summary>The addresses of unauthenticated connections; empty if authentication is required.</summary>
     public IReadOnlyCollection<IPAddress> UnprovenPeers => _connections.Keys
         .Where(connection => !connection.IsProven).Select(connection => connection.Address).ToHashSet();
+
+    private int MaxConnections =>
+        _options.MaxConnections + (ConnectionsPerNode * _options.NodeCount()) + _listener.StreamsNeeded;
 
     /// <summary>Binds and starts serving.</summary>
     /// <exception cref="SocketException">The address is in use.</exception>
@@ -168,7 +175,7 @@ public sealed class PeerListener : IAsyncDisposable
         try
         {
             SocketSettings.Apply(socket);
-            if (await _admission.AdmitAsync(socket).ConfigureAwait(false) is { } peer)
+            if (await _admission.AdmitAsync(socket, _listener.StreamsNeeded).ConfigureAwait(false) is { } peer)
             {
                 await TakeAsync(socket, peer).ConfigureAwait(false);
             }
@@ -186,12 +193,12 @@ public sealed class PeerListener : IAsyncDisposable
     /// <summary>Serves an admitted peer, unless the connection limit is reached.</summary>
     private async Task TakeAsync(Socket socket, AdmittedPeer peer)
     {
-        if (Interlocked.Increment(ref _open) > _options.MaxConnections)
+        if (Interlocked.Increment(ref _open) > MaxConnections)
         {
             // Logs the overload once, not for every connection.
             if (!Interlocked.Exchange(ref _isFull, true))
             {
-                Log.TooManyConnections(_services.Logger, socket.RemoteEndPoint, _options.MaxConnections);
+                Log.TooManyConnections(_services.Logger, socket.RemoteEndPoint, MaxConnections);
             }
 
             await peer.Stream.DisposeAsync().ConfigureAwait(false);
@@ -213,7 +220,7 @@ public sealed class PeerListener : IAsyncDisposable
 
     private void Release()
     {
-        if (Interlocked.Decrement(ref _open) <= _options.MaxConnections / 2)
+        if (Interlocked.Decrement(ref _open) <= MaxConnections / 2)
         {
             Volatile.Write(ref _isFull, false);
         }

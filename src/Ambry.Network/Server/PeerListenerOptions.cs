@@ -19,10 +19,13 @@ public sealed record PeerListenerOptions
     public DataNodeId? Node { get; init; }
 
     /// <summary>
-    /// The limit on admitted connections; further ones are closed at once. A peer uses four. See also
-    /// <see cref="MaxUnproven"/>.
+    /// The limit on admitted connections; further ones are closed at once. The listener adds the connections of
+    /// <see cref="NodeCount"/> and <see cref="IMetadataService.StreamsNeeded"/>. See also <see cref="MaxUnproven"/>.
     /// </summary>
     public int MaxConnections { get; init; } = 512;
+
+    /// <summary>Returns the current number of nodes in the cluster map.</summary>
+    public Func<int> NodeCount { get; init; } = () => 0;
 
     /// <summary>
     /// The limit on connections not yet admitted. A further one evicts the oldest of the address with the most. A peer
@@ -30,14 +33,17 @@ public sealed record PeerListenerOptions
     /// </summary>
     public int MaxUnproven { get; init; } = 512;
 
-    /// <summary>The same limit per address. A starting Raft member opens all its streams at once.</summary>
+    /// <summary>
+    /// The same limit per address. A starting Raft member opens all its streams at once, so the listener adds
+    /// <see cref="IMetadataService.StreamsNeeded"/> to both.
+    /// </summary>
     public int MaxUnprovenOfAddress { get; init; } = 256;
 
     /// <summary>The total timeout for the TLS handshake, the proof and the first frame's header.</summary>
     public TimeSpan BeginTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The limit on connections that are Raft streams. Each shard has one to and one from every other member.
+    /// The limit on streams beyond <see cref="IMetadataService.StreamsNeeded"/>, such as those of snapshots.
     /// </summary>
     public int MaxStreams { get; init; } = 256;
 

@@ -29,7 +29,8 @@ internal sealed class UnprovenPlaces(int max, int maxOfAddress)
 
     /// <summary>Takes a slot, which the caller must release.</summary>
     /// <param name="connection">Disposed if it is evicted.</param>
-    public Visitor Enter(IPAddress address, IDisposable connection)
+    /// <param name="extra">Raises both limits.</param>
+    public Visitor Enter(IPAddress address, IDisposable connection, int extra = 0)
     {
         var visitor = new Visitor(address, connection);
         Visitor? leaving;
@@ -38,8 +39,8 @@ internal sealed class UnprovenPlaces(int max, int maxOfAddress)
             visitor.Node = _visitors.AddLast(visitor);
             int ofAddress = _counts[address] = _counts.GetValueOrDefault(address) + 1;
             leaving = _isClosed ? visitor
-                : ofAddress > maxOfAddress ? RemoveOldestLocked(address)
-                : _visitors.Count > max ? RemoveOldestLocked(_counts.MaxBy(entry => entry.Value).Key)
+                : ofAddress > maxOfAddress + extra ? RemoveOldestLocked(address)
+                : _visitors.Count > max + extra ? RemoveOldestLocked(_counts.MaxBy(entry => entry.Value).Key)
                 : null;
         }
 
