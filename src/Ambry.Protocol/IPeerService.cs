@@ -30,6 +30,9 @@ public interface IPeerService
 
     ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token);
 
+    /// <summary>By default the node keeps no list, and its peers name every partition in their pulls.</summary>
+    ChangedPartitionsResponse GetChangedPartitions(ChangedPartitionsRequest request) => new(PeerError.BadRequest);
+
     ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         ReplicaMetadataRequest request, CancellationToken token);
 

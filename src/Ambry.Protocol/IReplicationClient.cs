@@ -6,6 +6,11 @@ namespace Ambry.Protocol;
 /// </summary>
 public interface IReplicationClient
 {
+    /// <summary>Returns the partitions that have changed on a peer. By default the peer does not know.</summary>
+    ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
+        DataNodeId node, ChangedPartitionsRequest request, CancellationToken token) =>
+        new(new ChangedPartitionsResponse(PeerError.BadRequest));
+
     /// <summary>Returns a peer's records after the given positions.</summary>
     ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         DataNodeId node, ReplicaMetadataRequest request, CancellationToken token);

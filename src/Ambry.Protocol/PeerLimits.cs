@@ -5,9 +5,12 @@ public static class PeerLimits
 {
     /// <summary>
     /// LinkedIn's Ambry requests 20 partitions of a node at once. Here a position is 72 bytes and an empty result not
-    /// much more, so all partitions that two nodes share fit into one round trip.
+    /// much more. A pull from more partitions takes several requests.
     /// </summary>
     public const int MaxPartitionsPerRequest = 256;
+
+    /// <summary>Partitions in one list of changes; 16 KiB.</summary>
+    public const int MaxChangedPartitions = 4096;
 
     /// <summary>Records in one response, over all its partitions; about 300 KiB.</summary>
     public const int MaxEntriesPerResponse = 4096;

@@ -3,25 +3,31 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// Persists the tokens of all replicas periodically, and immediately if a replica needs only a disk sync to be in sync.
-/// One caller at a time.
+/// Persists a replica's tokens an interval after they changed, and immediately if it needs only a disk sync to be in
+/// sync. One caller at a time.
 /// </summary>
-internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> syncStates)
+internal sealed class Checkpointer(ReplicationServices services)
 {
-    private readonly Dictionary<PartitionId, TimeSpan> _nextAt = [];
+    private Dictionary<PartitionId, TimeSpan> _dueAt = [];
 
     /// <summary>Checkpoints the replicas that are due and returns their number.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int written = 0;
-        foreach (ReplicaSyncState sync in syncStates())
+        foreach (PartitionId partition in TakeDue() ?? Enumerable.Empty<PartitionId>())
         {
-            if (sync.Bound is { } binding && IsDue(sync.Partition, binding))
+            if (services.Find(partition)?.Bound is not { } binding)
             {
-                bool isDone = await TryCheckpointAsync(sync.Partition, binding, token);
-                TimeSpan pause = isDone ? services.Options.CheckpointInterval : services.Backoff.After(1);
-                _nextAt[sync.Partition] = services.Now + pause;
-                written += isDone ? 1 : 0;
+                continue;
+            }
+
+            if (await TryCheckpointAsync(partition, binding, token))
+            {
+                written++;
+            }
+            else
+            {
+                _dueAt[partition] = services.Now + services.Backoff.After(1);
             }
         }
 
@@ -31,7 +37,7 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
     /// <summary>Checkpoints all replicas, due or not.</summary>
     public async ValueTask RunAllAsync(CancellationToken token)
     {
-        foreach (ReplicaSyncState sync in syncStates())
+        foreach (ReplicaSyncState sync in services.Links.SyncStates.Values)
         {
             if (sync.Bound is { } binding)
             {
@@ -40,15 +46,33 @@ internal sealed class Checkpointer(ReplicationServices services, Func<IEnumerabl
         }
     }
 
-    private bool IsDue(PartitionId partition, ReplicaBinding binding)
+    private List<PartitionId>? TakeDue()
     {
-        if (!_nextAt.TryGetValue(partition, out TimeSpan at))
+        TimeSpan now = services.Now;
+        foreach (PartitionId changed in services.Unsaved.TakeAll())
         {
-            _nextAt[partition] = services.Now + services.Backoff.Spread(services.Options.CheckpointInterval);
-            return false;
+            if (!_dueAt.ContainsKey(changed))
+            {
+                _dueAt[changed] = now + services.Backoff.Spread(services.Options.CheckpointInterval);
+            }
         }
 
-        return services.Now >= at || binding.Pulls.Any(pull => pull.AwaitsSync);
+        List<PartitionId>? due = null;
+        foreach ((PartitionId partition, TimeSpan at) in _dueAt)
+        {
+            if (now >= at || services.Find(partition)?.Bound?.AwaitsSync == true)
+            {
+                (due ??= []).Add(partition);
+            }
+        }
+
+        if (due is not null)
+        {
+            // A dictionary's enumeration costs as much as its largest size ever.
+            _dueAt = _dueAt.ExceptBy(due, pair => pair.Key).ToDictionary();
+        }
+
+        return due;
     }
 
     private async ValueTask<bool> TryCheckpointAsync(

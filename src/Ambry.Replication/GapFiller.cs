@@ -8,7 +8,7 @@ namespace Ambry.Replication;
 /// Requests missing blobs from all replicas in all data centres, with back-off, until one has an intact copy. One
 /// caller at a time.
 /// </summary>
-internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<ReplicaSyncState>> syncStates)
+internal sealed class GapFiller(ReplicationServices services)
 {
     /// <summary>Short, because a source that restarts or repairs its copy is soon ready.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(5);
@@ -18,30 +18,59 @@ internal sealed class GapFiller(ReplicationServices services, Func<IEnumerable<R
 
     private readonly Backoff _backoff = new(PauseMin, PauseMax, services.Setup.Ids);
 
+    // A field, so that an exception loses none.
+    private readonly Queue<PartitionId> _waiting = new();
+
     /// <summary>Tries one due blob per replica. Returns the number of gaps filled.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int filled = 0;
-        foreach (ReplicaSyncState sync in syncStates())
+        foreach (PartitionId partition in services.Incomplete.TakeAll())
         {
-            // Binds even if nothing is being pulled, because the gaps are unknown until they are loaded.
-            if (await sync.BindAsync(token) is { } binding && binding.Gaps.Next(services.Now) is { } gap)
+            _waiting.Enqueue(partition);
+        }
+
+        while (_waiting.TryDequeue(out PartitionId partition))
+        {
+            if (services.Find(partition) is { } sync)
             {
-                bool isFilled = IsExpired(gap) || await TryFillAsync(sync, binding, gap, token);
-                if (isFilled)
-                {
-                    binding.Gaps.OnHere(gap.Id);
-                    Log.GapFilled(services.Logger, gap.Id.ToString(), sync.Partition);
-                    filled++;
-                }
-                else
-                {
-                    binding.Gaps.OnNotFilled(gap.Id, services.Now, _backoff);
-                }
+                filled += await TryFillOneAsync(sync, token) ? 1 : 0;
             }
         }
 
         return filled;
+    }
+
+    private async ValueTask<bool> TryFillOneAsync(ReplicaSyncState sync, CancellationToken token)
+    {
+        ReplicaBinding? binding = null;
+        try
+        {
+            // Binds even if nothing is being pulled, because the gaps are unknown until they are loaded.
+            binding = await sync.BindAsync(token);
+            if (binding?.Gaps.Next(services.Now) is not { } gap)
+            {
+                return false;
+            }
+
+            if (!IsExpired(gap) && !await TryFillAsync(sync, binding, gap, token))
+            {
+                binding.Gaps.OnNotFilled(gap.Id, services.Now, _backoff);
+                return false;
+            }
+
+            binding.Gaps.OnHere(gap.Id);
+            services.Unsaved.Add(sync.Partition);
+            Log.GapFilled(services.Logger, gap.Id.ToString(), sync.Partition);
+            return true;
+        }
+        finally
+        {
+            if (binding is not { Gaps.IsEmpty: true })
+            {
+                services.Incomplete.Add(sync.Partition);
+            }
+        }
     }
 
     private bool IsExpired(ReplicaGap gap) => gap.ExpiresAt <= services.WallClock;

@@ -35,7 +35,10 @@ internal sealed record Links(
             foreach (Replica peer in peers)
             {
                 shared.TryAdd(peer.Node, (peer.DataCenter, []));
-                shared[peer.Node].SyncStates.Add(sync);
+                if (ReplicaSyncState.IsPulledFrom(peer.State))
+                {
+                    shared[peer.Node].SyncStates.Add(sync);
+                }
             }
         }
 
@@ -47,6 +50,9 @@ internal sealed record Links(
                     pair.Key,
                     pair.Value.DataCenter,
                     pair.Value.DataCenter == view.LocalDataCenter,
-                    pair.Value.SyncStates)));
+                    pair.Value.SyncStates)
+                {
+                    AnsweredAt = before.Peers.GetValueOrDefault(pair.Key)?.AnsweredAt,
+                }));
     }
 }

@@ -70,14 +70,18 @@ public sealed class PeerProgress
     /// cut the peer must find the later deletes here again. A lower token is accepted, as the peer was then rebuilt.
     /// Nodes that are not peers are ignored.
     /// </summary>
-    public void OnAsked(DataNodeId peer, FindToken durable)
+    /// <returns>The token that it replaces; the given one if it is ignored.</returns>
+    public FindToken OnAsked(DataNodeId peer, FindToken durable)
     {
         lock (_gate)
         {
-            if (_passed.ContainsKey(peer))
+            if (!_passed.TryGetValue(peer, out FindToken before))
             {
-                _passed[peer] = durable;
+                return durable;
             }
+
+            _passed[peer] = durable;
+            return before;
         }
     }
 

@@ -24,6 +24,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
     private long _unreadLsn;
     private TimeSpan _unreadSince;
     private bool _isSettled;
+    private volatile bool _isIdle;
     private long _awaitedLsn;
     private TimeSpan _awaitedSince;
 
@@ -35,6 +36,13 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
     }
 
     public TokenProgress Progress { get; } = new(durable);
+
+    /// <summary>Whether the peer's lists of changes stand in for its answers; see <see cref="PeerLink"/>.</summary>
+    public bool IsIdle
+    {
+        get => _isIdle;
+        set => _isIdle = value;
+    }
 
     /// <summary>Whether this store durably has all records that the peer had at its first response.</summary>
     public bool IsInSync
@@ -207,10 +215,20 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
+    /// <summary>When the peer last answered for this partition; null before it did.</summary>
+    public DateTimeOffset? LastContact(PeerLink? link)
+    {
+        lock (_gate)
+        {
+            return _isIdle && link?.AnsweredAt is { } listed && listed > _lastContact ? listed : _lastContact;
+        }
+    }
+
     /// <param name="gaps">The number of this peer's blobs that could not be replicated.</param>
-    public ReplicaLag ToLag(int gaps, TimeSpan now, bool isPaused)
+    public ReplicaLag ToLag(PeerLink? link, int gaps, TimeSpan now, bool isPaused)
     {
         Replica place = Peer;
+        DateTimeOffset? lastContact = LastContact(link);
         lock (_gate)
         {
             return new ReplicaLag(
@@ -222,7 +240,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
                 _peerLastLsn,
                 _lagBytes,
                 _behindSince is { } since ? (now - since).TotalSeconds : 0,
-                _lastContact,
+                lastContact,
                 _lastError,
                 gaps,
                 isPaused);

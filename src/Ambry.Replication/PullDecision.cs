@@ -25,6 +25,14 @@ internal readonly record struct PullDecision(PeerError Error, FindToken From, bo
     }
 
     /// <summary>
+    /// Whether the same request would have no effect on either side until one changes: the peer has nothing more, has
+    /// caught up itself, and now knows that all its records are durable here. A gap holds the durable token back.
+    /// </summary>
+    public static bool IsIdle(in ReplicaPosition asked, ReplicaChanges answer) =>
+        Of(asked, answer).Error == PeerError.None && !answer.IsCatchingUp && answer.LastLsn == answer.Next.Lsn
+        && asked.Next == answer.Next && asked.Durable == answer.Next;
+
+    /// <summary>
     /// An inconsistent response is rejected whole, because advancing past unsent records would lose them.
     /// </summary>
     private static bool IsSound(PartitionId partition, FindToken from, ReplicaChanges answer)

@@ -3,8 +3,8 @@ using Ambry.Protocol;
 namespace Ambry.Replication;
 
 /// <summary>
-/// One round with one peer node: requests the changes of all shared partitions and applies them round-robin, so that no
-/// partition starves. Used once, by one worker.
+/// One round with one peer node: requests the records of the next partitions of a pass and applies them round-robin, so
+/// that no partition starves. Used once, by one worker.
 /// </summary>
 internal sealed class PullRound(
     ReplicationServices services, PeerLink link, ByteThrottle throttle, Func<ReplicaSyncState, bool> isLeader)
@@ -12,8 +12,10 @@ internal sealed class PullRound(
     // Long enough for the other worker's fetch of a few small blobs.
     private static readonly TimeSpan ClaimedPause = TimeSpan.FromMilliseconds(50);
 
+    // How soon an upgraded peer is noticed.
+    private static readonly TimeSpan UnlistedFor = TimeSpan.FromMinutes(1);
+
     private readonly List<AskedPartition> _asked = [];
-    private bool _isSqueezed;
     private TimeSpan? _throttledUntil;
     private long _spentBytes;
 
@@ -22,49 +24,138 @@ internal sealed class PullRound(
 
     public async ValueTask<RoundOutcome> RunAsync(CancellationToken token)
     {
-        await ChooseAsync(token);
-        if (_asked.Count == 0)
+        if (link.NeedsPass && await BeginPassAsync(token) is not PeerError.None and var error)
         {
-            return default;
+            return Failed(error);
         }
 
-        ReplicaMetadataResponse response = await AskAsync(token);
-        if (response.Error != PeerError.None)
+        IReadOnlyList<ReplicaChanges> answers = [];
+        try
         {
-            services.Metrics.Failed(link.Scope, response.Error);
-            Log.AskFailed(services.Logger, link.Node, response.Error);
-            return new RoundOutcome(response.Error);
+            await ChooseAsync(token);
+            if (_asked.Count == 0)
+            {
+                return new RoundOutcome(PeerError.None, link.EndRound(hasMore: false));
+            }
+
+            ReplicaMetadataResponse response = await AskAsync(token);
+            if (response.Error != PeerError.None)
+            {
+                return Failed(response.Error);
+            }
+
+            List<PullSession> sessions = Begin(response);
+            await ApplyAsync(sessions, token);
+            RoundOutcome outcome = await EndAsync(sessions, token);
+            answers = response.Partitions;
+            return outcome;
+        }
+        finally
+        {
+            for (int i = 0; i < _asked.Count; i++)
+            {
+                Settle(_asked[i], i < answers.Count && PullDecision.IsIdle(_asked[i].Position, answers[i]));
+            }
+        }
+    }
+
+    private RoundOutcome Failed(PeerError error)
+    {
+        services.Metrics.Failed(link.Scope, error);
+        Log.AskFailed(services.Logger, link.Node, error);
+        return new RoundOutcome(error);
+    }
+
+    private async ValueTask<PeerError> BeginPassAsync(CancellationToken token)
+    {
+        var changes = new ChangedPartitionsResponse(PeerError.None);
+        if (services.Now >= link.UnlistedUntil)
+        {
+            ChangedPartitionsResponse listed = await AskChangesAsync(token);
+            switch (listed.Error)
+            {
+                case PeerError.None:
+                    changes = listed;
+                    break;
+                case PeerError.BadRequest:
+                    link.UnlistedUntil = services.Now + UnlistedFor;
+                    break;
+                default:
+                    return listed.Error;
+            }
         }
 
-        List<PullSession> sessions = Begin(response);
-        await ApplyAsync(sessions, token);
-        return await EndAsync(sessions, token);
+        link.Recheck(services.Now, services.Options.RecheckInterval);
+        link.BeginPass(changes, services.WallClock);
+        return PeerError.None;
+    }
+
+    private async ValueTask<ChangedPartitionsResponse> AskChangesAsync(CancellationToken token)
+    {
+        using RequestTimeout timeout = services.StartTimeout(token);
+        try
+        {
+            return await services.Setup.Client.GetChangedPartitionsAsync(
+                link.Node, new ChangedPartitionsRequest(services.Setup.Self, link.Mark), timeout.Token);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return new ChangedPartitionsResponse(PeerError.Unreachable);
+        }
     }
 
     private async ValueTask ChooseAsync(CancellationToken token)
     {
         TimeSpan now = services.Now;
-        foreach (ReplicaSyncState sync in link.RoundRobin())
+        while (_asked.Count < PeerLimits.MaxPartitionsPerRequest && link.Take() is { } sync)
         {
-            if (!ReplicaSyncState.IsPulledFrom(sync.Local.State)
-                || await sync.BindAsync(token) is not { } binding
-                || binding.PullFrom(link.Node) is not { } pull
-                || !ReplicaSyncState.IsPulledFrom(pull.Peer.State) || !pull.IsDue(now))
+            bool isChosen = false;
+            try
             {
-                continue;
+                isChosen = await TryChooseAsync(sync, now, token);
             }
-
-            if (_asked.Count == PeerLimits.MaxPartitionsPerRequest)
+            finally
             {
-                _isSqueezed = true;
-                return;
+                if (!isChosen)
+                {
+                    sync.Bound?.PullFrom(link.Node)?.IsIdle = false;
+                    link.Activate(sync.Partition);
+                }
             }
+        }
+    }
 
-            // Reads the durable token first. It may advance between the two reads, but never past the current one.
-            pull.Progress.OnDurable(binding.Store.SyncedLsn);
-            FindToken durable = binding.Gaps.HoldBack(link.Node, pull.Progress.Durable);
-            var position = new ReplicaPosition(sync.Partition, pull.Progress.Current, durable);
-            _asked.Add(new AskedPartition(sync, binding, pull, position));
+    private async ValueTask<bool> TryChooseAsync(ReplicaSyncState sync, TimeSpan now, CancellationToken token)
+    {
+        if (!ReplicaSyncState.IsPulledFrom(sync.Local.State)
+            || await sync.BindAsync(token) is not { } binding
+            || binding.PullFrom(link.Node) is not { } pull
+            || !ReplicaSyncState.IsPulledFrom(pull.Peer.State) || !pull.IsDue(now))
+        {
+            return false;
+        }
+
+        // Reads the durable token first. It may advance between the two reads, but never past the current one.
+        pull.Progress.OnDurable(binding.Store.SyncedLsn);
+        FindToken durable = binding.Gaps.HoldBack(link.Node, pull.Progress.Durable);
+        var position = new ReplicaPosition(sync.Partition, pull.Progress.Current, durable);
+        _asked.Add(new AskedPartition(sync, binding, pull, position));
+        return true;
+    }
+
+    private void Settle(in AskedPartition asked, bool isIdle)
+    {
+        PartitionId partition = asked.Sync.Partition;
+        asked.Pull.IsIdle = isIdle;
+        if (!isIdle)
+        {
+            link.Activate(partition);
+            services.Unsaved.Add(partition);
+        }
+
+        if (!asked.Binding.Gaps.IsEmpty)
+        {
+            services.Incomplete.Add(partition);
         }
     }
 
@@ -121,6 +212,7 @@ internal sealed class PullRound(
             Restart(asked, result.From);
         }
 
+        link.AnsweredAt = services.WallClock;
         asked.Pull.OnAnswer(answer, services.Now, services.WallClock);
         return new PullSession(services, link, asked.Binding, asked.Pull, answer)
         {
@@ -174,7 +266,7 @@ internal sealed class PullRound(
     {
         // A full answer may have left partitions out.
         bool isFull = sessions.Sum(session => session.Received) >= services.Options.MaxEntries;
-        bool hasMore = _isSqueezed || (isFull && sessions.Any(session => session is { Received: > 0, Stop: null }));
+        bool hasMore = isFull && sessions.Any(session => session is { Received: > 0, Stop: null });
         bool isClaimed = false;
         long lagBytes = 0;
         foreach (PullSession session in sessions)
@@ -186,6 +278,7 @@ internal sealed class PullRound(
             isClaimed |= session.Stop == PullStop.Claimed;
         }
 
+        hasMore = link.EndRound(hasMore);
         TimeSpan? notBefore = _throttledUntil ?? (isClaimed && !hasMore ? services.Now + ClaimedPause : null);
         return new RoundOutcome(PeerError.None, hasMore, lagBytes, notBefore);
     }

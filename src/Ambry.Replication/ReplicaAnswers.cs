@@ -4,7 +4,7 @@ using Ambry.Store;
 namespace Ambry.Replication;
 
 /// <summary>Serves peers' requests for the local records after their tokens. Thread safe.</summary>
-internal sealed class ReplicaAnswers(ReplicationServices services, Func<PartitionId, ReplicaSyncState?> find)
+internal sealed class ReplicaAnswers(ReplicationServices services)
 {
     /// <summary>Up to this many records come from memory and are sent regardless of other backlogs.</summary>
     private const long FewRecords = 64;
@@ -65,7 +65,7 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
     private async ValueTask<Place> PlaceAsync(
         DataNodeId requester, ReplicaPosition position, CancellationToken token)
     {
-        if (find(position.Partition) is not { } sync)
+        if (services.Find(position.Partition) is not { } sync)
         {
             return new Place(position.Partition, PeerError.PartitionUnknown, null, default);
         }
@@ -78,16 +78,34 @@ internal sealed class ReplicaAnswers(ReplicationServices services, Func<Partitio
         if (binding.OnAsked(requester, position.Durable))
         {
             sync.Local.OnOutrun(binding.Store);
+            services.Changes.Note(position.Partition);
             return new Place(position.Partition, PeerError.ReplicaUnavailable, null, default);
         }
 
-        binding.Progress.OnAsked(requester, Clip(position.Durable, binding.Store));
+        NoteProgress(binding, requester, position);
         binding.PullFrom(requester)?.OnContact();
         await binding.SyncForPeersAsync(services.Now, services.Options.SyncForPeers, token);
         FindToken from = position.Next.ResumeAt(binding.Store.IncarnationId, binding.Store.SyncedLsn);
         // A requester that is not a peer only reads the records; no replica's state depends on them.
         bool isCatchingUp = sync.Local.IsBehind && sync.Peers.Any(peer => peer.Node == requester);
         return new Place(position.Partition, PeerError.None, binding.Store, from, isCatchingUp);
+    }
+
+    private void NoteProgress(ReplicaBinding binding, DataNodeId requester, ReplicaPosition position)
+    {
+        FindToken durable = Clip(position.Durable, binding.Store);
+        FindToken before = binding.Progress.OnAsked(requester, durable);
+        if (before == durable)
+        {
+            return;
+        }
+
+        services.Unsaved.Add(position.Partition);
+        if (before != FindToken.Start && !durable.Covers(before))
+        {
+            // A delayed request may have overtaken the peer's last report, and an idle peer would not repeat that.
+            services.Changes.Note(position.Partition);
+        }
     }
 
     /// <summary>A store that lost its tail reassigns those LSNs to new records, which no peer has passed.</summary>

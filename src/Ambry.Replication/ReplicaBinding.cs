@@ -53,6 +53,26 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
         }
     }
 
+    /// <summary>Whether a pull needs only a disk sync to be in sync.</summary>
+    public bool AwaitsSync
+    {
+        get
+        {
+            lock (_gate)
+            {
+                foreach (PeerPull pull in _pulls.Values)
+                {
+                    if (pull.AwaitsSync)
+                    {
+                        return true;
+                    }
+                }
+
+                return false;
+            }
+        }
+    }
+
     public PeerPull? PullFrom(DataNodeId peer)
     {
         lock (_gate)

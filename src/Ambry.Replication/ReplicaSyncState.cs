@@ -70,6 +70,8 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
             (_local, _peers) = (local, peers);
             _bound?.SetPeers(peers, now);
         }
+
+        ObserveState(local.State);
     }
 
     /// <summary>
@@ -112,6 +114,7 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     {
         var file = new TokenFile(disk, folder, store, services.Logger);
         var binding = new ReplicaBinding(store, file, await file.LoadAsync(token), services.Now);
+        store.Changed += () => OnChanged(store);
         lock (_gate)
         {
             binding.SetPeers(_peers, services.Now);
@@ -120,7 +123,29 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
             _leavingSince = services.Now;
         }
 
+        services.Changes.Note(partition);
+        Activate();
         return binding;
+    }
+
+    private void OnChanged(BlobStore store)
+    {
+        services.Changes.Note(partition);
+        if (store.Status.State != StoreState.Running)
+        {
+            Activate();
+        }
+    }
+
+    /// <summary>Makes every worker look at the replica again.</summary>
+    private void Activate()
+    {
+        services.Unsaved.Add(partition);
+        services.Incomplete.Add(partition);
+        foreach (Replica peer in Peers)
+        {
+            services.Links.Peers.GetValueOrDefault(peer.Node)?.Activate(partition);
+        }
     }
 
     /// <summary>
@@ -232,9 +257,17 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
             restarted = state == ReplicaState.Bootstrap ? _bound : null;
         }
 
-        foreach (PeerPull pull in restarted?.Pulls ?? [])
+        if (restarted is null)
+        {
+            return;
+        }
+
+        foreach (PeerPull pull in restarted.Pulls)
         {
             pull.ForgetTarget();
         }
+
+        services.Changes.Note(partition);
+        Activate();
     }
 }

@@ -18,17 +18,16 @@ public sealed class ReplicationEngine
     private readonly PullScope _between;
     private readonly PauseSwitch _paused = new();
     private readonly Lock _gate = new();
-    private volatile Links _links = Links.None;
 
     public ReplicationEngine(ReplicationSetup setup)
     {
         setup.Options.Validate();
         ReplicationOptions options = setup.Options;
         _services = new ReplicationServices(setup);
-        _answers = new ReplicaAnswers(_services, Find);
+        _answers = new ReplicaAnswers(_services);
         _repairs = new RepairQueue(_services.Backoff);
         _fetches = new FetchAnswers(Find, id => RequestRepair(id), id => RequestRepairOfUnread(id));
-        _checkpointer = new Checkpointer(_services, () => _links.SyncStates.Values);
+        _checkpointer = new Checkpointer(_services);
         _within = new PullScope(
             new PeerSchedule(options.PollWithin, options.MaxWait, _services.Backoff),
             new ByteThrottle(options.BytesPerSecondWithin));
@@ -41,7 +40,7 @@ public sealed class ReplicationEngine
             .. Enumerable.Range(0, options.WorkersBetween).Select(i => Puller($"{PeerLink.Between} {i}", _between)),
             new ReplicationWorker("checkpoint", _checkpointer.RunOnceAsync),
             new ReplicationWorker("repair", new Repairer(_services, _repairs, Find).RunOnceAsync),
-            new ReplicationWorker("gaps", new GapFiller(_services, () => _links.SyncStates.Values).RunOnceAsync),
+            new ReplicationWorker("gaps", new GapFiller(_services).RunOnceAsync),
         ];
         setup.Metrics.Register(this);
     }
@@ -57,17 +56,20 @@ public sealed class ReplicationEngine
             TimeSpan now = _services.Now;
             return
             [
-                .. _links.SyncStates.Values
+                .. _services.Links.SyncStates.Values
                     .Select(sync => sync.Bound)
                     .OfType<ReplicaBinding>()
                     .SelectMany(bound => bound.Pulls.Select(pull => pull.ToLag(
-                        bound.Gaps.CountOf(pull.Peer.Node), now, _paused.IsPaused(pull.Peer.DataCenter)))),
+                        LinkOf(pull.Peer.Node),
+                        bound.Gaps.CountOf(pull.Peer.Node),
+                        now,
+                        _paused.IsPaused(pull.Peer.DataCenter)))),
             ];
         }
     }
 
     /// <summary>Peers' blobs that could not be replicated so far.</summary>
-    public IReadOnlyList<ReplicaGap> Gaps => [.. _links.SyncStates.Values.SelectMany(GapsOf)];
+    public IReadOnlyList<ReplicaGap> Gaps => [.. _services.Links.SyncStates.Values.SelectMany(GapsOf)];
 
     /// <summary>Applies a changed map or replica set. Remaining replicas and peers keep their state.</summary>
     public void SetReplicas(ClusterView view, IReadOnlyList<ILocalReplica> replicas)
@@ -75,10 +77,18 @@ public sealed class ReplicationEngine
         lock (_gate)
         {
             TimeSpan now = _services.Now;
-            Links next = Links.Of(view, replicas, _services, _links, now);
+            Links next = Links.Of(view, replicas, _services, _services.Links, now);
             _within.Schedule.SetPeers([.. next.Peers.Values.Where(link => link.IsLocal).Select(l => l.Node)], now);
             _between.Schedule.SetPeers([.. next.Peers.Values.Where(link => !link.IsLocal).Select(l => l.Node)], now);
-            _links = next;
+            _services.Links = next;
+
+            // The new links pull every partition. Peers do too, because reports of former strangers were ignored.
+            _services.Changes.NoteAll();
+            foreach (PartitionId partition in next.SyncStates.Keys)
+            {
+                _services.Unsaved.Add(partition);
+                _services.Incomplete.Add(partition);
+            }
         }
     }
 
@@ -87,14 +97,19 @@ public sealed class ReplicationEngine
     /// retried later.
     /// </summary>
     public Task RememberAsync(CancellationToken token) =>
-        Task.WhenAll(_links.SyncStates.Values.Select(sync => sync.BindAsync(token).AsTask()));
+        Task.WhenAll(_services.Links.SyncStates.Values.Select(sync => sync.BindAsync(token).AsTask()));
+
+    /// <summary>Returns the partitions whose local replicas have changed since a peer's last request.</summary>
+    public ChangedPartitionsResponse Answer(ChangedPartitionsRequest request)
+    {
+        OnContact(request.Requester);
+        return _services.Changes.Since(request.Since);
+    }
 
     /// <summary>Returns the local replicas' records after a peer's tokens.</summary>
     public ValueTask<ReplicaMetadataResponse> AnswerAsync(ReplicaMetadataRequest request, CancellationToken token)
     {
-        TimeSpan now = _services.Now;
-        _within.Schedule.OnContact(request.Requester, now);
-        _between.Schedule.OnContact(request.Requester, now);
+        OnContact(request.Requester);
         return _answers.AnswerAsync(request, token);
     }
 
@@ -109,6 +124,14 @@ public sealed class ReplicationEngine
 
     /// <summary>The peers that a replica must still catch up with.</summary>
     public IReadOnlyList<DataNodeId> AwaitedBy(PartitionId partition) => Find(partition)?.Awaited() ?? [];
+
+    /// <summary>Whether a peer has answered for a partition at or after a time.</summary>
+    public bool HasAnswered(DataNodeId peer, PartitionId partition, DateTimeOffset since) =>
+        Find(partition)?.Bound?.PullFrom(peer)?.LastContact(LinkOf(peer)) >= since;
+
+    /// <summary>The peers that have answered for any partition at or after a time.</summary>
+    public HashSet<DataNodeId> AnsweringSince(DateTimeOffset since) =>
+        [.. _services.Links.Peers.Values.Where(link => link.AnsweredAt >= since).Select(link => link.Node)];
 
     /// <summary>
     /// Whether every other replica of this data centre, and at least one, has all that a leaving replica had.
@@ -133,6 +156,7 @@ public sealed class ReplicationEngine
             return false;
         }
 
+        _services.Unsaved.Add(id.Partition);
         Log.GapGivenUp(_services.Logger, id.ToString(), id.Partition);
         return await bound.CheckpointAsync(token) == PeerError.None;
     }
@@ -162,15 +186,23 @@ public sealed class ReplicationEngine
     /// <summary>Syncs the pulled records and persists the tokens. Called at shutdown, after the workers stop.</summary>
     public ValueTask CheckpointAsync(CancellationToken token) => _checkpointer.RunAllAsync(token);
 
-    internal string ScopeOf(ReplicaLag lag) =>
-        _links.Peers.TryGetValue(lag.Peer, out PeerLink? link) ? link.Scope : PeerLink.Within;
+    internal string ScopeOf(ReplicaLag lag) => LinkOf(lag.Peer)?.Scope ?? PeerLink.Within;
 
     private static string NameOf(DataCenterId? from) =>
         from is { } one ? $"data centre {one.Value}" : "all data centres";
 
     private static IReadOnlyList<ReplicaGap> GapsOf(ReplicaSyncState sync) => sync.Bound?.Gaps.Items ?? [];
 
-    private ReplicaSyncState? Find(PartitionId partition) => _links.SyncStates.GetValueOrDefault(partition);
+    private ReplicaSyncState? Find(PartitionId partition) => _services.Find(partition);
+
+    private PeerLink? LinkOf(DataNodeId peer) => _services.Links.Peers.GetValueOrDefault(peer);
+
+    private void OnContact(DataNodeId peer)
+    {
+        TimeSpan now = _services.Now;
+        _within.Schedule.OnContact(peer, now);
+        _between.Schedule.OnContact(peer, now);
+    }
 
     private ReplicationWorker Puller(string name, PullScope scope) =>
         new(name, token => PullAsync(scope, token));
@@ -179,7 +211,7 @@ public sealed class ReplicationEngine
     private async ValueTask<int> PullAsync(PullScope scope, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        Links links = _links;
+        Links links = _services.Links;
         if (scope.Schedule.TryTake(
                 _services.Now,
                 peer => links.Peers.TryGetValue(peer, out PeerLink? link) && !_paused.IsPaused(link.DataCenter))

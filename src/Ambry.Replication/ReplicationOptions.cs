@@ -31,6 +31,9 @@ public sealed class ReplicationOptions
 
     public TimeSpan PollBetween { get; set; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often a pull names one of a peer's idle partitions although no change was reported.</summary>
+    public TimeSpan RecheckInterval { get; set; } = TimeSpan.FromSeconds(5);
+
     /// <summary>
     /// The delay after a peer's first failure. It doubles with each failure, up to <see cref="BackoffMax"/>.
     /// </summary>
@@ -86,6 +89,7 @@ public sealed class ReplicationOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(WorkersBetween, 1);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(PollWithin, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(PollBetween, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(RecheckInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(BackoffMin, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(BackoffMax, BackoffMin);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(MaxWait, TimeSpan.Zero);

@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Replication;
@@ -6,6 +7,7 @@ namespace Ambry.Replication;
 internal sealed class ReplicationServices(ReplicationSetup setup)
 {
     private readonly long _started = setup.Time.GetTimestamp();
+    private volatile Links _links = Links.None;
 
     public ReplicationSetup Setup => setup;
 
@@ -17,10 +19,28 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
 
     public Backoff Backoff { get; } = new(setup.Options.BackoffMin, setup.Options.BackoffMax, setup.Ids);
 
+    /// <summary>The replicas and peers under the current map.</summary>
+    public Links Links
+    {
+        get => _links;
+        set => _links = value;
+    }
+
+    /// <summary>The local changes, for the peers.</summary>
+    public ChangeFeed Changes { get; } = new(setup.Ids.NextId());
+
+    /// <summary>Replicas whose tokens or gaps may differ from their file, for the <see cref="Checkpointer"/>.</summary>
+    public PartitionSet Unsaved { get; } = new();
+
+    /// <summary>Replicas that may have gaps or have not loaded them, for the <see cref="GapFiller"/>.</summary>
+    public PartitionSet Incomplete { get; } = new();
+
     /// <summary>Monotonic time since the engine's creation.</summary>
     public TimeSpan Now => setup.Time.GetElapsedTime(_started);
 
     public DateTimeOffset WallClock => setup.Time.GetUtcNow();
+
+    public ReplicaSyncState? Find(PartitionId partition) => _links.SyncStates.GetValueOrDefault(partition);
 
     /// <summary>Bounds a request to a peer; the caller disposes it.</summary>
     public RequestTimeout StartTimeout(CancellationToken token) => new(Options.RequestTimeout, setup.Time, token);

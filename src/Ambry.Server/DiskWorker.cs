@@ -140,6 +140,11 @@ public sealed class DiskWorker
 
     private void Forget()
     {
+        if (_pauses.Count + _stale.Count == 0)
+        {
+            return;
+        }
+
         foreach (HostedReplica gone in _pauses.Keys.Union(_stale).Except(_disk.Replicas).ToList())
         {
             _pauses.Remove(gone);

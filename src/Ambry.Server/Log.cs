@@ -84,8 +84,10 @@ internal static partial class Log
     public static partial void ReplicaInSync(ILogger logger, PartitionId partition);
 
     [LoggerMessage(4542, LogLevel.Warning,
-        "The replica of {Partition} cannot catch up before {Peers} answer; mark them OFFLINE if they are gone")]
-    public static partial void ReplicaWaits(ILogger logger, PartitionId partition, string peers);
+        "{Count} replicas on {MountPath}, such as that of {Partition}, cannot catch up before {Peers} answer; mark "
+        + "them OFFLINE if they are gone")]
+    public static partial void ReplicasWait(
+        ILogger logger, int count, string mountPath, PartitionId partition, string peers);
 
     [LoggerMessage(4543, LogLevel.Information,
         "The peers of the leaving replica of {Partition} have all of it: it may be taken out of the layout")]

@@ -23,7 +23,13 @@ public sealed class ReplicaLifeCycleWorker
     private readonly StoreOpener _opener;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Dictionary<HostedReplica, DateTimeOffset> _loggedAt = [];
+    private readonly Lock _ranking = new();
+
+    // The inputs of the last ranking; guarded by _ranking.
+    private (ClusterView View, IReadOnlyList<HostedReplica> Replicas, HashSet<DataNodeId> Answering)? _ranked;
+
+    // Since when replicas have been catching up without a warning.
+    private DateTimeOffset? _waitingSince;
 
     internal ReplicaLifeCycleWorker(
         HostedDisk disk, ReplicationEngine? replication, StoreOpener opener, TimeProvider time, ILogger logger)
@@ -38,35 +44,40 @@ public sealed class ReplicaLifeCycleWorker
     {
         int moved = 0;
         Rank();
-        foreach (HostedReplica gone in _loggedAt.Keys.Except(_disk.Replicas).ToList())
-        {
-            _loggedAt.Remove(gone);
-        }
-
+        bool isAnyBehind = false;
         foreach (HostedReplica replica in _disk.Replicas)
         {
             token.ThrowIfCancellationRequested();
-            moved += await MoveOnAsync(replica, token) ? 1 : 0;
+            if (replica.IsBehind || replica.IsOutrun || replica.Place.State == ReplicaState.Inactive)
+            {
+                moved += await MoveOnAsync(replica, token) ? 1 : 0;
+                isAnyBehind |= replica.IsBehind;
+            }
         }
 
+        LogWaits(isAnyBehind);
         return moved;
     }
 
     /// <summary>Decides for each replica whether it is the one to lead.</summary>
     internal void Rank()
     {
-        ClusterView view = _opener.View;
-        HashSet<DataNodeId> answering = Answering();
-        foreach (HostedReplica replica in _disk.Replicas)
+        lock (_ranking)
         {
-            replica.OnRanked(IsFirst(view, replica, answering));
-        }
-    }
+            (ClusterView view, IReadOnlyList<HostedReplica> replicas) = (_opener.View, _disk.Replicas);
+            HashSet<DataNodeId> answering = _replication?.AnsweringSince(_time.GetUtcNow() - SilentAfter) ?? [];
+            if (_ranked is { } last && last.View == view && last.Replicas == replicas
+                && last.Answering.SetEquals(answering))
+            {
+                return;
+            }
 
-    private HashSet<DataNodeId> Answering()
-    {
-        DateTimeOffset since = _time.GetUtcNow() - SilentAfter;
-        return [.. (_replication?.Lags ?? []).Where(lag => lag.LastContact >= since).Select(lag => lag.Peer)];
+            _ranked = (view, replicas, answering);
+            foreach (HostedReplica replica in replicas)
+            {
+                replica.OnRanked(IsFirst(view, replica, answering));
+            }
+        }
     }
 
     private static bool IsFirst(ClusterView view, HostedReplica replica, HashSet<DataNodeId> answering) =>
@@ -87,9 +98,6 @@ public sealed class ReplicaLifeCycleWorker
         {
             case ReplicaState.Bootstrap when _replication?.IsInSync(replica.Partition) == true:
                 return await CatchUpAsync(replica, token);
-            case ReplicaState.Bootstrap:
-                LogWaits(replica);
-                return false;
             case ReplicaState.Inactive:
                 return Drain(replica);
             default:
@@ -177,19 +185,33 @@ public sealed class ReplicaLifeCycleWorker
         return replica.IsDrained && !wasDrained;
     }
 
-    private void LogWaits(HostedReplica replica)
+    /// <summary>Warns once an interval for the whole disk, and only of peers that have not answered in it.</summary>
+    private void LogWaits(bool isAnyBehind)
     {
         DateTimeOffset now = _time.GetUtcNow();
-        if (!_loggedAt.TryGetValue(replica, out DateTimeOffset loggedAt))
+        _waitingSince = isAnyBehind ? _waitingSince ?? now : null;
+        if (_replication is not { } engine || _waitingSince is not { } since
+            || (now - since < WaitLogInterval && now >= since))
         {
-            // The replica has just begun to catch up.
-            _loggedAt[replica] = now;
+            return;
         }
-        else if (now - loggedAt >= WaitLogInterval || now < loggedAt)
+
+        _waitingSince = now;
+        (PartitionId Partition, DataNodeId Peer)[] waits =
+        [
+            .. _disk.Replicas.Where(replica => replica.State == ReplicaState.Bootstrap).SelectMany(
+                replica => engine.AwaitedBy(replica.Partition)
+                    .Where(peer => !engine.HasAnswered(peer, replica.Partition, now - WaitLogInterval))
+                    .Select(peer => (replica.Partition, peer))),
+        ];
+        if (waits.Length > 0)
         {
-            _loggedAt[replica] = now;
-            Log.ReplicaWaits(
-                _logger, replica.Partition, string.Join(", ", _replication?.AwaitedBy(replica.Partition) ?? []));
+            Log.ReplicasWait(
+                _logger,
+                waits.DistinctBy(wait => wait.Partition).Count(),
+                MountPath,
+                waits[0].Partition,
+                string.Join(", ", waits.Select(wait => wait.Peer).Distinct()));
         }
     }
 }

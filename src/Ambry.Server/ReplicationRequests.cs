@@ -22,6 +22,10 @@ internal sealed class ReplicationRequests(
 
     private volatile EncodedMap? _map;
 
+    /// <summary>Answers from memory, so it needs no admission.</summary>
+    public ChangedPartitionsResponse GetChangedPartitions(ChangedPartitionsRequest request) =>
+        node.IsStopped || replication is null ? new(PeerError.ReplicaUnavailable) : replication.Answer(request);
+
     public async ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         ReplicaMetadataRequest request, CancellationToken token)
     {

@@ -152,6 +152,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     public ValueTask<PeerContent?> TryOpenContentAsync(GetBlobRequest request, CancellationToken token) =>
         _blobs.TryOpenContentAsync(request, token);
 
+    public ChangedPartitionsResponse GetChangedPartitions(ChangedPartitionsRequest request) =>
+        _pulls.GetChangedPartitions(request);
+
     public ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         ReplicaMetadataRequest request, CancellationToken token) =>
         _pulls.GetReplicaMetadataAsync(request, token);

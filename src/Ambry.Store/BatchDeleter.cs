@@ -65,6 +65,7 @@ internal sealed class BatchDeleter(
             try
             {
                 await appends[i];
+                lifecycle.OnChanged();
                 deleted[heads[i].At] = true;
                 services.Metrics.Appended(
                     services.Disk, StoreOperations.Delete, services.Time.GetElapsedTime(began), bytes: 0);

@@ -89,6 +89,7 @@ internal sealed class BlobAppender(
 
     private void OnAppended(NewRecord record, long began)
     {
+        lifecycle.OnChanged();
         if (record.ContentBytes > 0)
         {
             // Only content proves that there is room again: a short record fits where content does not.

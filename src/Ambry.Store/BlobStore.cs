@@ -81,6 +81,15 @@ public sealed class BlobStore : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Raised after <see cref="LastLsn"/> has risen or <see cref="Status"/> has changed. Handlers must not block.
+    /// </summary>
+    public event Action? Changed
+    {
+        add => _lifecycle.Changed += value;
+        remove => _lifecycle.Changed -= value;
+    }
+
     public PartitionId PartitionId => _descriptor.Partition;
 
     /// <summary>A unique id from the store's creation. It distinguishes the tokens of a replaced replica.</summary>

@@ -20,6 +20,9 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
     // Set while the disk or log is full, so that only the first refusal is logged.
     private bool _full;
 
+    /// <summary>See <see cref="BlobStore.Changed"/>.</summary>
+    public event Action? Changed;
+
     public StoreStatus Status
     {
         get
@@ -80,10 +83,14 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
                 _drained = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 idle = _drained.Task;
             }
-
-            return true;
         }
+
+        OnChanged();
+        return true;
     }
+
+    /// <summary>Called after an append or a change of state, without the lock.</summary>
+    public void OnChanged() => Changed?.Invoke();
 
     public void OnRoom()
     {
@@ -116,6 +123,7 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
             _status = new StoreStatus(StoreState.Failed, fault.Message);
         }
 
+        OnChanged();
         Log.Failed(services.Logger, services.Name, fault.Message, fault);
         return PeerError.ReplicaUnavailable;
     }
@@ -133,6 +141,7 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
             _status = new StoreStatus(StoreState.Quarantined, reason);
         }
 
+        OnChanged();
         services.Metrics.Quarantined(services.Disk);
         Log.QuarantinedByScrub(services.Logger, services.Name, reason);
     }

@@ -27,6 +27,8 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
                 ReadFetchAsync(Parse(frame, ReplicationCodec.TryReadFetchAnswer), call, token),
             MessageType.ReplicaMetadataAnswer =>
                 new(new PeerAnswer(PeerError.None, Parse(frame, ReplicationCodec.TryReadMetadataAnswer))),
+            MessageType.ChangedPartitionsAnswer =>
+                new(new PeerAnswer(PeerError.None, Parse(frame, ChangedPartitionsCodec.TryReadAnswer))),
             MessageType.ClusterMapAnswer =>
                 new(new PeerAnswer(PeerError.None, Parse(frame, ReplicationCodec.TryReadMapAnswer))),
             MessageType.MetadataAnswer => ReadMetadataAsync(Parse(frame, MetadataCodec.TryReadHead), call, token),
@@ -46,7 +48,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
         PeerError error = BlobCodec.TryReadOutcome(frame.Body.FirstSpan)
             ?? throw new ProtocolException("The body of an outcome is not one.");
         if (error == PeerError.None && call is not null
-            && call.Type is MessageType.Get or MessageType.ReplicaMetadata
+            && call.Type is MessageType.Get or MessageType.ReplicaMetadata or MessageType.ChangedPartitions
                 or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.MetadataStore)
         {
             throw new ProtocolException($"A bare success answers no {call.Type.NameOf()}.");

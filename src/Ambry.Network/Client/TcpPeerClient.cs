@@ -76,6 +76,14 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
         DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         (await CallAsync(node, BlobCodec.EncodeUndelete(request), default, 0, token).ConfigureAwait(false)).Error;
 
+    public async ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
+        DataNodeId node, ChangedPartitionsRequest request, CancellationToken token)
+    {
+        EncodedFrame head = ChangedPartitionsCodec.Encode(request);
+        PeerAnswer answer = await CallAsync(node, head, default, 0, token).ConfigureAwait(false);
+        return answer.Value as ChangedPartitionsResponse ?? new ChangedPartitionsResponse(answer.Error);
+    }
+
     public async ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         DataNodeId node, ReplicaMetadataRequest request, CancellationToken token)
     {

@@ -27,6 +27,7 @@ internal static class MessageRights
         [MessageType.ReplicaMetadata] = Gateway | Data,
         [MessageType.FetchBlobs] = Data,
         [MessageType.ClusterMap] = PeerRoles.All,
+        [MessageType.ChangedPartitions] = Data,
 
         // The metadata store authorizes these requests with its own table.
         [MessageType.MetadataStore] = PeerRoles.All,

@@ -24,6 +24,7 @@ internal enum MessageType : byte
 
     /// <summary>The dialler's proof, over the answer to its hello.</summary>
     Proof = 12,
+    ChangedPartitions = 13,
 
     /// <summary>An error, or a success without further data. A valid response to any request.</summary>
     Outcome = 0x80,
@@ -34,6 +35,7 @@ internal enum MessageType : byte
     MetadataAnswer = 0x89,
     HelloAnswer = 0x8B,
     ProofAnswer = 0x8C,
+    ChangedPartitionsAnswer = 0x8D,
 
     /// <summary>Sent by a closing listener: the peer must send no new requests on this connection.</summary>
     GoAway = 0xC0,
@@ -59,6 +61,7 @@ internal static class MessageTypes
         MessageType.OpenStream => "OpenStream",
         MessageType.Hello => "Hello",
         MessageType.Proof => "Proof",
+        MessageType.ChangedPartitions => "ChangedPartitions",
         _ => "Unknown",
     };
 

@@ -89,6 +89,9 @@ internal sealed class RequestDispatcher(
             case UndeleteBlobRequest undelete:
                 permit.Answer(await service.UndeleteAsync(undelete, stopping).ConfigureAwait(false));
                 break;
+            case ChangedPartitionsRequest changed:
+                permit.Answer(service.GetChangedPartitions(changed));
+                break;
             case ReplicaMetadataRequest metadata:
                 permit.Answer(await service.GetReplicaMetadataAsync(metadata, gone).ConfigureAwait(false));
                 break;

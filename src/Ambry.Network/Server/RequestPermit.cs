@@ -90,6 +90,12 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
         Send(PeerError.None, head);
     }
 
+    public void Answer(ChangedPartitionsResponse response) => Send(
+        response.Error,
+        response.Error == PeerError.None
+            ? ChangedPartitionsCodec.Encode(response)
+            : BlobCodec.EncodeOutcome(response.Error));
+
     public void Answer(ClusterMapResponse response) => Send(
         response.Error,
         response.Error == PeerError.None

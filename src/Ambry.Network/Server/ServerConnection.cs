@@ -344,6 +344,7 @@ internal sealed partial class ServerConnection : IDisposable
         MessageType.UpdateTtl => BlobCodec.TryReadUpdateTtl(body),
         MessageType.Undelete => BlobCodec.TryReadUndelete(body),
         MessageType.ReplicaMetadata => ReplicationCodec.TryReadMetadataRequest(body),
+        MessageType.ChangedPartitions => ChangedPartitionsCodec.TryReadRequest(body),
         MessageType.FetchBlobs => ReplicationCodec.TryReadFetch(body),
         MessageType.ClusterMap => ReplicationCodec.TryReadMapRequest(body),
         MessageType.MetadataStore => MetadataCodec.TryReadHead(body),

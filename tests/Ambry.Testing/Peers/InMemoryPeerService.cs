@@ -70,6 +70,10 @@ public sealed class InMemoryPeerService : IPeerService
     public ValueTask<FetchBlobsResponse> FetchBlobsAsync(FetchBlobsRequest request, CancellationToken token) =>
         AnswerAsync(request, () => AnswerFetch(request), token);
 
+    /// <summary>Lists one partition, whose number is the count of the mark.</summary>
+    public ChangedPartitionsResponse GetChangedPartitions(ChangedPartitionsRequest request) =>
+        new(PeerError.None, request.Since, [new PartitionId((uint)request.Since.Count)]);
+
     public ValueTask<ClusterMapResponse> GetClusterMapAsync(long knownVersion, CancellationToken token) =>
         AnswerAsync(knownVersion, () => AnswerMap(knownVersion), token);
 

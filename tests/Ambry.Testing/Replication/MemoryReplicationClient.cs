@@ -8,6 +8,22 @@ namespace Ambry.Testing.Replication;
 /// </summary>
 public sealed class MemoryReplicationClient(ReplicationSwitch network, DataNodeId self) : IReplicationClient
 {
+    public async ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
+        DataNodeId node, ChangedPartitionsRequest request, CancellationToken token)
+    {
+        var call = new ReplicationCall(self, node, Metadata: null, Fetch: null) { Changed = request };
+        PeerError fault = await network.EnterAsync(call, token);
+        if (fault != PeerError.None || network.Find(node) is not { } engine)
+        {
+            return new ChangedPartitionsResponse(fault == PeerError.None ? PeerError.Unreachable : fault);
+        }
+
+        ChangedPartitionsResponse response = engine.Answer(request);
+        network.Listed?.Invoke(response);
+        PeerError lost = network.FaultAfter?.Invoke(call) ?? PeerError.None;
+        return lost != PeerError.None ? new ChangedPartitionsResponse(lost) : response;
+    }
+
     public async ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         DataNodeId node, ReplicaMetadataRequest request, CancellationToken token)
     {

@@ -12,7 +12,19 @@ public sealed class ReplicationReplica(Replica place, BlobStore? store, IDisk di
 
     public BlobStore? Store { get; set; } = store;
 
-    public ReplicaState State { get; set; }
+    public ReplicaState State
+    {
+        get
+        {
+            Visits++;
+            return field;
+        }
+
+        set;
+    }
+
+    /// <summary>How often <see cref="State"/> was read, as every worker does that looks at the replica.</summary>
+    public long Visits { get; private set; }
 
     public IDisk? Disk => disk;
 

@@ -32,7 +32,8 @@ public sealed record ReplicationShape
 
     internal ReplicationOptions Options()
     {
-        var options = new ReplicationOptions();
+        // Without rechecks, a change that is not reported fails its test.
+        var options = new ReplicationOptions { RecheckInterval = TimeSpan.MaxValue };
         Configure?.Invoke(options);
         return options;
     }

@@ -25,6 +25,9 @@ public sealed class ReplicationSwitch
 
     public Func<ReplicationCall, FetchBlobsResponse, FetchBlobsResponse>? ChangeFetch { get; set; }
 
+    /// <summary>Sees every list of changed partitions.</summary>
+    public Action<ChangedPartitionsResponse>? Listed { get; set; }
+
     public long Calls => Interlocked.Read(ref _calls);
 
     public long FetchedBlobs => Interlocked.Read(ref _fetchedBlobs);

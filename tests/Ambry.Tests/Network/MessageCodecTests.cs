@@ -46,6 +46,15 @@ public sealed class MessageCodecTests
                 Node, [new(new PartitionId(1), Token, Token), new(new PartitionId(2), Token, default)], 50)),
             body => ReplicationCodec.TryReadMetadataRequest(body)),
         new(
+            nameof(MessageType.ChangedPartitions),
+            () => ChangedPartitionsCodec.Encode(new ChangedPartitionsRequest(Node, new(Token.Incarnation, 5))),
+            body => ChangedPartitionsCodec.TryReadRequest(body)),
+        new(
+            nameof(MessageType.ChangedPartitionsAnswer),
+            () => ChangedPartitionsCodec.Encode(new ChangedPartitionsResponse(
+                PeerError.None, new(Token.Incarnation, 5), [new PartitionId(1), new PartitionId(9)])),
+            body => ChangedPartitionsCodec.TryReadAnswer(body)),
+        new(
             nameof(MessageType.FetchBlobs),
             () => ReplicationCodec.Encode(new FetchBlobsRequest(
                 Node, new PartitionId(7), [NetworkKit.Id(1), NetworkKit.Id(2)])),

@@ -104,6 +104,8 @@ public sealed class RoleTests : IDisposable
             MessageType.Undelete => await client.UndeleteAsync(node, new UndeleteBlobRequest(id, now), default),
             MessageType.ReplicaMetadata => (await client.GetReplicaMetadataAsync(
                 node, new ReplicaMetadataRequest(node, [], 1), default)).Error,
+            MessageType.ChangedPartitions => (await client.GetChangedPartitionsAsync(
+                node, new ChangedPartitionsRequest(node, default), default)).Error,
             MessageType.FetchBlobs => (await client.FetchBlobsAsync(
                 node, new FetchBlobsRequest(node, id.Partition, [id]), default)).Error,
             MessageType.ClusterMap => (await client.GetClusterMapAsync(node, 0, default)).Error,

@@ -31,6 +31,21 @@ public class ReplicaJoiningTests
     }
 
     [Fact]
+    public async Task Replicas_that_wait_for_a_missing_peer_cause_one_warning_a_minute_for_their_disk()
+    {
+        var log = new RecordingLogger();
+        await using var world = new NodesWorld(partitions: 20) { Logger = log };
+        await world.StartAllAsync(nodes: 2);
+
+        await world.RunAsync(rounds: 70);
+
+        string[] warnings = [.. log.Warnings.Where(text => text.Contains("cannot catch up", StringComparison.Ordinal))];
+        warnings.Length.ShouldBe(2, "One for each running node.");
+        warnings.ShouldAllBe(text => text.StartsWith("20 replicas on /d0", StringComparison.Ordinal)
+            && text.Contains("before localhost:7002 answer", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_wiped_replica_catches_up_and_does_not_testify_before()
     {
         await using NodesWorld world = await LevelAsync();

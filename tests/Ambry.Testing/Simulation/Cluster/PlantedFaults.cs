@@ -36,6 +36,9 @@ public static class PlantedFaults
         public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
             service.UndeleteAsync(request, token);
 
+        public ChangedPartitionsResponse GetChangedPartitions(ChangedPartitionsRequest request) =>
+            service.GetChangedPartitions(request);
+
         public ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
             ReplicaMetadataRequest request, CancellationToken token) => service.GetReplicaMetadataAsync(request, token);
 

@@ -60,6 +60,22 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
         ChangeAsync(
             node, "undelete", request.Id, 0, service => service.UndeleteAsync(request, CancellationToken.None), token);
 
+    public ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
+        DataNodeId node, ChangedPartitionsRequest request, CancellationToken token)
+    {
+        var call = new SimCall<ChangedPartitionsResponse>(
+            "changed",
+            Limit,
+            service => ValueTask.FromResult(service.GetChangedPartitions(request)),
+            static (answer, _) => answer,
+            static () => new ChangedPartitionsResponse(PeerError.Unreachable))
+        {
+            Describe = static answer =>
+                $"{answer.Error} {(answer.Partitions is { } listed ? string.Join(' ', listed) : "all")}",
+        };
+        return network.SendAsync(from, network.Find(node), call, token);
+    }
+
     public ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
         DataNodeId node, ReplicaMetadataRequest request, CancellationToken token)
     {
