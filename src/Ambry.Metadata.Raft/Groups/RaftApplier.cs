@@ -48,6 +48,18 @@ internal sealed class RaftApplier(
 
     public void Forget(BatchId id) => _expected.TryRemove(id, out _);
 
+    /// <summary>Ends every wait with an unknown outcome.</summary>
+    public void ForgetAll()
+    {
+        foreach (var id in _expected.Keys)
+        {
+            if (_expected.TryRemove(id, out var waiting))
+            {
+                waiting.Result.TrySetResult(BatchResult.Failed(MetadataError.Unavailable));
+            }
+        }
+    }
+
     /// <summary>Nothing is applied until the result is disposed.</summary>
     public async ValueTask<IDisposable> PauseAsync(CancellationToken token)
     {
@@ -151,17 +163,6 @@ internal sealed class RaftApplier(
         if (_expected.TryRemove(id, out var waiting))
         {
             waiting.Result.TrySetResult(BatchResult.Applied(outcomes));
-        }
-    }
-
-    private void ForgetAll()
-    {
-        foreach (var id in _expected.Keys)
-        {
-            if (_expected.TryRemove(id, out var waiting))
-            {
-                waiting.Result.TrySetResult(BatchResult.Failed(MetadataError.Unavailable));
-            }
         }
     }
 

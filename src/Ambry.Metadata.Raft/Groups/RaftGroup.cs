@@ -416,6 +416,9 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         try
         {
             await StopClusterAsync().ConfigureAwait(false);
+
+            // No further entry arrives that could decide a waiting proposal.
+            Applier.ForgetAll();
         }
         finally
         {

@@ -48,5 +48,23 @@ public sealed class UnfitLeaderTests(ITestOutputHelper output)
         (await cluster.SubmitAsync(0, Large(0))).Error.ShouldBe(MetadataError.None);
     }
 
+    [Fact]
+    public async Task A_leader_whose_log_fails_ends_its_commands_without_waiting_for_their_timeout()
+    {
+        await using var cluster = new MetadataCluster(output.WriteLine)
+        {
+            Timing = MetadataCluster.Patient with { ProposalTimeout = MetadataCluster.Patience * 2 },
+        };
+        await cluster.OpenAllAsync(3);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("one"))).Error.ShouldBe(MetadataError.None);
+        var leader = await cluster.LeaderAsync(0);
+        ((SimDisk)cluster.DiskOf(leader.Self)).SyncFault = _ => new IOException("EIO");
+
+        var outcome = await leader.Shards[0].SubmitAsync(CommandCodec.Encode(MetadataLoad.Create("two")), default)
+            .AsTask().WaitAsync(MetadataCluster.Patience);
+
+        outcome.Error.ShouldBeOneOf(MetadataError.Unavailable, MetadataError.NoLeader);
+    }
+
     private static PutSettingCommand Large(int number) => new($"setting-{number}", new byte[200_000], null);
 }
