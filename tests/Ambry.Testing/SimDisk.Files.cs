@@ -47,13 +47,15 @@ public sealed partial class SimDisk
         {
             token.ThrowIfCancellationRequested();
             return disk.ReadBarrier is { IsCompleted: false } barrier
-                ? ReadLaterAsync(disk.ReadBacklog > TimeSpan.Zero ? barrier.WaitAsync(token) : barrier, offset, destination)
+                ? ReadLaterAsync(barrier, offset, destination, token)
                 : ValueTask.FromResult(Read(offset, destination));
         }
 
-        private async ValueTask<int> ReadLaterAsync(Task barrier, long offset, Memory<byte> destination)
+        private async ValueTask<int> ReadLaterAsync(
+            Task barrier, long offset, Memory<byte> destination, CancellationToken token)
         {
-            await barrier;
+            // Only a read that waits in a queue can be withdrawn.
+            await (disk.ReadBacklog > TimeSpan.Zero ? barrier.WaitAsync(token) : barrier);
             return Read(offset, destination);
         }
 
