@@ -62,7 +62,7 @@ internal sealed class DirectWrites(int pageBytes) : IDisposable
 
     /// <summary>Returns false if the caller has to write all parts through the page cache.</summary>
     /// <param name="handle">The file's ordinary descriptor.</param>
-    /// <param name="buffer">Pinned memory of <see cref="BufferBytes"/>.</param>
+    /// <param name="buffer">Pinned memory of at least two pages.</param>
     /// <exception cref="IOException">The disk failed or is full.</exception>
     public bool TryWrite(FileHandle file, SafeFileHandle handle, long offset, PartReader source, byte[] buffer)
     {

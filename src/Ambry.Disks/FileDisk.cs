@@ -55,7 +55,7 @@ public sealed class FileDisk : IDisk, IDisposable
         int reads = options.ReadThreads;
         _readers = new DiskThreads(
             $"{name} reads", reads, reads, DiskRead.PieceBytes, queued, options.ReadLimit, time);
-        int pieceBytes = _direct is null ? 0 : DirectWrites.BufferBytes;
+        int pieceBytes = _direct is null ? 0 : options.DirectBufferBytes;
         _writers = new DiskThreads(
             $"{name} writes", options.WriteThreads, hungMax: 1, pieceBytes, queued, options.WriteLimit, time);
         (_time, _inline) = (time, new InlineReads(_readers, new CacheStatus(isWanted: true)));

@@ -17,9 +17,12 @@ public sealed record FileDiskOptions
 
     /// <summary>
     /// Whether synced writes of large parts, and appends that no one reads, pass the page cache on ext4 and XFS. Each
-    /// write thread then owns <see cref="DirectWrites.BufferBytes"/> of memory.
+    /// write thread then owns <see cref="DirectBufferBytes"/> of memory.
     /// </summary>
     public bool WritesDirectly { get; init; }
+
+    /// <summary>At least two pages. A smaller buffer takes more system calls for a chunk.</summary>
+    public int DirectBufferBytes { get; init; } = DirectWrites.BufferBytes;
 
     /// <summary>
     /// The queue size per kind of call, at about 150 bytes a call; further callers wait. A hard disk serves about this
@@ -47,6 +50,7 @@ public sealed record FileDiskOptions
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(ReadThreads, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(WriteThreads, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(DirectBufferBytes, 2 * DirectWrites.PageBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(QueuedCallsMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(OpenFilesMax ?? 1, 1);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ReadLimit, TimeSpan.Zero);

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using Ambry.Host.Admin;
+using Ambry.Host.Components;
 using Ambry.Host.Connections;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -52,13 +53,14 @@ internal static class HttpServers
             kestrel.AddServerHeader = false;
             kestrel.Limits.MinResponseDataRate = ResponseRateMin;
             configure(kestrel);
+            ScaleWindows(kestrel.Limits.Http2);
             Listen(kestrel, address, listen => AddLayers(listen, certificate, places, isDirect));
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, TransportPools>();
         builder.Services.Configure<SocketTransportOptions>(sockets =>
         {
             sockets.CreateBoundListenSocket = UnsentBytes.Listen;
-            sockets.MaxReadBufferSize = ReadAheadBytesMax;
+            sockets.MaxReadBufferSize = MemoryBudget.OfProcess.Scale(ReadAheadBytesMax);
             sockets.MaxWriteBufferSize = isDirect ? DirectWriter.PipeBytesMax : sockets.MaxWriteBufferSize;
 
             // A request runs on the pool thread that received it, and its response is sent from there. That is safe
@@ -171,6 +173,15 @@ internal static class HttpServers
     private static StartupException Unusable(ListenAddress address, string option, Exception cause) =>
         new($"cannot listen at {address.Host}:{address.Port} ({cause.Message}); see {option}.", cause);
 
+    /// <summary>An HTTP/2 upload that waits fills its window. The protocol's smallest one has 65,535 bytes.</summary>
+    private static void ScaleWindows(Http2Limits limits)
+    {
+        MemoryBudget memory = MemoryBudget.OfProcess;
+        limits.InitialStreamWindowSize = Math.Max(ushort.MaxValue, memory.Scale(limits.InitialStreamWindowSize));
+        limits.InitialConnectionWindowSize =
+            Math.Max(ushort.MaxValue, memory.Scale(limits.InitialConnectionWindowSize));
+    }
+
     /// <summary>Adds the layers between the socket and HTTP: direct output or TLS, and the connection limit.</summary>
     private static void AddLayers(
         ListenOptions listen, ListenerCertificate? certificate, ConnectionLimits? limits, bool isDirect)
@@ -187,7 +198,8 @@ internal static class HttpServers
         }
 
         var metrics = new ListenerMetrics(listen.ApplicationServices.GetRequiredService<IMeterFactory>());
-        var places = new ConnectionPlaces(limits, TimeProvider.System, metrics);
+        var places = new ConnectionPlaces(
+            limits.AtMost(MemoryBudget.OfProcess.ConnectionsMax), TimeProvider.System, metrics);
         listen.Use(next => connection => places.AdmitAsync(connection, next));
         if (certificate is not null)
         {

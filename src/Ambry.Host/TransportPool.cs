@@ -1,4 +1,5 @@
 using System.Buffers;
+using Ambry.Host.Components;
 using Microsoft.AspNetCore.Connections;
 
 namespace Ambry.Host;
@@ -9,7 +10,8 @@ namespace Ambry.Host;
 /// then small ones, which bounds the memory of many slow clients. Measured: a quarter less CPU time for both a 1 MiB
 /// GET and a 64 MiB PUT. Thread safe; state guarded by <c>_gate</c>.
 /// </summary>
-internal sealed class TransportPool : MemoryPool<byte>
+/// <param name="keptBytes">Lowers the limits of both kinds of block in a process with little memory.</param>
+internal sealed class TransportPool(long keptBytes = long.MaxValue) : MemoryPool<byte>
 {
     internal const int LargeBytes = 64 * 1024;
 
@@ -25,6 +27,8 @@ internal sealed class TransportPool : MemoryPool<byte>
     /// </summary>
     internal const int SmallKeptMax = 8192;
 
+    private readonly long _largeMax = Math.Min(LargeMax, keptBytes / LargeBytes);
+    private readonly long _smallKeptMax = Math.Min(SmallKeptMax, keptBytes / SmallBytes);
     private readonly Lock _gate = new();
     private readonly Stack<Block> _free = new();
     private readonly Stack<Block> _freeSmall = new();
@@ -52,7 +56,7 @@ internal sealed class TransportPool : MemoryPool<byte>
         {
             // Reuse the most recently returned block: it may still be in a CPU cache.
             Block? block = _free.TryPop(out Block? last) ? last
-                : _made < LargeMax ? new Block(this, LargeBytes)
+                : _made < _largeMax ? new Block(this, LargeBytes)
                 : null;
             _made += last is null && block is not null ? 1 : 0;
             block?.Take();
@@ -81,7 +85,7 @@ internal sealed class TransportPool : MemoryPool<byte>
             {
                 _free.Push(block);
             }
-            else if (_freeSmall.Count < SmallKeptMax)
+            else if (_freeSmall.Count < _smallKeptMax)
             {
                 _freeSmall.Push(block);
             }
@@ -112,5 +116,6 @@ internal sealed class TransportPool : MemoryPool<byte>
 /// <summary>Makes a pool for each of the queues that a listener spreads its connections over.</summary>
 internal sealed class TransportPools : IMemoryPoolFactory<byte>
 {
-    public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => new TransportPool();
+    public MemoryPool<byte> Create(MemoryPoolOptions? options = null) =>
+        new TransportPool(MemoryBudget.OfProcess.SocketPoolBytes);
 }

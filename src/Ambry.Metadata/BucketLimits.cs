@@ -14,4 +14,7 @@ public sealed record BucketLimits
     /// limit.
     /// </summary>
     public long DocumentBytesPerOwner { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>The cache size for long settings. A setting is typically read by many requests or by none.</summary>
+    public long DocumentCacheBytes { get; init; } = 16 * 1024 * 1024;
 }

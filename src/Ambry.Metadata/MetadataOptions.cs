@@ -36,6 +36,9 @@ public sealed record MetadataOptions
     /// </summary>
     public long CacheBytes { get; init; } = 40 * 1024 * 1024;
 
+    /// <summary>The fraction of their full sizes that memtables and the log's cache get; at most 1.</summary>
+    public double MemoryShare { get; init; } = 1;
+
     /// <summary>The per-owner quotas that this process enforces.</summary>
     public BucketLimits Limits { get; init; } = new();
 
@@ -62,6 +65,7 @@ public sealed record MetadataOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(BatchMaxCommands, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(BatchMaxBytes, 1);
         ArgumentOutOfRangeException.ThrowIfNegative(CacheBytes);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MemoryShare);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(MaintenancePeriod, TimeSpan.Zero);
     }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Ambry.Disks;
+using Ambry.Host.Components;
 using Ambry.Host.Serving;
 
 namespace Ambry.S3.Embedded;
@@ -85,7 +86,10 @@ internal sealed class TemporaryFolder : IDisposable
     {
         try
         {
-            if (!OperatingSystem.IsLinux() || new DriveInfo(SharedMemory).AvailableFreeSpace < FreeMemoryBytesMin)
+            // Files in memory count towards a container's limit.
+            if (!OperatingSystem.IsLinux()
+                || MemoryBudget.OfProcess.HeapBytes < FreeMemoryBytesMin
+                || new DriveInfo(SharedMemory).AvailableFreeSpace < FreeMemoryBytesMin)
             {
                 return null;
             }

@@ -12,10 +12,8 @@ namespace Ambry.Gateway.Authorization;
 /// Compiles the access settings of each bucket once. An entry belongs to one instance of the bucket's record, so it is
 /// exactly as fresh as the bucket cache. Thread safe; <c>_gate</c> guards additions.
 /// </summary>
-internal sealed class BucketAccessCache(IObjectStore store, AccountBlocks accounts, ILogger logger)
+internal sealed class BucketAccessCache(IObjectStore store, AccountBlocks accounts, ILogger logger, long bytesMax)
 {
-    /// <summary>Counted in stored bytes. A compiled policy takes some ten times as much.</summary>
-    private const long BytesMax = 16 * 1024 * 1024;
     private const int EntryBytes = 128;
 
     private readonly ConcurrentDictionary<BucketId, Entry> _entries = new();
@@ -89,7 +87,7 @@ internal sealed class BucketAccessCache(IObjectStore store, AccountBlocks accoun
         lock (_gate)
         {
             _bytes += entry.Bytes - (_entries.TryGetValue(entry.Bucket.Id, out var old) ? old.Bytes : 0);
-            if (_bytes > BytesMax)
+            if (_bytes > bytesMax)
             {
                 // Starting over also drops deleted buckets, and spares every hit the bookkeeping of an LRU list.
                 _entries.Clear();

@@ -9,6 +9,7 @@ internal static class ConfigurationPage
         `ambry dev` is `ambry server` with all roles, no peers, 4 metadata shards and 256 MiB of `router.memory`. It has
         no file; `ambry dev --help` lists its flags. A flag is its key in kebab case without a leading `s3`, such as
         `--metadata-cache` and `--tls-key`. `--data` is `dataDir`, and `--verbose` sets `logLevel` to `debug`.
+        The defaults of `router.memory` and `metadata.cache` [shrink with little memory](operations/memory.md).
 
         `ambry server --config node.json` reads one JSON
         object with the keys below, a dot standing for an object in an object. Everything that is wrong with it, unknown

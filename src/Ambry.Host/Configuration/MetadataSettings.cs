@@ -1,3 +1,4 @@
+using Ambry.Host.Components;
 using Ambry.Host.MetadataStore;
 using Ambry.Metadata;
 using Ambry.Protocol;
@@ -17,10 +18,13 @@ internal sealed record MetadataSettings(
     long CacheBytes,
     TimeSpan ElectionTimeout)
 {
+    public static BucketLimits DefaultLimits { get; } =
+        new() { DocumentCacheBytes = MemoryBudget.OfProcess.Scale(new BucketLimits().DocumentCacheBytes) };
+
     public PeerTimeouts PeerTimeouts { get; init; } = PeerTimeouts.Default;
 
     /// <summary>The per-owner limits that this process enforces.</summary>
-    public BucketLimits Limits { get; init; } = new();
+    public BucketLimits Limits { get; init; } = DefaultLimits;
 
     /// <summary>The size of new segments of the node log.</summary>
     public int SegmentBytes { get; init; } = ProcessMetadata.SegmentBytes;

@@ -4,7 +4,6 @@ using Ambry.Host.Components;
 using Ambry.Host.Encryption;
 using Ambry.Host.Handles;
 using Ambry.Host.Sessions;
-using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Replication;
 
@@ -82,7 +81,7 @@ internal sealed class ServerOptionsReader
                 _file.Get(ServerSettings.HardDelete)),
             Replication = ReadReplication(),
             MetadataStore = metadataStore,
-            RouterMemoryBytes = _file.Get(ServerSettings.RouterMemory),
+            RouterMemoryBytes = ReadBudget(ServerSettings.RouterMemory),
             DrainLimit = _file.Get(ServerSettings.DrainLimit),
             LogLevel = _file.Get(ServerSettings.LogLevel),
         };
@@ -109,17 +108,19 @@ internal sealed class ServerOptionsReader
             members ?? [],
             _file.Get(ServerSettings.MetadataShards),
             _file.Get(ServerSettings.MetadataBucketShards),
-            _file.Get(ServerSettings.MetadataCache),
+            ReadBudget(ServerSettings.MetadataCache),
             _file.Get(ServerSettings.MetadataElectionTimeout))
         {
             PeerTimeouts = PeerTimeouts.Read(_file),
-            Limits = new BucketLimits
+            Limits = MetadataSettings.DefaultLimits with
             {
                 BucketsPerOwner = _file.Get(ServerSettings.MetadataBucketsPerOwner),
                 DocumentBytesPerOwner = _file.Get(ServerSettings.MetadataDocumentsPerOwner),
             },
         };
     }
+
+    private long ReadBudget(SettingsKey<long> key) => _file.Find(key) as long? ?? MemoryBudget.OfProcess.DefaultOf(key);
 
     private DataNodeId ReadNode()
     {

@@ -1,5 +1,6 @@
 using System.Collections;
 using Ambry.Handles;
+using Ambry.Host.Components;
 using Ambry.Network;
 using Ambry.Protocol;
 
@@ -22,6 +23,11 @@ internal static class SettingsReport
             {
                 PlainText value = IsSecret(key) ? "(set)" : Format(given);
                 yield return $"{key.Name} = {value}";
+            }
+            else if (key == ServerSettings.RouterMemory || key == ServerSettings.MetadataCache)
+            {
+                long bytes = MemoryBudget.OfProcess.DefaultOf((SettingsKey<long>)key);
+                yield return $"{key.Name} = {Format(bytes)} (by default)";
             }
             else if (key.Default is { } usual)
             {

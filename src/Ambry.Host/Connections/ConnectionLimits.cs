@@ -18,4 +18,7 @@ internal sealed record ConnectionLimits(string Listener, int Max, int TrustedMax
 
     /// <summary>Reserves no slots: any client may use any, as clients behind one proxy need.</summary>
     public static ConnectionLimits Of(string listener, int max) => new(listener, max, max);
+
+    public ConnectionLimits AtMost(int max) =>
+        this with { Max = Math.Min(Max, max), TrustedMax = Math.Min(TrustedMax, max) };
 }

@@ -123,9 +123,15 @@ internal static class DevCommand
     private static readonly Option<string> ScrubRate = Quantified(
         ServerSettings.ScrubRate, "Bytes a second of stored data whose checksums are verified; 0 verifies none.");
 
-    private static readonly Option<string> MetadataCache = Quantified(
+    private static readonly Option<string> MetadataCache = Budget(
         ServerSettings.MetadataCache,
+        defaults => defaults.MetadataStore.CacheBytes,
         "Memory for recently read keys, about 150 bytes each; more suits many millions of objects.");
+
+    private static readonly Option<string> RouterMemory = Budget(
+        ServerSettings.RouterMemory,
+        defaults => defaults.RouterMemoryBytes,
+        "Memory for the content of all requests; at least 16MiB.");
 
     /// <summary>The former name of <see cref="MetadataCache"/>.</summary>
     private static readonly Option<string> NameCache = new("--name-cache") { Hidden = true };
@@ -195,7 +201,7 @@ internal static class DevCommand
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
             TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin, IdentityFlags.AccessFile,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
-            AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, CacheUploads,
+            AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, CacheUploads, RouterMemory,
             KeysWithoutTls, Vault, VaultToken, OldUrlLifeMax, AcceptLossFlag.Option, Verbose,
         };
         AddPairCheck(command, TlsCertificate, TlsKey);
@@ -209,6 +215,7 @@ internal static class DevCommand
         AddBytesCheck(CompactionRate, 0, long.MaxValue);
         AddBytesCheck(ScrubRate, 0, long.MaxValue);
         AddBytesCheck(MetadataCache, 0, long.MaxValue);
+        AddBytesCheck(RouterMemory, 16 << 20, long.MaxValue);
         AddBytesCheck(NameCache, 0, long.MaxValue);
         AddDurationCheck(DeletedRetention);
         AddDurationCheck(OldUrlLifeMax);
@@ -283,6 +290,13 @@ internal static class DevCommand
         DefaultValueFactory = _ => key.Default!.Trim('"'),
     };
 
+    private static Option<string> Budget(SettingsKey key, Func<ServerOptions, long> usual, string description)
+    {
+        Option<string> option = Quantified(key, $"{description} The default follows the memory limit.");
+        option.DefaultValueFactory = _ => Quantity.Format(usual(DevDefaults.For("/")));
+        return option;
+    }
+
     private static void AddBytesCheck(Option<string> option, long least, long most) => option.Validators.Add(result =>
     {
         if (!Quantity.TryParseBytes(result.GetValueOrDefault<string>() ?? "", out long bytes))
@@ -339,6 +353,7 @@ internal static class DevCommand
                 ReadBytes(parsed, CompactionRate),
                 ReadBytes(parsed, ScrubRate),
                 parsed.GetValue(HardDelete)),
+            RouterMemoryBytes = ReadBytes(parsed, RouterMemory),
             MetadataStore = defaults.MetadataStore with { CacheBytes = ReadBytes(parsed, cache) },
             Encryption = new EncryptionSettings
             {

@@ -39,11 +39,11 @@ internal static class DevDefaults
             [],
             new MetadataOptions().ShardCount,
             ServerSettings.MetadataBucketShards.Absent,
-            ServerSettings.MetadataCache.Absent,
+            MemoryBudget.OfProcess.DefaultOf(ServerSettings.MetadataCache),
             ServerSettings.MetadataElectionTimeout.Absent),
 
         // More than in a cluster, where connections to peers need memory too.
-        RouterMemoryBytes = new RouterOptions().MemoryBudgetBytes,
+        RouterMemoryBytes = MemoryBudget.OfProcess.Scale(new RouterOptions().MemoryBudgetBytes),
         DrainLimit = ServerSettings.DrainLimit.Absent,
         LogLevel = LogVerbosity.Warning,
     };

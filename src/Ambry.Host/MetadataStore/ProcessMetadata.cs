@@ -181,6 +181,7 @@ internal sealed class ProcessMetadata
     {
         Durability = _setup.Durability,
         LogSegmentBytes = _settings.SegmentBytes,
+        MemoryShare = MemoryBudget.OfProcess.Share,
         ShardCount = _settings.Shards,
         BucketShardCount = _settings.BucketShards,
         CacheBytes = _settings.CacheBytes,

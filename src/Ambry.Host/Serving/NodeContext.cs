@@ -10,7 +10,7 @@ namespace Ambry.Host.Serving;
 internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IMeterFactory? meters)
 {
     /// <summary>The content memory limit of the peer listener.</summary>
-    public const long PeerContentBytes = 64L * 1024 * 1024;
+    public static long PeerContentBytes => MemoryBudget.OfProcess.PeerContentBytes;
 
     public ServerOptions Options { get; } = options;
 

@@ -53,6 +53,7 @@ internal sealed class NodeNetwork
             Tls = _identity.Tls,
             Secrets = _identity.Secrets,
             Node = _node.Options.Node,
+            MaxBytesInFlight = NodeContext.PeerContentBytes,
             NodeCount = nodeCount,
         });
         _listener = _node.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));

@@ -69,7 +69,7 @@ internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, NodeFe
     private IDisk OpenDisk(string mountPath)
     {
         string path = _options.IsDev ? mountPath.TrimStart('/') : mountPath;
-        var disk = new FileDiskOptions { WritesDirectly = !_options.CachesUploads };
+        FileDiskOptions disk = MemoryBudget.OfProcess.DiskOptions(writesDirectly: !_options.CachesUploads);
         return Path.IsPathRooted(path) && !Directory.Exists(path)
             ? throw new DirectoryNotFoundException($"{path} is missing: a disk has to be mounted there.")
             : layer(new FileDisk(Path.GetFullPath(path, _options.DataFolder), disk));

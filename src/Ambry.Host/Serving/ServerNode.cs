@@ -142,6 +142,7 @@ internal sealed class ServerNode : IAsyncDisposable
 
     private async Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
     {
+        MemoryBudget.OfProcess.Report(_options, _node.Logs.CreateLogger("Ambry.Host"));
         FileDisk disk = LockFolder();
         Secrets = await NodeSecrets.OpenAsync(_node, disk, token);
         Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
@@ -198,7 +199,7 @@ internal sealed class ServerNode : IAsyncDisposable
         // Followers read the log of a Raft member, so it keeps the page cache.
         bool isDirect = !_options.CachesUploads && _options.MetadataStore.Place == MetadataPlace.Local;
         var disk = _node.Lifetime.Own(
-            new FileDisk(_options.DataFolder, new FileDiskOptions { WritesDirectly = isDirect }));
+            new FileDisk(_options.DataFolder, MemoryBudget.OfProcess.DiskOptions(isDirect)));
         _node.Lifetime.Own(disk.TryLock(LockFile)
             ?? throw new StartupException($"{_options.DataFolder} is held by another ambry process."));
         if (_options.IsDev)
@@ -254,8 +255,7 @@ internal sealed class ServerNode : IAsyncDisposable
 
     private void OpenGateway(VaultTransit? vault)
     {
-        var routing = new RouterOptions { MemoryBudgetBytes = _options.RouterMemoryBytes };
-        Router = CreateRouter(routing);
+        Router = CreateRouter();
         if (_options.S3 is not { } s3)
         {
             return;
@@ -268,6 +268,7 @@ internal sealed class ServerNode : IAsyncDisposable
             TrustedProxies = s3.TrustedProxies,
             Cors = new CorsOptions { AllowedOrigins = s3.CorsOrigins },
             LogsRequests = s3.LogsRequests,
+            AccessCacheBytes = MemoryBudget.OfProcess.Scale(new GatewayOptions().AccessCacheBytes),
             LifecycleDay = s3.LifecycleDay,
             AllowsCustomerKeysWithoutTls = _options.Encryption.AllowsCustomerKeysWithoutTls,
             Signatures = Secrets.SignatureOptionsOf(s3),
@@ -314,12 +315,13 @@ internal sealed class ServerNode : IAsyncDisposable
     private void OpenGarbageCollection()
     {
         var garbageCollection = new LeaderGarbageCollection(
-            MetadataStore, Router ?? CreateRouter(new RouterOptions()), _node.Meters!, _node.Time, _node.Logs);
+            MetadataStore, Router ?? CreateRouter(), _node.Meters!, _node.Time, _node.Logs);
         S3Component.DriveGarbageCollection(_node.Lifetime, garbageCollection.RunOnceAsync, _node.Time, _node.Logs);
     }
 
-    private BlobRouter CreateRouter(RouterOptions options)
+    private BlobRouter CreateRouter()
     {
+        var options = new RouterOptions { MemoryBudgetBytes = _options.RouterMemoryBytes };
         ILogger<BlobRouter> logger = _node.Logs.CreateLogger<BlobRouter>();
         var router = new BlobRouter(
             Maps.Live, BlobClient(), options, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);

@@ -91,7 +91,9 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
             .ConfigureAwait(false);
         setup.Options.OnLogOpened?.Invoke(_log);
         _logGauge = setup.Options.Metrics.Watch(MetadataGauge.LogBytes, () => _log?.UsedBytes ?? 0);
-        _logs = await RaftLogs.OpenAsync(_log, shardCount, setup.LogOptions, logger, token).ConfigureAwait(false);
+        RaftLogOptions options =
+            setup.LogOptions with { CacheBytes = (int)(setup.LogOptions.CacheBytes * setup.Options.MemoryShare) };
+        _logs = await RaftLogs.OpenAsync(_log, shardCount, options, logger, token).ConfigureAwait(false);
     }
 
     private async ValueTask CloseLogAsync()

@@ -55,10 +55,10 @@ internal sealed record ShardEngineOptions
     public static ShardEngineOptions For(int shards, MetadataOptions options)
     {
         int entries = Math.Clamp(ProcessMemtableEntries / shards, 12_000, 60_000);
-        long bytes = Math.Max(ProcessMemtableBytes / shards, 6 << 20);
+        long bytes = (long)(Math.Max(ProcessMemtableBytes / shards, 6 << 20) * options.MemoryShare);
         return new ShardEngineOptions
         {
-            CacheBytes = Math.Max(options.CacheBytes / shards, 2 << 20),
+            CacheBytes = Math.Max(options.CacheBytes / shards, (long)((2 << 20) * options.MemoryShare)),
             MemtableEntriesMax = entries,
             MemtableBytesMax = bytes,
             FlushEntries = entries / 3,

@@ -18,10 +18,7 @@ internal sealed class BucketOperations(
 
     private const int MaxResumedAtOnce = 64;
 
-    /// <summary>The cache size for long settings. A setting is typically read by many requests or by none.</summary>
-    private const long DocumentCacheBytes = 16 * 1024 * 1024;
-
-    private readonly DocumentCache _documents = new(DocumentCacheBytes);
+    private readonly DocumentCache _documents = new(limits.DocumentCacheBytes);
     private readonly OwnerShares _ownerShares = new(shards.Buckets, limits);
     private readonly SemaphoreSlim _bucketGate = new(1, 1);
     private int _bucketWaiters;
