@@ -42,7 +42,8 @@ public sealed class DiskOverloadTests
         ];
 
         Task<PeerError> refused = world.GetAsync(0, 1);
-        await Task.WhenAny(refused, Task.Delay(TimeSpan.FromSeconds(30), TimeProvider.System));
+        await ((Task)refused).WaitAsync(TimeSpan.FromSeconds(30))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         _queue.SetResult();
 
         (await refused).ShouldBe(PeerError.Busy);
