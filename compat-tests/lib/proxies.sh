@@ -49,6 +49,7 @@ run_nginx() {
   cat >nginx.conf <<END
 daemon off;
 master_process off;
+user $(id -un) $(id -gn); # A build's default group need not exist on this system.
 pid nginx.pid;
 events {}
 http {
