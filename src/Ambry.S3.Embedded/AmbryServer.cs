@@ -125,7 +125,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
             // The listener's own message names a flag of the executable.
             string cause = _node is null ? fault.Message : (fault.InnerException ?? fault).Message;
             cause = cause.Replace(
-                AcceptLossFlag.Option.Name, $"{nameof(AmbryServerOptions.AcceptLoss)} for", StringComparison.Ordinal);
+                AcceptLossFlag.Name, $"{nameof(AmbryServerOptions.AcceptLoss)} for", StringComparison.Ordinal);
             throw new IOException($"The S3 server cannot start: {cause}", fault);
         }
         catch

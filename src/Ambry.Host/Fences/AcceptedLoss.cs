@@ -15,7 +15,9 @@ internal enum AcceptedLoss
 /// <summary>The flag `--accept-loss`. It is no configuration key, because it must not outlast its cause.</summary>
 internal static class AcceptLossFlag
 {
-    public static readonly Option<string[]> Option = new Option<string[]>("--accept-loss")
+    public const string Name = "--accept-loss";
+
+    public static readonly Option<string[]> Option = new Option<string[]>(Name)
     {
         Description = "Start although this part of the store is missing or older than it was; may be repeated. Give it "
             + "once, after a refused start has named it.",
@@ -25,5 +27,5 @@ internal static class AcceptLossFlag
         AcceptedLoss.None, (all, word) => all | Enum.Parse<AcceptedLoss>(word, ignoreCase: true));
 
     /// <summary>The words that accept a loss, for a message.</summary>
-    public static string For(AcceptedLoss part) => $"{Option.Name} {part.ToString().ToLowerInvariant()}";
+    public static string For(AcceptedLoss part) => $"{Name} {part.ToString().ToLowerInvariant()}";
 }

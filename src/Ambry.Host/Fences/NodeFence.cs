@@ -68,7 +68,7 @@ internal sealed class NodeFence : IAsyncDisposable
         ILogger logger = node.Logs.CreateLogger("Ambry.Host.Fence");
         if (node.Options.AcceptedLoss != AcceptedLoss.None)
         {
-            Log.AcceptsLosses(logger, AcceptLossFlag.Option.Name);
+            Log.AcceptsLosses(logger, AcceptLossFlag.Name);
         }
 
         var copies = new FenceCopies(node.Options, disk, logger);

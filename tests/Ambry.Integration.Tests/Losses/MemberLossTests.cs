@@ -113,11 +113,12 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
         var older = new FolderImage(Victim.Folder);
         await Victim.StartAsync();
         var third = new DataNodeId("127.0.0.1", _ports[2]);
+        var admin = (IMetadataAdmin)Victim.Node.MetadataStore.Store!;
         await _nodes[2].StopAsync();
         await ClusterFixture.UntilAsync(
             async () =>
             {
-                await ((IMetadataAdmin)Victim.Node.MetadataStore.Store!).RemoveMemberAsync(third, progress: null, default);
+                await admin.RemoveMemberAsync(third, progress: null, default);
                 return Victim.Node.MetadataStore.MembershipIndex > 0;
             },
             TestNode.Limit,
