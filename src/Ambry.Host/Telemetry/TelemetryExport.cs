@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Ambry.Host.Metrics;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
@@ -19,7 +21,7 @@ internal sealed class TelemetryExport : IDisposable
 
     /// <summary>Never inlined, so that a process without telemetry does not load the SDK.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private TelemetryExport(Transport? traces, Transport? metrics, ILogger logger)
+    private TelemetryExport(Transport? traces, Transport? metrics, Func<string, string?> variables, ILogger logger)
     {
         _failures = new ExportFailures(logger, TimeProvider.System);
 
@@ -31,13 +33,16 @@ internal sealed class TelemetryExport : IDisposable
         _traces = traces is null ? null : Sdk.CreateTracerProviderBuilder()
             .SetResourceBuilder(resource)
             .AddSource("Ambry.*")
-            .AddOtlpExporter(otlp => Choose(otlp, traces))
+            .ConfigureServices(services => services.AddSingleton(ConfigurationOf("TRACES", variables)))
+            .AddOtlpExporter(otlp => Choose(otlp, traces, TelemetrySettings.OwnValue("TRACES", "ENDPOINT", variables)))
             .Build();
         _metrics = metrics is null ? null : Sdk.CreateMeterProviderBuilder()
             .SetResourceBuilder(resource)
             .AddMeter("Ambry.*", MetricsText.RuntimeMeter)
             .AddView(ToStream)
-            .AddOtlpExporter(otlp => Choose(otlp, metrics))
+            .ConfigureServices(services => services.AddSingleton(ConfigurationOf("METRICS", variables)))
+            .AddOtlpExporter(
+                otlp => Choose(otlp, metrics, TelemetrySettings.OwnValue("METRICS", "ENDPOINT", variables)))
             .Build();
     }
 
@@ -46,7 +51,7 @@ internal sealed class TelemetryExport : IDisposable
     {
         Transport? traces = TelemetrySettings.Find("TRACES", variables, logger);
         Transport? metrics = TelemetrySettings.Find("METRICS", variables, logger);
-        return traces is null && metrics is null ? null : new TelemetryExport(traces, metrics, logger);
+        return traces is null && metrics is null ? null : new TelemetryExport(traces, metrics, variables, logger);
     }
 
     public void Dispose()
@@ -56,8 +61,22 @@ internal sealed class TelemetryExport : IDisposable
         _failures.Dispose();
     }
 
-    private static void Choose(OtlpExporterOptions otlp, Transport? transport) =>
+    /// <param name="endpoint">The signal's own URL, to which the SDK adds no path; null for the common one.</param>
+    private static void Choose(OtlpExporterOptions otlp, Transport? transport, string? endpoint)
+    {
         otlp.Protocol = transport == Transport.Grpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
+        if (endpoint is not null)
+        {
+            otlp.Endpoint = new Uri(endpoint);
+        }
+    }
+
+    /// <summary>AddOtlpExporter reads only the common variables, so a signal's own values take their names.</summary>
+    private static IConfiguration ConfigurationOf(string signal, Func<string, string?> variables) =>
+        new ConfigurationBuilder()
+            .AddEnvironmentVariables()
+            .AddInMemoryCollection(TelemetrySettings.OverridesOf(signal, variables))
+            .Build();
 
     /// <summary>Exports what /metrics shows. The SDK's default buckets suit milliseconds, not seconds.</summary>
     private static MetricStreamConfiguration? ToStream(Instrument instrument) => instrument switch

@@ -7,6 +7,20 @@ internal static class TelemetrySettings
 {
     private const int GrpcPort = 4317;
 
+    /// <summary>The specification's options that each signal may set, apart from the endpoint and protocol.</summary>
+    private static readonly string[] SignalOptions =
+        ["HEADERS", "TIMEOUT", "COMPRESSION", "CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
+
+    /// <summary>The value of an exporter option for one signal; null when the signal does not set it.</summary>
+    public static string? OwnValue(string signal, string option, Func<string, string?> variables) =>
+        variables($"OTEL_EXPORTER_OTLP_{signal}_{option}")?.Trim() is { Length: > 0 } value ? value : null;
+
+    /// <summary>The options that a signal sets, by the names of the common variables.</summary>
+    public static IEnumerable<KeyValuePair<string, string?>> OverridesOf(
+        string signal, Func<string, string?> variables) => SignalOptions
+        .Select(option => KeyValuePair.Create($"OTEL_EXPORTER_OTLP_{option}", OwnValue(signal, option, variables)))
+        .Where(pair => pair.Value is not null);
+
     /// <summary>Null when the signal is off.</summary>
     /// <param name="signal">TRACES or METRICS.</param>
     public static Transport? Find(string signal, Func<string, string?> variables, ILogger logger)

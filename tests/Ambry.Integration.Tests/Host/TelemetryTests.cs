@@ -21,6 +21,9 @@ public sealed class TelemetryTests
     /// <summary>The bodies by path. Protobuf keeps strings and ids verbatim, so Latin-1 shows them.</summary>
     private readonly ConcurrentDictionary<string, string> _received = [];
 
+    /// <summary>The authorization and the content encoding by path.</summary>
+    private readonly ConcurrentDictionary<string, string> _headers = [];
+
     [Fact]
     public async Task A_collector_receives_spans_and_metrics_without_keys_or_credentials()
     {
@@ -45,11 +48,32 @@ public sealed class TelemetryTests
     }
 
     [Fact]
+    public async Task The_variables_of_one_signal_override_the_common_ones()
+    {
+        await using var collector = await StartCollectorAsync(HttpProtocols.Http1, StatusCodes.Status200OK);
+        await using var ambry = new AmbryProcess();
+        ambry.Variables[Endpoint] = $"{collector.Urls.First()}/common";
+        ambry.Variables["OTEL_EXPORTER_OTLP_HEADERS"] = "Authorization=Bearer%20common";
+        ambry.Variables["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"] = $"{collector.Urls.First()}/My-Traces";
+        ambry.Variables["OTEL_EXPORTER_OTLP_TRACES_HEADERS"] = "Authorization=Bearer%20Traces";
+        ambry.Variables["OTEL_EXPORTER_OTLP_METRICS_COMPRESSION"] = "gzip";
+        ambry.Variables["OTEL_EXPORTER_OTLP_METRICS_TIMEOUT"] = "60000";
+        await ambry.StartAsync("--segment-size", "8MiB");
+
+        await GetMissingObjectAsync(ambry);
+        (await ambry.TerminateAsync()).ShouldBe(0);
+
+        _headers.Select(pair => $"{pair.Key} {pair.Value}")
+            .ShouldBe(["/My-Traces Bearer Traces;", "/common/v1/metrics Bearer common;gzip"], ignoreOrder: true);
+    }
+
+    [Fact]
     public async Task A_grpc_collector_that_fails_costs_a_warning_and_no_request()
     {
         await using var collector = await StartCollectorAsync(HttpProtocols.Http2, StatusCodes.Status403Forbidden);
         await using var ambry = new AmbryProcess();
         ambry.Variables[Endpoint] = collector.Urls.First();
+        ambry.Variables["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"] = collector.Urls.First();
         ambry.Variables["OTEL_EXPORTER_OTLP_PROTOCOL"] = "grpc";
         ambry.Variables["OTEL_BSP_SCHEDULE_DELAY"] = "10";
         await ambry.StartAsync("--segment-size", "8MiB");
@@ -111,6 +135,8 @@ public sealed class TelemetryTests
         {
             string body = await new StreamReader(context.Request.Body, Encoding.Latin1, false).ReadToEndAsync();
             _received.AddOrUpdate(context.Request.Path.Value!, body, (_, earlier) => earlier + body);
+            IHeaderDictionary headers = context.Request.Headers;
+            _headers[context.Request.Path.Value!] = $"{headers.Authorization};{headers.ContentEncoding}";
             context.Response.StatusCode = status;
         });
         await app.StartAsync();
