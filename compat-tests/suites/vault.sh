@@ -22,6 +22,7 @@ set_up() {
   eventually vault secrets enable transit
   vault write -f transit/keys/objects
   printf 'path "transit/%s" { capabilities = ["update"] }\n' encrypt/objects decrypt/objects keys/objects/rotate \
+    'encrypt/team.*' 'decrypt/team.*' \
     | vault policy write ambry -
   new_token
   server_start "$PWD/data" --segment-size 8MiB --vault-address "$VAULT_ADDR" --vault-token-file token
@@ -41,6 +42,18 @@ rotate() {
   get new
 }
 
+other_keys() {
+  vault write transit/keys/team.derived derived=true
+  vault write transit/keys/team.rsa type=rsa-2048
+  vault write transit/keys/team.signing type=ed25519
+  for key in derived rsa; do
+    ctl kms create $key --vault-key team.$key
+    aws s3 cp file s3://vault/$key --sse aws:kms --sse-kms-key-id $key
+    get $key
+  done
+  refuses "not supported for key type ed25519" ctl kms create signing --vault-key team.signing
+}
+
 renew() {
   vault token revoke "$(cat token)"
   refuses ServiceUnavailable get new
@@ -56,5 +69,6 @@ sealed() {
 
 check "a key in Vault is tried when it is created" set_up
 check "old versions read until Vault retires them" rotate
+check "derived keys, RSA keys and names with dots work" other_keys
 check "a new token is used without a restart" renew
 check "a sealed Vault stops only its own keys" sealed

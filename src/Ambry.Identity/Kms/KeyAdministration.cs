@@ -22,9 +22,14 @@ internal sealed class KeyAdministration(
     /// <param name="vaultKey">An existing transit key; null creates a local key.</param>
     public async ValueTask CreateAsync(string name, string? vaultKey, CancellationToken token)
     {
-        if (!KeyNames.IsValid(name) || !KeyNames.IsValid(vaultKey ?? name))
+        if (!KeyNames.IsValid(name))
         {
             throw new KmsRefusedException($"a key's name has {KeyNames.Rule}");
+        }
+
+        if (vaultKey is not null && !VaultTransit.IsKeyName(vaultKey))
+        {
+            throw new KmsRefusedException($"a key's name has {KeyNames.Rule}; one in Vault may also have dots inside");
         }
 
         await RequireRoomAsync([name], token);
@@ -158,7 +163,7 @@ internal sealed class KeyAdministration(
         if (key is null || KeyNames.Parse(key.Name) != key.Name || key.Versions.Any(version => version is null)
             || (key.VaultKey is null
                 ? key.Versions.Count is 0 or > VersionsMax
-                : key.Versions.Count > 0 || !KeyNames.IsValid(key.VaultKey) || !KeyNames.IsValid(key.Name)))
+                : key.Versions.Count > 0 || !VaultTransit.IsKeyName(key.VaultKey) || !KeyNames.IsValid(key.Name)))
         {
             throw new KmsRefusedException("this is not the output of 'ambryctl kms export'");
         }

@@ -15,6 +15,8 @@ namespace Ambry.Identity.Kms;
 /// <param name="engine">The engine's URL with a trailing slash, such as https://vault:8200/v1/transit/.</param>
 internal sealed class VaultTransit(Uri engine) : IDisposable
 {
+    private const int ReasonMax = 300;
+
     // A redirect would carry the token to another server.
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
@@ -32,17 +34,28 @@ internal sealed class VaultTransit(Uri engine) : IDisposable
 
     public void UseToken(string token) => _token = token;
 
-    /// <summary>The context's hash is encrypted with the key, which works with every type of transit key.</summary>
+    /// <summary>Whether Vault can have a key of this name. No such name changes the path of a URL.</summary>
+    public static bool IsKeyName(string name) => KeyNames.IsValid(name)
+        || (name is [not '.', .., not '.'] && KeyNames.IsValid(name.Replace('.', '_')));
+
+    /// <summary>
+    /// The context's hash is encrypted with the key, which binds it with every type of transit key. A derived key also
+    /// needs it as Vault's context, which the other keys ignore.
+    /// </summary>
     public async ValueTask<byte[]> WrapAsync(string key, byte[] dataKey, byte[] context, CancellationToken token)
     {
         string plain = Convert.ToBase64String([.. dataKey, .. SHA256.HashData(context)]);
-        var request = new JsonObject { ["plaintext"] = plain };
+        var request = new JsonObject { ["plaintext"] = plain, ["context"] = ToVaultContext(context) };
         return Encoding.ASCII.GetBytes(FieldOf(await PostAsync($"encrypt/{key}", request, token), "ciphertext"));
     }
 
     public async ValueTask<byte[]> UnwrapAsync(string key, byte[] wrapped, byte[] context, CancellationToken token)
     {
-        var request = new JsonObject { ["ciphertext"] = Encoding.ASCII.GetString(wrapped) };
+        var request = new JsonObject
+        {
+            ["ciphertext"] = Encoding.ASCII.GetString(wrapped),
+            ["context"] = ToVaultContext(context),
+        };
         byte[] plain = Convert.FromBase64String(
             FieldOf(await PostAsync($"decrypt/{key}", request, token), "plaintext"));
         return plain.Length > KeyWrap.KeyBytes && plain.AsSpan(KeyWrap.KeyBytes).SequenceEqual(SHA256.HashData(context))
@@ -53,6 +66,24 @@ internal sealed class VaultTransit(Uri engine) : IDisposable
     public Task RotateAsync(string key, CancellationToken token) => PostAsync($"keys/{key}/rotate", [], token);
 
     public void Dispose() => _http.Dispose();
+
+    private static string ToVaultContext(byte[] context) => Convert.ToBase64String(SHA256.HashData(context));
+
+    /// <summary>The end of a message: Vault's own reasons on one short line, or a full stop without any.</summary>
+    private static string ReasonOf(byte[] response)
+    {
+        try
+        {
+            string text = string.Join("; ", JsonNode.Parse(response)?["errors"]?.AsArray() ?? []);
+            string[] words = text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
+            string line = string.Concat(string.Join(' ', words).Where(c => c is >= ' ' and <= '~').Take(ReasonMax));
+            return line.Length > 0 ? $": {line}" : ".";
+        }
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        {
+            return ".";
+        }
+    }
 
     private static string FieldOf(byte[] response, string name)
     {
@@ -73,19 +104,24 @@ internal sealed class VaultTransit(Uri engine) : IDisposable
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(engine, path))
         {
             Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json"),
-            Headers = { { "X-Vault-Token", _token } },
+
+            // A Vault proxy with require_request_header refuses requests without X-Vault-Request.
+            Headers = { { "X-Vault-Token", _token }, { "X-Vault-Request", "true" } },
         };
         try
         {
             using HttpResponseMessage response = await _http.SendAsync(request, token);
+            byte[] answer = await response.Content.ReadAsByteArrayAsync(token);
             return response.StatusCode switch
             {
-                HttpStatusCode.OK or HttpStatusCode.NoContent => await response.Content.ReadAsByteArrayAsync(token),
+                HttpStatusCode.OK or HttpStatusCode.NoContent => answer,
                 HttpStatusCode.BadRequest => throw new S3Exception(
-                    KmsErrors.InvalidState, "Vault cannot use the key: it or its version is missing or retired."),
+                    KmsErrors.InvalidState, $"Vault cannot use the key{ReasonOf(answer)}"),
                 HttpStatusCode.Forbidden => throw new IOException(
-                    $"Vault denies {path}: the token has expired or lacks the right, or the key does not exist."),
-                var status => throw new IOException($"Vault answers {path} with status {(int)status}."),
+                    $"Vault denies {path} (the token has expired or lacks the right, or the key does not exist)"
+                    + ReasonOf(answer)),
+                var status => throw new IOException(
+                    $"Vault answers {path} with status {(int)status}{ReasonOf(answer)}"),
             };
         }
         catch (Exception fault) when (
