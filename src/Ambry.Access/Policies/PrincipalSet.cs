@@ -37,7 +37,7 @@ internal sealed class PrincipalSet
     public PrincipalMatch Match(Principal who, IReadOnlyDictionary<string, string>? ids) => who.Kind switch
     {
         PrincipalKind.Anonymous => _isEverybody ? PrincipalMatch.Indirect : PrincipalMatch.None,
-        PrincipalKind.WebIdentity => _providers.Contains(who.Arn ?? "") ? PrincipalMatch.Direct : PrincipalMatch.None,
+        PrincipalKind.WebIdentity => NamesProvider(who.Arn ?? "") ? PrincipalMatch.Direct : PrincipalMatch.None,
         _ when NamesCaller(who, ids) => PrincipalMatch.Direct,
         _ when _isEverybody || NamesIssuer(who, ids) => PrincipalMatch.Indirect,
         _ => NamesAccount(who) ? PrincipalMatch.Account : PrincipalMatch.None,
@@ -70,6 +70,12 @@ internal sealed class PrincipalSet
 
         return false;
     }
+
+    /// <summary>AWS names its built-in providers without an ARN. The role's account registers them.</summary>
+    private bool NamesProvider(string arn) =>
+        _providers.Contains(arn)
+        || (arn.Split('/', 2) is [_, ("accounts.google.com" or "cognito-identity.amazonaws.com") and var name]
+            && _providers.Contains(name));
 
     private bool NamesAccount(Principal who) =>
         _accountNumbers.Contains(who.AccountNumber ?? "") || _canonicalIds.Contains(who.Account);

@@ -131,6 +131,24 @@ public sealed class PolicyLanguageTests
         (AccessRules.Decide(Account, ask, facts, new AccessState("one")).Grant is not null).ShouldBe(trusted == Number);
     }
 
+    [Theory]
+    [InlineData("accounts.google.com", "accounts.google.com", true)]
+    [InlineData("accounts.google.com", "evil.example/accounts.google.com", false)]
+    [InlineData("accounts.google.com", "evil.example/x:oidc-provider/accounts.google.com", false)]
+    [InlineData("sso.example.com", "sso.example.com", false)]
+    public void Only_the_built_in_providers_of_AWS_are_trusted_by_name(string trusted, string provider, bool isAllowed)
+    {
+        var statement = $"{{'Effect':'Allow','Principal':{{'Federated':'{trusted}'}},'Action':'sts:*'}}";
+        var facts = new Facts("one") { Policy = Compile(PolicyKind.Trust, statement) };
+        var ask = new Ask("sts:AssumeRoleWithWebIdentity", Resource.OfArn($"arn:aws:iam::{Number}:role/r"));
+        var who = new Principal(PrincipalKind.WebIdentity, "", "ann")
+        {
+            Arn = $"arn:aws:iam::{Number}:oidc-provider/{provider}",
+        };
+
+        (AccessRules.Decide(who, ask, facts, new AccessState("one")).Grant is not null).ShouldBe(isAllowed);
+    }
+
     [Fact]
     public void Policies_can_name_every_action_of_the_operation_table() => S3OperationTable.All
         .SelectMany(row => row.Asks).SelectMany(ask => new[] { ask.Action, ask.ActionFor("1") })
