@@ -93,7 +93,10 @@ internal sealed class ServerNode : IAsyncDisposable
     public IIdSource Ids => _node.Ids;
 
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
-    public string? Fault => MetadataStore.Fault ?? Maps.Fault ?? FaultOfStorage() ?? FaultOfGateway();
+    public string? Fault => MetadataStore.Fault ?? BlobFault ?? FaultOfGateway();
+
+    /// <summary>The part of <see cref="Fault"/> that concerns the handle API, which needs no metadata store.</summary>
+    public string? BlobFault => Maps.Fault ?? FaultOfStorage();
 
     /// <summary>
     /// Why uploads are rejected, in one line; null when they are accepted, or without the gateway role.
