@@ -2,9 +2,14 @@ using Ambry.Identity.Kms;
 
 #pragma warning disable RS0030 // A backup is often only readable: the disk seam opens for writing.
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Ambry.Disks;
+using Ambry.Host.Configuration;
 using Ambry.Host.Credentials;
+using Ambry.Host.Dev;
+using Ambry.Host.Encryption;
 using Ambry.Host.MetadataStore;
+using Ambry.Host.Restore;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
 using Ambry.Log;
@@ -15,26 +20,42 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Ambry.Host;
 
 /// <summary>
-/// `ambry restore`: restores a data folder's metadata store from a backup, while no process uses the folder. Blobs are
-/// not changed.
+/// `ambry restore`: restores a data folder's metadata store from a file or from a backup on the data disks, while no
+/// process uses the folder. Blobs are not changed.
 /// </summary>
 internal static class RestoreCommand
 {
     private const int Failed = 1;
+    private const int ConfigBytesMax = 1024 * 1024;
     private const string LockFile = "lock";
 
     private static readonly Option<string> Data = new("--data")
     {
         Description = "The data folder of the process that is to have the metadata store; it must not have one.",
         HelpName = "DIR",
-        Required = true,
+    };
+
+    private static readonly Option<string> Config = new("--config")
+    {
+        Description = "In place of --data: the configuration of that process. Its data nodes are searched for backups.",
+        HelpName = "FILE",
     };
 
     private static readonly Option<string> BackupFile = new("--file")
     {
-        Description = "A file from 'ambryctl mapping backup'.",
+        Description = "A file from 'ambryctl mapping backup'. Without it, the newest backup on the data disks.",
         HelpName = "FILE",
-        Required = true,
+    };
+
+    private static readonly Option<string> Backup = new("--backup")
+    {
+        Description = "Restore this backup of the data disks, not the newest.",
+        HelpName = "ID",
+    };
+
+    private static readonly Option<bool> List = new("--list")
+    {
+        Description = "Print the backups on the data disks, newest first, and restore nothing.",
     };
 
     private static readonly Option<string> Keys = new("--keys")
@@ -54,8 +75,9 @@ internal static class RestoreCommand
         var command = new Command(
             "restore", "Put a backup of the metadata store into a data folder that has none, while nothing runs on it.")
         {
-            Data, BackupFile, Keys, WithoutKeys,
+            Data, Config, BackupFile, Backup, List, Keys, WithoutKeys,
         };
+        command.Validators.Add(RequireOneForm);
         command.SetAction(RunAsync);
         return command;
     }
@@ -82,16 +104,51 @@ internal static class RestoreCommand
 
     private static async Task<string> RestoreAsync(ParseResult parsed, CancellationToken token)
     {
-        // Open the backup first: a wrong file name must not leave a new folder behind.
-        using Stream source = File.OpenRead(Path.GetFullPath(parsed.GetValue(BackupFile)!));
-        string data = Path.GetFullPath(parsed.GetValue(Data)!);
-        string? keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null;
+        // Check the arguments first: a wrong name must not leave a new folder behind.
+        using Stream? file = parsed.GetValue(BackupFile) is { } path ? File.OpenRead(Path.GetFullPath(path)) : null;
+        ServerOptions options = await ReadOptionsAsync(parsed, token);
+        string data = options.DataFolder;
+        if (file is null && options.IsDev && !DevFolder.HoldsStore(data))
+        {
+            throw new IOException(
+                $"{data} holds no store, and so no backups. Name the data folder, or a backup with {BackupFile.Name}.");
+        }
+
         using var disk = new FileDisk(data);
         using IDisposable held = disk.TryLock(LockFile)
             ?? throw new IOException($"{data} is held by an ambry process: stop it first.");
-        var ringFile = new KeyRingFile(
-            disk, keys, name => keys is null ? Environment.GetEnvironmentVariable(name) : null);
-        KeyRing? ring = await ringFile.ReadAsync(token);
+        RestoreSummary done;
+        if (file is not null)
+        {
+            done = await ToFolderAsync(file);
+        }
+        else
+        {
+            await using OfflineBlobs blobs = await OfflineBlobs.OpenAsync(options, disk, token);
+            var stored = new StoredBackupRestore(blobs, line => ProcessLife.PrintErrorAsync($"warning: {line}"));
+            if (parsed.GetValue(List))
+            {
+                return await stored.ListAsync(token);
+            }
+
+            done = await stored.RunAsync(parsed.GetValue(Backup), ToFolderAsync, token);
+        }
+
+        return FormattableString.Invariant(
+            $"{data}: {done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}. ")
+            + "Let no clients in before 'ambryctl mapping verify' has ended.";
+
+        Task<RestoreSummary> ToFolderAsync(Stream source) => RestoreAsync(parsed, options, disk, source, token);
+    }
+
+    private static async Task<RestoreSummary> RestoreAsync(
+        ParseResult parsed, ServerOptions options, FileDisk disk, Stream source, CancellationToken token)
+    {
+        string? keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null;
+        Func<string, string?> environment = keys is null
+            ? await KeyRingCommand.ExtendEnvironmentAsync(options.Encryption.RingCommand, options.Variables, token)
+            : _ => null;
+        KeyRing? ring = await new KeyRingFile(disk, keys ?? options.KeyRing, environment).ReadAsync(token);
         RestoreSummary done = await MetadataRestore.ToFolderAsync(
             disk,
             ProcessMetadata.Folder,
@@ -109,9 +166,36 @@ internal static class RestoreCommand
             await disk.WriteSecretAsync(KeyRingFile.FileName, await File.ReadAllBytesAsync(keys, token), token);
         }
 
-        return FormattableString.Invariant(
-            $"{data}: {done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}. ")
-            + "Let no clients in before 'ambryctl mapping verify' has ended.";
+        return done;
+    }
+
+    private static async Task<ServerOptions> ReadOptionsAsync(ParseResult parsed, CancellationToken token)
+    {
+        if (parsed.GetValue(Config) is not { } named)
+        {
+            return DevDefaults.For(Path.GetFullPath(parsed.GetValue(Data)!));
+        }
+
+        string file = Path.GetFullPath(named);
+        ServerOptionsResult read = ServerOptionsReader.Read(
+            await ConfigurationFile.ReadAsync(file, ConfigBytesMax, token),
+            Path.GetDirectoryName(file)!,
+            Environment.GetEnvironmentVariable);
+        return read.Options is not { } options ? throw new StartupException($"{file}: {string.Join("; ", read.Faults)}")
+            : options.Has(NodeRole.Metadata) ? options
+            : throw new StartupException($"{file}: name the configuration of a process with the role \"metadata\".");
+    }
+
+    private static void RequireOneForm(CommandResult result)
+    {
+        if (result.GetResult(Data) is null == result.GetResult(Config) is null)
+        {
+            result.AddError($"Name either the folder with {Data.Name}, or its configuration with {Config.Name}.");
+        }
+        else if (new Option[] { BackupFile, Backup, List }.Count(o => result.GetResult(o) is { Implicit: false }) > 1)
+        {
+            result.AddError($"{BackupFile.Name}, {Backup.Name} and {List.Name} exclude each other.");
+        }
     }
 
     /// <summary>An access key that cannot be unsealed would later be rejected with no visible cause.</summary>

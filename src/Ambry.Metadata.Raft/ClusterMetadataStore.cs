@@ -98,6 +98,9 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         return MetadataBackup.RunAsync(target, header, OpenSnapshotAsync, _logger, token);
     }
 
+    public ValueTask<ulong> DigestAsync(int shard, CancellationToken token) =>
+        MetadataBackup.DigestAsync(shard, OpenSnapshotAsync, _logger, token);
+
     public override async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)

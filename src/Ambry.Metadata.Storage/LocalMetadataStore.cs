@@ -131,6 +131,9 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
             target, header, (shard, stop) => ((IShardSnapshots)Shards[shard].State).TakeAsync(stop), _logger, token);
     }
 
+    public ValueTask<ulong> DigestAsync(int shard, CancellationToken token) => MetadataBackup.DigestAsync(
+        shard, (number, stop) => ((IShardSnapshots)Shards[number].State).TakeAsync(stop), _logger, token);
+
     /// <summary>
     /// Erases replaced and deleted values from the log, the leaves and the double-write journals. Takes a few flushes
     /// and does not block clients.

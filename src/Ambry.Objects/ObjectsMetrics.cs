@@ -48,6 +48,13 @@ public sealed class ObjectsMetrics
     /// <summary>An unobserved instance, for a process without a meter factory.</summary>
     internal static ObjectsMetrics None { get; } = new(new Meter(MeterName + ".None"));
 
+    /// <summary>Publishes <see cref="GarbageScanWorker.Age"/>.</summary>
+    public void WatchScan(Func<TimeSpan?> age) => _meter.CreateObservableGauge(
+        "ambry.objects.orphan_scan.age",
+        () => age() is { } known ? [new((long)known.TotalSeconds)] : Array.Empty<Measurement<long>>(),
+        "s",
+        "Time since the last automatic garbage scan ended");
+
     internal void Expired(string kind) => _expired.Add(1, new KeyValuePair<string, object?>("kind", kind));
 
     internal void LifecycleFailed() => _lifecycleFailures.Add(1);

@@ -3,6 +3,7 @@ using Ambry.Host;
 using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Fences;
+using Ambry.Host.MetadataStore;
 using Ambry.Log;
 using Ambry.S3.Names;
 using Microsoft.Extensions.Logging;
@@ -62,6 +63,7 @@ internal sealed class EmbeddedSettings
             // A temporary store does not outlive its process, so it neither syncs writes nor retains deleted content.
             Durability = Folder is null ? DurabilityMode.Interval : dev.Durability,
             Storage = Folder is null ? dev.Storage with { DeletedRetention = TimeSpan.Zero } : dev.Storage,
+            Maintenance = Folder is null ? MaintenanceSettings.Off : dev.Maintenance,
 
             // The variables of the process belong to the program that hosts the server.
             Variables = name => name switch

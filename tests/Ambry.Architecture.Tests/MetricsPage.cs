@@ -10,6 +10,7 @@ using Ambry.Host.Metrics;
 using Ambry.Metadata;
 using Ambry.Network;
 using Ambry.Objects;
+using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Replication;
@@ -99,6 +100,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         var router = new RouterMetrics(collected._meters);
         Measure(router);
         Measure(new ObjectsMetrics(collected._meters));
+        Measure(new BackupMetrics(collected._meters, TimeProvider.System));
         new UsageMetrics(collected._meters).Publish(new UsageReport([new("b", "o", default, new Quota(1, 1))], []));
         Measure(new MetadataMetrics(collected._meters, TimeProvider.System));
         var server = new ServerMetrics(collected._meters);
@@ -124,6 +126,13 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Scanned(GarbageScanResult.Held);
         metrics.GarbageDeleted(BlobKind.Simple, 1);
         metrics.Verified("sound");
+        metrics.WatchScan(() => TimeSpan.Zero);
+    }
+
+    private static void Measure(BackupMetrics metrics)
+    {
+        metrics.Ran("taken");
+        metrics.Publish(DateTimeOffset.UnixEpoch, TimeSpan.Zero, []);
     }
 
     private static void Measure(MetadataMetrics metrics)

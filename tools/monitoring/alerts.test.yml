@@ -101,6 +101,28 @@ tests:
             exp_annotations:
               summary: "a cannot flush metadata to its disk."
 
+  # One replica of the job "current" is cut off and sees no backups.
+  - interval: 1m
+    input_series:
+      - series: ambry_backup_age_seconds{job="failing",instance="a"}
+        values: 43000+60x90
+      - series: ambry_backup_interval_seconds{job="failing",instance="a"}
+        values: 21600+0x90
+      - series: ambry_backup_age_seconds{job="current",instance="b"}
+        values: 43000+60x90
+      - series: ambry_backup_age_seconds{job="current",instance="c"}
+        values: 21000+60x90
+      - series: ambry_backup_interval_seconds{job="current",instance="c"}
+        values: 21600+0x90
+    alert_rule_test:
+      - { alertname: AmbryMetadataBackupOld, eval_time: 62m, exp_alerts: [] }
+      - alertname: AmbryMetadataBackupOld
+        eval_time: 66m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: failing }
+            exp_annotations:
+              summary: "The newest metadata backup of failing is more than two intervals old."
+
   - interval: 1m
     input_series:
       - series: ambry_secrets_unreadable{job="ambry",instance="a",accepted="false"}

@@ -58,6 +58,14 @@ groups:
         annotations:
           summary: "The key ring of {{ $labels.instance }} does not open all access keys and master keys."
 
+      - alert: AmbryMetadataBackupOld
+        expr: min by (job) (ambry_backup_age_seconds) > 2 * max by (job) (ambry_backup_interval_seconds)
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The newest metadata backup of {{ $labels.job }} is more than two intervals old."
+
       - alert: AmbryDiskUnhealthy
         expr: ambry_server_disk_state{state!="Healthy"} == 1
         for: 2m

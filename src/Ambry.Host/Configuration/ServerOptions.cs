@@ -5,6 +5,7 @@ using Ambry.Host.Dev;
 using Ambry.Host.Encryption;
 using Ambry.Host.Fences;
 using Ambry.Host.Handles;
+using Ambry.Host.MetadataStore;
 using Ambry.Host.Minio;
 using Ambry.Host.Sessions;
 using Ambry.Log;
@@ -87,6 +88,8 @@ internal sealed record ServerOptions
     public required ReplicationOptions Replication { get; init; }
 
     public required MetadataSettings MetadataStore { get; init; }
+
+    public MaintenanceSettings Maintenance { get; init; } = new();
 
     public required long RouterMemoryBytes { get; init; }
 

@@ -3,6 +3,7 @@ using Ambry.Host.Admin;
 using Ambry.Host.Components;
 using Ambry.Host.Encryption;
 using Ambry.Host.Handles;
+using Ambry.Host.MetadataStore;
 using Ambry.Host.Sessions;
 using Ambry.Protocol;
 using Ambry.Replication;
@@ -80,6 +81,7 @@ internal sealed class ServerOptionsReader
                 _file.Get(ServerSettings.ScrubRate),
                 _file.Get(ServerSettings.HardDelete)),
             Replication = ReadReplication(),
+            Maintenance = MaintenanceSettings.Read(_file),
             MetadataStore = metadataStore,
             RouterMemoryBytes = ReadBudget(ServerSettings.RouterMemory),
             DrainLimit = _file.Get(ServerSettings.DrainLimit),

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Ambry.Handles;
 using Ambry.Host.Admin;
 using Ambry.Host.Encryption;
+using Ambry.Host.MetadataStore;
 using Ambry.Host.Sessions;
 using Ambry.Log;
 using Ambry.Network;
@@ -402,6 +403,6 @@ internal static class ServerSettings
         Durability, SegmentSize, ReserveSpace, CacheUploads, DeletedRetention, CompactionRate, ScrubRate, HardDelete,
         ReplicationMode, WorkersWithin, WorkersBetween, RateWithin, RateBetween,
         MetadataShards, MetadataBucketShards, MetadataBucketsPerOwner, MetadataDocumentsPerOwner, MetadataCache,
-        MetadataElectionTimeout, MetadataMembers, RouterMemory, DrainLimit, LogLevel,
+        MetadataElectionTimeout, MetadataMembers, .. MaintenanceSettings.Keys, RouterMemory, DrainLimit, LogLevel,
     ];
 }

@@ -200,6 +200,8 @@ internal static class DevCommand
         {
             Data, Listen, TlsCertificate, TlsKey, Admin, AdminTlsCertificate, AdminTlsKey, Region, Domain,
             TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin, IdentityFlags.AccessFile,
+            MaintenanceFlags.BackupInterval, MaintenanceFlags.BackupsKept, MaintenanceFlags.ScanInterval,
+            MaintenanceFlags.ScanRate,
             CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
             AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, CacheUploads, RouterMemory,
             KeysWithoutTls, Vault, VaultToken, OldUrlLifeMax, AcceptLossFlag.Option, Verbose,
@@ -355,6 +357,7 @@ internal static class DevCommand
                 parsed.GetValue(HardDelete)),
             RouterMemoryBytes = ReadBytes(parsed, RouterMemory),
             MetadataStore = defaults.MetadataStore with { CacheBytes = ReadBytes(parsed, cache) },
+            Maintenance = MaintenanceFlags.Read(parsed, defaults.Maintenance),
             Encryption = new EncryptionSettings
             {
                 AllowsCustomerKeysWithoutTls = parsed.GetValue(KeysWithoutTls),

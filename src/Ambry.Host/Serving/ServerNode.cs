@@ -80,6 +80,9 @@ internal sealed class ServerNode : IAsyncDisposable
     /// <summary>Null without the gateway role.</summary>
     public BlobRouter? Router { get; private set; }
 
+    /// <summary>Null unless this process has or asks a metadata store, and reaches the data nodes.</summary>
+    public MetadataMaintenance? Maintenance { get; private set; }
+
     /// <summary>Null when this process serves no S3 clients.</summary>
     public LateGateway? Gateway { get; private set; }
 
@@ -178,11 +181,7 @@ internal sealed class ServerNode : IAsyncDisposable
             OpenGateway(await NodeKms.OpenVaultAsync(_node, token));
         }
 
-        if (MetadataStore.Member is not null && Gateway is null)
-        {
-            OpenGarbageCollection();
-        }
-
+        OpenMaintenance();
         Jobs = _node.Lifetime.Own(new AdminJobs(_node.Time, _node.Ids, _node.Logs.CreateLogger("Ambry.Host.Jobs")));
         if (_network is not null)
         {
@@ -314,11 +313,27 @@ internal sealed class ServerNode : IAsyncDisposable
         return store;
     }
 
+    private void OpenMaintenance()
+    {
+        BlobRouter? router = Router;
+        if (MetadataStore.Member is not null && Gateway is null)
+        {
+            OpenGarbageCollection(router ??= CreateRouter());
+        }
+
+        if (router is not null && MetadataStore.Place != MetadataPlace.None)
+        {
+            var listing = new ClusterBlobListing(Maps.Live, ReplicationClient());
+            Maintenance = new MetadataMaintenance(_node, MetadataStore, router, listing, Seal);
+            Maintenance.Drive();
+        }
+    }
+
     /// <summary>A shard's leader deletes the blobs of its deleted objects, regardless of the process's roles.</summary>
-    private void OpenGarbageCollection()
+    private void OpenGarbageCollection(BlobRouter router)
     {
         var garbageCollection = new LeaderGarbageCollection(
-            MetadataStore, Router ?? CreateRouter(), _node.Meters!, _node.Time, _node.Logs);
+            MetadataStore, router, _node.Meters!, _node.Time, _node.Logs);
         S3Component.DriveGarbageCollection(_node.Lifetime, garbageCollection.RunOnceAsync, _node.Time, _node.Logs);
     }
 

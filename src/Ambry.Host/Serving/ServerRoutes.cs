@@ -13,6 +13,7 @@ internal static class ServerRoutes
             .. HealthRoutes.Create(readiness, () => node()?.Fault, () => node()?.WriteFault),
             .. ClusterMapRoutes.Create(() => node()?.Maps, () => node()?.SharedMap),
             BackupRoute.Create(() => node()?.MetadataStore.Store),
+            .. StoredBackupRoutes.Create(() => node()?.Maintenance?.Backups, () => node()?.Jobs),
             .. MetadataRoutes.Create(() => node()?.MetadataStore.Store, () => node()?.Jobs),
             .. ConsistencyRoutes.Create(() => node()?.Gateway?.S3?.Consistency, () => node()?.Jobs),
             .. LifecycleRoutes.Create(() => node()?.Gateway?.S3?.Lifecycle, () => node()?.Jobs),

@@ -40,12 +40,14 @@ internal static class MetadataBackup
         using var writer = new BackupWriter(target);
         await writer.BeginAsync(header, token).ConfigureAwait(false);
         long items = 0;
+        ulong[] digests = new ulong[header.ShardCount];
         for (int i = 1; i <= header.ShardCount; i++)
         {
             int shard = i % header.ShardCount;
-            items += await ReadAsync(
+            (long written, digests[shard]) = await ReadAsync(
                 open, shard, moment => WriteShardAsync(writer, header, shard, moment, token), logger, token)
                 .ConfigureAwait(false);
+            items += written;
         }
 
         // The system shard was read last, so its sets already include the references from the other shards.
@@ -58,7 +60,26 @@ internal static class MetadataBackup
 
         await writer.EndAsync(header.ShardCount, items, token).ConfigureAwait(false);
         SnapshotLog.BackedUp(logger, header.ShardCount, items, writer.BytesWritten);
-        return new BackupSummary(header.ShardCount, items, writer.BytesWritten);
+        return new BackupSummary(header.ShardCount, items, writer.BytesWritten) { ShardDigests = digests };
+    }
+
+    /// <inheritdoc cref="IMetadataBackup.DigestAsync"/>
+    public static ValueTask<ulong> DigestAsync(
+        int shard, BackupShardOpener open, ILogger logger, CancellationToken token) =>
+        ReadAsync(open, shard, moment => DigestAsync(moment, token), logger, token);
+
+    private static async ValueTask<ulong> DigestAsync(IShardSnapshot snapshot, CancellationToken token)
+    {
+        using var digest = new ShardDigest();
+        ReadOnlyMemory<byte> after = default;
+        while (await snapshot.ReadAsync(after, BackupFormat.PageBytes, token).ConfigureAwait(false)
+            is { Count: > 0 } page)
+        {
+            digest.Add(page);
+            after = page[^1].Key;
+        }
+
+        return digest.Finish();
     }
 
     private static async ValueTask<int> ReadLevelAsync(IShardSnapshot system, CancellationToken token)
@@ -102,10 +123,11 @@ internal static class MetadataBackup
     /// <summary>A member went away, or the state was replaced by another member's.</summary>
     private static bool IsLost(Exception fault) => fault is SnapshotLostException or ObjectDisposedException;
 
-    private static async ValueTask<long> WriteShardAsync(
+    private static async ValueTask<(long Items, ulong Digest)> WriteShardAsync(
         BackupWriter writer, BackupHeader header, int shard, IShardSnapshot snapshot, CancellationToken token)
     {
         await writer.BeginShardAsync(shard, snapshot.Index, token).ConfigureAwait(false);
+        using var digest = new ShardDigest();
         long items = 0;
         ReadOnlyMemory<byte> after = default;
         while (await snapshot.ReadAsync(after, BackupFormat.PageBytes, token).ConfigureAwait(false)
@@ -117,12 +139,13 @@ internal static class MetadataBackup
             }
 
             await writer.ItemsAsync(page, token).ConfigureAwait(false);
+            digest.Add(page);
             items += page.Count;
             after = page[^1].Key;
         }
 
         await writer.EndShardAsync(shard, items, token).ConfigureAwait(false);
-        return items;
+        return (items, digest.Finish());
     }
 
     /// <summary>Writes owning keys before references, so the partial output of a lost snapshot is harmless.</summary>

@@ -15,7 +15,8 @@ internal static class MessageRights
 
     public static readonly FrozenDictionary<MessageType, PeerRoles> Rows = new Dictionary<MessageType, PeerRoles>
     {
-        [MessageType.Put] = Gateway,
+        // Metadata replicas store their backups as blobs.
+        [MessageType.Put] = Gateway | Metadata,
 
         // A metadata shard's leader deletes the blobs of deleted objects, and reads their part lists.
         [MessageType.Get] = Gateway | Metadata,
@@ -23,8 +24,8 @@ internal static class MessageRights
         [MessageType.UpdateTtl] = Gateway,
         [MessageType.Undelete] = Gateway,
 
-        // Gateways compare keys with blobs.
-        [MessageType.ReplicaMetadata] = Gateway | Data,
+        // Gateways compare keys with blobs, and metadata replicas search for their backups.
+        [MessageType.ReplicaMetadata] = PeerRoles.All,
         [MessageType.FetchBlobs] = Data,
         [MessageType.ClusterMap] = PeerRoles.All,
         [MessageType.ChangedPartitions] = Data,

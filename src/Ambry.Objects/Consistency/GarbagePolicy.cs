@@ -89,6 +89,12 @@ internal sealed class GarbagePolicy(
     {
         try
         {
+            if (options.IsAutomatic
+                && (await StoreProvenance.ReadAsync(metadataStore, time.GetUtcNow(), token)).Withheld.Contains(id))
+            {
+                return GarbageScanResult.Withheld;
+            }
+
             var now = await metadataStore.GetIdentityAsync(token);
             return now.Covers(id) || (now.BornAt == identity.BornAt && options.ForcedGenerations.Contains(id))
                 ? GarbageScanResult.Orphan

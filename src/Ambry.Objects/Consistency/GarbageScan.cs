@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Backups;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -75,7 +76,11 @@ public sealed class GarbageScan
             }
         }
 
-        if (await new ReferenceScan(_metadataStore, _time, _logger).RunAsync(options, token) is { } references)
+        var referenceScan = new ReferenceScan(_metadataStore, _time, _logger)
+        {
+            MadeAfter = options.IsAutomatic ? await FindLastLossAsync(token) + options.ClockSkewMax : default,
+        };
+        if (await referenceScan.RunAsync(options, token) is { } references)
         {
             progress.Count(references);
         }
@@ -89,6 +94,14 @@ public sealed class GarbageScan
         Log.GarbageScanned(
             _logger, report.Examined, report.Unreferenced.Blobs, report.Deleted.Blobs, report.IsComplete);
         return report;
+    }
+
+    /// <summary>The last time at which the store may have lost keys.</summary>
+    private async ValueTask<DateTimeOffset> FindLastLossAsync(CancellationToken token)
+    {
+        var markedAt = (await StoreProvenance.ReadAsync(_metadataStore, _time.GetUtcNow(), token)).MarkedAt;
+        var bornAt = (await _metadataStore.GetIdentityAsync(token)).BornAt;
+        return markedAt > bornAt ? markedAt : bornAt;
     }
 
     /// <summary>
@@ -136,7 +149,7 @@ public sealed class GarbageScan
 
             bool isReplaced = page.Next.Token.Incarnation != position.Token.Incarnation;
             end = end < 0 || isReplaced ? page.LastLsn : end;
-            foreach (var blob in page.Blobs)
+            foreach (var blob in page.Blobs.Where(blob => !BackupBlobs.Contains(blob.Id)))
             {
                 await ExamineAsync(run, blob, token);
             }
@@ -144,6 +157,7 @@ public sealed class GarbageScan
             stalls = page.Next == position ? stalls + 1 : 0;
             position = page.Next;
             run.Progress.MoveTo(position);
+            await (run.Progress.Checkpoint?.Invoke(position, token) ?? ValueTask.CompletedTask);
             if (position.Token.Lsn >= end)
             {
                 return true;

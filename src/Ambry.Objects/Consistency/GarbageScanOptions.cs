@@ -23,6 +23,9 @@ public sealed class GarbageScanOptions
     /// </summary>
     public IReadOnlySet<Guid> ForcedGenerations { get; set; } = new HashSet<Guid>();
 
+    /// <summary>Keeps the blobs and references that predate the store's <c>StoreProvenance</c>.</summary>
+    internal bool IsAutomatic { get; init; }
+
     /// <summary>Blobs examined per second; 0 for no limit.</summary>
     public double BlobsPerSecond { get; set; } = 500;
 

@@ -36,6 +36,12 @@ public sealed class GarbageScanProgress
         }
     }
 
+    /// <summary>An earlier process has scanned the partitions before this one.</summary>
+    internal PartitionId FirstPartition { get; init; }
+
+    /// <summary>Called after each page. An exception ends the scan.</summary>
+    internal Func<BlobListPosition, CancellationToken, ValueTask>? Checkpoint { get; init; }
+
     public GarbageScanReport ToReport()
     {
         lock (_gate)
@@ -71,7 +77,7 @@ public sealed class GarbageScanProgress
     {
         lock (_gate)
         {
-            return _done.Contains(partition);
+            return partition.Value < FirstPartition.Value || _done.Contains(partition);
         }
     }
 

@@ -46,6 +46,9 @@ public enum GarbageScanResult
 
     /// <summary>An unreferenced blob that could not be deleted now.</summary>
     DeleteFailed,
+
+    /// <summary>Unreferenced, but the store may have lost its key, so only an operator's scan deletes it.</summary>
+    Withheld,
 }
 
 /// <param name="SizeBytes">The size of the blob's own content.</param>

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Backups;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -158,7 +159,7 @@ public sealed class MetadataRebuilder
     {
         // Chunks are reached through their composite.
         bool isOfUse = run.IsOfSharedParts ? blob.Id.Kind == BlobKind.Loan : blob.Id.Kind != BlobKind.Chunk;
-        if (!isOfUse || !run.IsNew(blob.Id))
+        if (!isOfUse || BackupBlobs.Contains(blob.Id) || !run.IsNew(blob.Id))
         {
             return;
         }

@@ -16,6 +16,9 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
 
     private const int Walks = 2;
 
+    /// <summary>Older references are kept, because the store may have lost their keys.</summary>
+    public DateTimeOffset MadeAfter { get; init; }
+
     /// <summary>Returns null if a shard was unavailable. Unchecked references are not released.</summary>
     public async ValueTask<ReferenceTally?> RunAsync(GarbageScanOptions options, CancellationToken token)
     {
@@ -35,7 +38,8 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
 
                 foreach (var reference in page.References)
                 {
-                    if (SharingId.MadeAt(reference.ReferenceId) is { } madeAt && madeAt <= before)
+                    if (SharingId.MadeAt(reference.ReferenceId) is { } madeAt && madeAt <= before
+                        && madeAt > MadeAfter)
                     {
                         batch[reference.ReferenceId] = new Kept(shard, reference.Blob);
                     }

@@ -36,6 +36,9 @@ internal sealed class TestMeters : IMeterFactory
         return meter;
     }
 
+    /// <summary>Adds the present values of the gauges to their sums.</summary>
+    public void Observe() => _listener.RecordObservableInstruments();
+
     public long Sum(string instrument, string tag)
     {
         lock (_sums)

@@ -13,7 +13,7 @@ internal static class MetadataCommand
             + "fits what the data nodes hold. Long ones run in the process that is asked and are looked at from here; "
             + "Ctrl-C leaves them running.")
         {
-            StatusCommand.Create(io), BackupCommand.Create(io), JobCommand.Create(io),
+            StatusCommand.Create(io), BackupCommand.Create(io), StoredBackupsCommand.Create(io), JobCommand.Create(io),
         };
         foreach (Command verb in JobVerbs.Create(io))
         {

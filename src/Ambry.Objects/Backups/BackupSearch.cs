@@ -1,0 +1,103 @@
+using Ambry.Protocol;
+using Ambry.Router;
+
+namespace Ambry.Objects.Backups;
+
+/// <summary>
+/// Finds the backups on the data nodes without a metadata store. It lists the index of every replica, because one
+/// replica may lack the newest backup, and reads only the blobs of backups. Thread safe.
+/// </summary>
+public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
+{
+    private const int PageRecords = 2048;
+
+    public async ValueTask<FoundBackups> RunAsync(CancellationToken token)
+    {
+        var blobs = new Dictionary<BlobId, BlobListItem>();
+        List<PartitionId> unlisted = [];
+        List<PartitionId> partlyListed = [];
+        foreach (var partition in listing.Partitions)
+        {
+            var replicas = listing.ReplicasOf(partition);
+            int listed = 0;
+            foreach (var node in replicas)
+            {
+                listed += await TryListAsync(BlobListPosition.Start(partition, node), blobs, token) ? 1 : 0;
+            }
+
+            (listed == 0 ? unlisted : listed < replicas.Count ? partlyListed : null)?.Add(partition);
+        }
+
+        List<StoredBackup> backups = [];
+        List<BlobListItem> unreadable = [];
+        foreach (var root in blobs.Values.Where(blob => blob.Id.Kind != BlobKind.Chunk))
+        {
+            var read = await router.GetPropertiesAsync(root.Id, token);
+            if (read.Properties is { } properties && BackupLabel.TryDecode(read.UserMetadata) is { } label)
+            {
+                backups.Add(new StoredBackup(label, root.Id.ToString(), properties.SizeBytes));
+            }
+            else if (read.Error != RouterError.NotFound)
+            {
+                unreadable.Add(root);
+            }
+        }
+
+        return new FoundBackups(
+            [.. backups.OrderByDescending(backup => backup.Label.Order)],
+            unreadable,
+            [.. blobs.Values.Where(blob => blob.Id.Kind == BlobKind.Chunk)],
+            unlisted,
+            partlyListed);
+    }
+
+    /// <summary>Returns the label of a live chunk; null with the error otherwise.</summary>
+    public async ValueTask<(RouterError Error, BackupLabel? Label)> LabelOfAsync(BlobId chunk, CancellationToken token)
+    {
+        var read = await router.GetPropertiesAsync(chunk, token);
+        return (read.Error, read.Error == RouterError.None ? BackupLabel.TryDecode(read.UserMetadata) : null);
+    }
+
+    private async ValueTask<bool> TryListAsync(
+        BlobListPosition position, Dictionary<BlobId, BlobListItem> blobs, CancellationToken token)
+    {
+        long end = -1;
+        while (true)
+        {
+            var page = await listing.ReadAsync(position, PageRecords, token);
+            if (page.Error != RouterError.None)
+            {
+                return false;
+            }
+
+            foreach (var blob in page.Blobs.Where(blob => BackupBlobs.Contains(blob.Id)))
+            {
+                blobs[blob.Id] = blob;
+            }
+
+            end = end < 0 || page.Next.Token.Incarnation != position.Token.Incarnation ? page.LastLsn : end;
+            if (page.Next.Token.Lsn >= end || page.Next == position)
+            {
+                return page.Next.Token.Lsn >= end;
+            }
+
+            position = page.Next;
+        }
+    }
+}
+
+/// <param name="Backups">The complete backups, newest first.</param>
+/// <param name="Unreadable">The root blobs whose labels cannot be read.</param>
+/// <param name="Chunks">The chunks of all backups, including some deleted ones.</param>
+/// <param name="Unlisted">The partitions of which no replica answered.</param>
+/// <param name="PartlyListed">The partitions of which only some replicas answered.</param>
+public sealed record FoundBackups(
+    IReadOnlyList<StoredBackup> Backups,
+    IReadOnlyList<BlobListItem> Unreadable,
+    IReadOnlyList<BlobListItem> Chunks,
+    IReadOnlyList<PartitionId> Unlisted,
+    IReadOnlyList<PartitionId> PartlyListed)
+{
+    /// <summary>Whether no other backup can exist.</summary>
+    public bool IsComplete => Unreadable.Count + Unlisted.Count + PartlyListed.Count == 0;
+}

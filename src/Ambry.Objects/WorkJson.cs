@@ -1,0 +1,31 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Ambry.Objects.Backups;
+using Ambry.Objects.Consistency;
+
+namespace Ambry.Objects;
+
+/// <summary>The records of automatic backups and scans: docs/formats.md, "Metadata: background work".</summary>
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(LeaseRecord))]
+[JsonSerializable(typeof(BackupLabel))]
+[JsonSerializable(typeof(BackupCatalog))]
+[JsonSerializable(typeof(GarbageScanPass))]
+internal sealed partial class WorkJson : JsonSerializerContext
+{
+    /// <summary>Returns null for an absent or unreadable record.</summary>
+    public static T? TryRead<T>(ReadOnlyMemory<byte>? bytes, JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return bytes is { } present ? JsonSerializer.Deserialize(present.Span, type) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,163 @@
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Objects.Backups;
+using Ambry.Objects.Consistency;
+using Ambry.Protocol;
+using Ambry.Testing;
+using Ambry.Tests.Router;
+using Shouldly;
+using Xunit;
+
+namespace Ambry.Tests.Objects;
+
+public sealed class GarbageScanWorkerTests
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromDays(1);
+
+    [Fact]
+    public async Task The_blobs_of_a_crash_go_when_they_are_old_and_a_pass_is_due()
+    {
+        await using var world = await StartAsync();
+        var before = world.Objects.LiveBlobs;
+        await RunAsync(world, TimeSpan.FromHours(2));
+        await LeakAsync(world);
+        int withLeak = world.Objects.LiveBlobs.Count;
+        await world.OpenAsync();
+
+        await RunAsync(world, TimeSpan.FromHours(22));
+        world.Objects.LiveBlobs.Count.ShouldBe(withLeak, "the pass ran, but the blobs are young");
+        await RunAsync(world, TimeSpan.FromHours(23));
+        world.Objects.LiveBlobs.Count.ShouldBe(withLeak, "the blobs are old, but no pass is due");
+        await RunAsync(world, TimeSpan.FromHours(1));
+
+        world.Objects.LiveBlobs.ShouldBe(before, ignoreOrder: true);
+    }
+
+    [Theory]
+    [InlineData("restored")]
+    [InlineData("empty")]
+    [InlineData("rolled back")]
+    [InlineData("rolled back by an earlier release")]
+    public async Task The_blobs_of_lost_keys_stay_and_later_leaks_go(string how)
+    {
+        await using var world = await BackupWorld.CreateAsync();
+        await (how == "rolled back by an earlier release" ? Task.CompletedTask : RunAsync(world, TimeSpan.Zero));
+        StoredBackup backup = await world.Worker.TakeAsync(default);
+        SimDisk snapshot = world.Snapshot();
+        await world.Objects.PutWellAsync("lost", RouterWorld.Bytes(10_000));
+        var before = world.Objects.LiveBlobs;
+        await (how == "restored" ? world.RestoreAsync(backup) : world.OpenAsync(how == "empty" ? new() : snapshot));
+        await (how == "empty" ? world.CreateBucketAsync() : Task.CompletedTask);
+        await (how == "rolled back" ? MarkAsync(world) : Task.CompletedTask);
+        await RunAsync(world, TimeSpan.Zero);
+        await LeakAsync(world);
+
+        await RunAsync(world, 2 * Interval);
+        await RunAsync(world, 300 * Interval);
+
+        world.Objects.LiveBlobs.ShouldBe(before, ignoreOrder: true);
+        if (how.StartsWith("rolled back", StringComparison.Ordinal))
+        {
+            world.Log.Texts.ShouldContain(line => line.StartsWith("4 unreferenced blobs", StringComparison.Ordinal));
+            (await world.Objects.ScanAsync()).Deleted.Blobs.ShouldBe(4, "an operator's scan deletes them");
+        }
+    }
+
+    [Fact]
+    public async Task A_rebuild_that_begins_during_a_pass_stops_its_deletes()
+    {
+        await using var world = await StartAsync();
+        await LeakAsync(world);
+        var before = world.Objects.LiveBlobs;
+
+        // The scan reads a blob before it decides on it.
+        world.Objects.Routing.Peers.Gate = async _ => await world.Store.MarkRebuiltAsync(default);
+
+        await RunAsync(world, 2 * Interval);
+
+        world.Objects.LiveBlobs.ShouldBe(before, ignoreOrder: true);
+        world.Log.Events.ShouldContain(6411);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task A_reference_without_a_key_is_released_unless_it_predates_a_loss(bool isMarked, int left)
+    {
+        await using var world = await StartAsync();
+        await RunAsync(world, TimeSpan.FromHours(2));
+        await StopBeforeCommitAsync(world, () => world.Objects.CopyAsync("key-1", "copy"));
+        await (isMarked ? MarkAsync(world) : Task.CompletedTask);
+
+        await RunAsync(world, 2 * Interval);
+
+        (await world.Objects.ScanAsync(isDryRun: true)).References.ShouldBe(new ReferenceTally(left, 0));
+    }
+
+    [Fact]
+    public async Task A_restart_continues_the_pass()
+    {
+        await using var world = await StartAsync();
+        await LeakAsync(world);
+        var nodes = world.Objects.Nodes;
+        using var stop = new CancellationTokenSource();
+        nodes.BeforePage = () =>
+        {
+            world.Objects.Routing.Time.Advance(TimeSpan.FromSeconds(5));
+            if (nodes.Requests == 5)
+            {
+                stop.Cancel();
+            }
+        };
+        world.Objects.Routing.Time.Advance(2 * Interval);
+        await Should.ThrowAsync<OperationCanceledException>(async () => await Create(world).RunOnceAsync(stop.Token));
+        nodes.BeforePage = null;
+        int requests = nodes.Requests;
+
+        await RunAsync(world, TimeSpan.Zero);
+        nodes.Requests.ShouldBe(requests, "the stopped gateway still has the lease");
+        await RunAsync(world, TimeSpan.FromMinutes(1));
+
+        (nodes.Requests - requests).ShouldBeInRange(1, 3, "of six partitions");
+        world.Objects.LiveBlobs.Count.ShouldBe(1);
+    }
+
+    private static async Task<BackupWorld> StartAsync()
+    {
+        var world = await BackupWorld.CreateAsync();
+        await Create(world).PrepareAsync(default);
+        return world;
+    }
+
+    private static GarbageScanWorker Create(BackupWorld world) => new(
+        world.Objects.NewScan(),
+        world.Objects.Metadata,
+        new GarbageScanSchedule(Interval, 0, new RandomIdSource().NextId(), IsShared: true),
+        world.Objects.Routing.Time,
+        world.Log);
+
+    private static async Task RunAsync(BackupWorld world, TimeSpan after)
+    {
+        world.Objects.Routing.Time.Advance(after);
+        await Create(world).RunOnceAsync(default);
+    }
+
+    private static async Task MarkAsync(BackupWorld world) =>
+        await StoreProvenance.MarkAsync(world.Store.Settings, world.Objects.Routing.Time.GetUtcNow(), default);
+
+    private static async Task LeakAsync(BackupWorld world)
+    {
+        int blobs = world.Objects.LiveBlobs.Count;
+        await StopBeforeCommitAsync(world, () => world.Objects.PutAsync("leaked", RouterWorld.Bytes(10_000)));
+        world.Objects.LiveBlobs.Count.ShouldBe(blobs + 4);
+    }
+
+    private static async Task StopBeforeCommitAsync(BackupWorld world, Func<Task<Outcome<StoredObject>>> write)
+    {
+        world.Objects.Metadata.Before = operation => operation == nameof(IMetadataStore.CommitObjectAsync)
+            ? throw new IOException("stopped")
+            : Task.CompletedTask;
+        await Should.ThrowAsync<IOException>(write);
+        world.Objects.Metadata.Before = null;
+    }
+}
