@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Ambry.Tests.Control;
 
+[Trait("Speed", "Slow")]
 public sealed class ControlCertificateTests : IDisposable
 {
     private const UnixFileMode UserOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -6,6 +6,7 @@ using Xunit;
 namespace Ambry.Tests.Control;
 
 /// <summary>`ambryctl cluster` on files.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ControlClusterMapTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ambryctl-").FullName;

@@ -8,6 +8,7 @@ using Xunit;
 namespace Ambry.Tests.Control;
 
 /// <summary>The options and usage errors that all verbs of `ambryctl` share.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ControlLineTests
 {
     private static readonly string[] OfflineVerbs =

@@ -6,6 +6,7 @@ using Xunit;
 namespace Ambry.Tests.Control;
 
 /// <summary>`ambryctl verify cluster` over records that nodes are made to answer.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ControlVerifyClusterTests : IAsyncDisposable
 {
     private static readonly DateTimeOffset Noon = new(2024, 5, 1, 12, 0, 0, TimeSpan.Zero);

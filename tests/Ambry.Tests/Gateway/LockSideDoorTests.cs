@@ -15,6 +15,7 @@ namespace Ambry.Tests.Gateway;
 /// The root owner sends every operation of the table at a locked version, with and without its id. The version is read
 /// back after garbage collection; only the requests that S3 allows may have removed it or its lock.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class LockSideDoorTests : LockedBucketTest
 {
     [Theory]

@@ -10,6 +10,7 @@ using static Ambry.Tests.Log.RewriteTesting;
 
 namespace Ambry.Tests.Log;
 
+[Trait("Speed", "Slow")]
 public sealed class LogEraseTests(ITestOutputHelper output)
 {
     private const byte ErasedKind = 9;

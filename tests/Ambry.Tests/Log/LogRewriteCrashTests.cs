@@ -13,6 +13,7 @@ namespace Ambry.Tests.Log;
 /// Stops the machine at every call of a script of rewrites; what comes back is the log before or after the step that
 /// was going on, and nothing else.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class LogRewriteCrashTests(ITestOutputHelper output)
 {
     private const int SeedsPerPoint = 6;

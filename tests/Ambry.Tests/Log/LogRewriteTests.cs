@@ -7,6 +7,7 @@ using static Ambry.Tests.Log.RewriteTesting;
 
 namespace Ambry.Tests.Log;
 
+[Trait("Speed", "Slow")]
 public sealed class LogRewriteTests
 {
     private static readonly uint First = LogSegmentState.FirstCompactedNumber;

@@ -12,6 +12,7 @@ namespace Ambry.Tests.Log;
 /// The process is killed, or its log fails and is opened anew, and then the power is cut: what the opening between the
 /// two has seen need not be on the disk, and what it did in consequence may be.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class LogTwoFaultTests
 {
     private const int Size = 15_000;

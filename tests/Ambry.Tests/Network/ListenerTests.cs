@@ -12,6 +12,7 @@ using Xunit;
 namespace Ambry.Tests.Network;
 
 /// <summary>What a listener does with peers that ask too much, too slowly, or not in the protocol's words.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ListenerTests
 {
     private static readonly byte[] MapRequest = RawPeer.Sealed(ReplicationCodec.EncodeMapRequest(3), 5);

@@ -6,6 +6,7 @@ using Xunit;
 namespace Ambry.Tests.Network;
 
 /// <summary>Every message type with every role, on a real connection that has proved the role.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RoleTests : IDisposable
 {
     private static readonly PeerRoles[] Roles = [PeerRoles.Gateway, PeerRoles.Data, PeerRoles.Metadata];

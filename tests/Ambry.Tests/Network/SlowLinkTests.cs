@@ -9,6 +9,7 @@ namespace Ambry.Tests.Network;
 /// <remarks>These run alone: a pause of the process that other tests cause looks like a stalled link.</remarks>
 [CollectionDefinition(nameof(SlowLinkTests), DisableParallelization = true)]
 [Collection(nameof(SlowLinkTests))]
+[Trait("Speed", "Slow")]
 public sealed class SlowLinkTests
 {
     private const int Mebi = 1024 * 1024;

@@ -12,6 +12,7 @@ using Xunit;
 namespace Ambry.Tests.Objects;
 
 /// <summary>Objects of many appends.</summary>
+[Trait("Speed", "Slow")]
 public sealed class PartGroupsTests
 {
     private const int ChunkBytes = 64 * 1024;

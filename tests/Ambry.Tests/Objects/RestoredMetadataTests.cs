@@ -23,6 +23,7 @@ namespace Ambry.Tests.Objects;
 /// one after the other. Some names of the backup have lost their blobs by its end; no other one may lose anything when
 /// names and uploads are deleted after a restore.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class RestoredMetadataTests(ITestOutputHelper output)
 {
     private static readonly string[] Keys = ["a", "b", "c", "d", "e", "f", "g", "h"];

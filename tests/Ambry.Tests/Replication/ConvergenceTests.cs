@@ -14,6 +14,7 @@ namespace Ambry.Tests.Replication;
 /// Three replicas under random changes, lost calls, restarts, power cuts and wiped disks. Then the faults stop, and all
 /// agree; nothing that is still somewhere by a quorum's word is lost.
 /// </summary>
+[Trait("Speed", "Slow")]
 public class ConvergenceTests(ITestOutputHelper output)
 {
     private const int Blobs = 40;

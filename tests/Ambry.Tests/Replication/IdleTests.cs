@@ -10,6 +10,7 @@ using static Ambry.Tests.Replication.ReplicationKit;
 namespace Ambry.Tests.Replication;
 
 /// <summary>Partitions without changes cost nothing, and every change still arrives.</summary>
+[Trait("Speed", "Slow")]
 public sealed class IdleTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

@@ -15,6 +15,7 @@ namespace Ambry.Tests.Router;
 
 /// <summary>Router, peer client and listeners together, with the limits that a cluster has, over slow links.</summary>
 [Collection(nameof(SlowLinkTests))]
+[Trait("Speed", "Slow")]
 public class SlowClusterTests(ITestOutputHelper output)
 {
     private const int Mebi = 1024 * 1024;

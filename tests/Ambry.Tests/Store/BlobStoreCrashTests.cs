@@ -13,6 +13,7 @@ namespace Ambry.Tests.Store;
 /// The machine stops at every disk call of a script, in turn: each write, sync, rename, creation, deletion and cut.
 /// What was acknowledged must be there, what was deleted must be gone, and the store must go on.
 /// </summary>
+[Trait("Speed", "Slow")]
 public class BlobStoreCrashTests(ITestOutputHelper output)
 {
     private const int Seeds = 3;

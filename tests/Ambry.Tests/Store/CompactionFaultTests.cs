@@ -13,6 +13,7 @@ using static Ambry.Tests.Store.StoreKit;
 namespace Ambry.Tests.Store;
 
 /// <summary>Compaction on disks that are full or damaged, stopped in the middle, or cut off at any call.</summary>
+[Trait("Speed", "Slow")]
 public class CompactionFaultTests(ITestOutputHelper output)
 {
     private static readonly CompactionRange All = new(1, long.MaxValue);

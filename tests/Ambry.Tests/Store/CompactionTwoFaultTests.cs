@@ -12,6 +12,7 @@ namespace Ambry.Tests.Store;
 /// <summary>
 /// A store is killed anywhere in a compaction or an erasure, and the power is cut anywhere in the start that follows.
 /// </summary>
+[Trait("Speed", "Slow")]
 public class CompactionTwoFaultTests
 {
     private readonly FakeTimeProvider _time = new(Start);

@@ -13,6 +13,7 @@ namespace Ambry.Tests.Store;
 /// <summary>
 /// An index under appends, rolls, flushes, compaction cycles, bit rot and restarts, against the records that are live.
 /// </summary>
+[Trait("Speed", "Slow")]
 public class IndexModelTests(ITestOutputHelper output)
 {
     private const int Ids = 25;

@@ -11,6 +11,7 @@ using static Ambry.Tests.Store.StoreKit;
 
 namespace Ambry.Tests.Store;
 
+[Trait("Speed", "Slow")]
 public class ScrubTests
 {
     private readonly FakeTimeProvider _time = new(Start);

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Engine;
 
+[Trait("Speed", "Slow")]
 public sealed class ShardEngineCrashTests(ITestOutputHelper output)
 {
     private const string DataFile = "s0/shard.db";

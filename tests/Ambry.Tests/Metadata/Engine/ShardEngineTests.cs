@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Engine;
 
+[Trait("Speed", "Slow")]
 public sealed class ShardEngineTests(ITestOutputHelper output)
 {
     private static CancellationToken None => CancellationToken.None;

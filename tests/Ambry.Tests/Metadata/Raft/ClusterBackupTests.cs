@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Backups of a replicated mapping, asked for by a process that is no member.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ClusterBackupTests(ITestOutputHelper output)
 {
     private static CancellationToken None => CancellationToken.None;

@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>The leader checks for itself, because a caller's check may be stale when its request arrives.</summary>
+[Trait("Speed", "Slow")]
 public sealed class CommandLevelGuardTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly DataNodeId First = MetadataCluster.Name(1);

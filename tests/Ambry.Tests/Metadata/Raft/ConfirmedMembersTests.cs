@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Ambry.Tests.Metadata.Raft;
 
+[Trait("Speed", "Slow")]
 public sealed class ConfirmedMembersTests
 {
     private readonly ConfirmedMembers _confirmed = new();

@@ -10,6 +10,7 @@ namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>These fail when another version of DotNext breaks an assumption of <see cref="DotNextInternals"/>.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class DotNextInternalsTests(ITestOutputHelper output)
 {
     [Fact]

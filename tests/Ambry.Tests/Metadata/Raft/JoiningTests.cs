@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A newcomer that is a member and has not heard of it: the group needs its vote.</summary>
+[Trait("Speed", "Slow")]
 public sealed class JoiningTests(ITestOutputHelper output)
 {
     private static readonly DataNodeId One = MetadataCluster.Name(1);

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A member that stops, again and again, while it fetches its copy of a shard.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LostShardStopTests(ITestOutputHelper output) : LostShardTest(output)
 {
     [Theory]

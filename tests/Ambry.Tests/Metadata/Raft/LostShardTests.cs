@@ -12,6 +12,7 @@ namespace Ambry.Tests.Metadata.Raft;
 /// A member whose copy of a shard is damaged, gone or has stopped fetches it from another member by itself, and its
 /// node log does not grow meanwhile.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class LostShardTests(ITestOutputHelper output) : LostShardTest(output)
 {
     [Theory]

@@ -13,6 +13,7 @@ namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Growing and shrinking: from one member to three, a fourth for a while, and what a late one is
 /// given.</summary>
+[Trait("Speed", "Slow")]
 public sealed class MetadataMembershipTests(ITestOutputHelper output)
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Members of a mapping: who leads, what is kept when some of them go, and who may be asked.</summary>
+[Trait("Speed", "Slow")]
 public sealed class MetadataNodeTests(ITestOutputHelper output)
 {
     [Fact]

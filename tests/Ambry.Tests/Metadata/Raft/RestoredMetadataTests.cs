@@ -12,6 +12,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A mapping that came back from a backup, or was a single process's, becomes a replicated one.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RestoredMetadataTests(ITestOutputHelper output)
 {
     private static readonly DataNodeId One = MetadataCluster.Name(1);

@@ -15,6 +15,7 @@ namespace Ambry.Tests.Metadata.Raft;
 /// A leader stays while a majority is alive. Each fault also runs without a quorum timeout, as the library is by
 /// itself, to show that it fails a round. A pause of the process may cause an election, which has another cause.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class SlowFollowerTests(ITestOutputHelper output)
 {
     private const string NoMajority = "steps down: no majority has answered";

@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>Members that can take no changes leave leading to those that can.</summary>
+[Trait("Speed", "Slow")]
 public sealed class UnfitLeaderTests(ITestOutputHelper output)
 {
     [Fact]

@@ -11,6 +11,7 @@ namespace Ambry.Tests.Metadata.Raft;
 
 /// <summary>A member that comes back with an empty disk has forgotten what it acknowledged and whom it voted
 /// for.</summary>
+[Trait("Speed", "Slow")]
 public sealed class WipedMemberTests(ITestOutputHelper output)
 {
     [Fact]

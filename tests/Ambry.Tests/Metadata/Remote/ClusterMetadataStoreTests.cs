@@ -14,6 +14,7 @@ using Xunit;
 namespace Ambry.Tests.Metadata.Remote;
 
 /// <summary>The changes that several processes see of each other.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ClusterMetadataStoreTests : MetadataStoreTest
 {
     private readonly List<ClusterMetadataStore> _stores = [];

@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Snapshots;
 
+[Trait("Speed", "Slow")]
 public sealed class EngineSnapshotTests(ITestOutputHelper output)
 {
     private static CancellationToken None => CancellationToken.None;

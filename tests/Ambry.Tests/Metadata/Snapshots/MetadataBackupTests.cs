@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 
 namespace Ambry.Tests.Metadata.Snapshots;
 
+[Trait("Speed", "Slow")]
 public sealed class MetadataBackupTests(ITestOutputHelper output)
 {
     private static CancellationToken None => CancellationToken.None;

@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Metadata.Snapshots;
 
 /// <summary>What is refused, and what a stop in the middle leaves.</summary>
+[Trait("Speed", "Slow")]
 public sealed class MetadataRestoreTests(ITestOutputHelper output)
 {
     [Fact]

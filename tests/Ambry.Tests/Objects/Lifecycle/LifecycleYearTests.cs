@@ -6,6 +6,7 @@ using static Ambry.Tests.Objects.Lifecycle.RuleXml;
 namespace Ambry.Tests.Objects.Lifecycle;
 
 /// <summary>A year of writes and daily passes, compared with lists on which the rules are spelt out.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LifecycleYearTests
 {
     private const int Seed = 365;

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Ambry.Tests.Store.Crash;
 
 /// <summary>The crash tests can fail: a sync that is left out, where one is needed, is found.</summary>
+[Trait("Speed", "Slow")]
 public class PlantedFaultTests(ITestOutputHelper output)
 {
     [Theory]

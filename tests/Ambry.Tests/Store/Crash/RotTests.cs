@@ -11,6 +11,7 @@ namespace Ambry.Tests.Store.Crash;
 /// Damage to each file of a store: the answer is right, or says that a blob or the store is damaged. Never wrong bytes,
 /// never a blob that is gone or back without a word.
 /// </summary>
+[Trait("Speed", "Slow")]
 public class RotTests(ITestOutputHelper output)
 {
     // Odd, so that flips wander through every field; long runs of content are sampled more thinly still.
