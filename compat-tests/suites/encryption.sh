@@ -4,7 +4,7 @@ need_boto3
 need aws "apt-get install awscli"
 . "$COMPAT_HERE/lib/own_server.sh" encryption
 
-start() { server_start "$PWD/data" --segment-size 8MiB; }
+start() { server_start "$PWD/data" --segment-size 8MiB "$@"; }
 boto() { "$PYTHON" "$COMPAT_HERE/suites/encryption_suite.py" "$@"; }
 
 cli() {
@@ -44,7 +44,7 @@ restore() {
 rebuild() {
   server_stop
   rm -r data/mapping
-  start
+  start --accept-loss metadata
   ctl mapping rebuild --yes
   ctl kms import keys.json
   ctl mapping verify
