@@ -1,4 +1,5 @@
 using Ambry.Host.Configuration;
+using Ambry.Host.Fences;
 using Ambry.Host.Serving;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
@@ -15,7 +16,12 @@ namespace Ambry.Host.MetadataStore;
 /// Both wait in the background for the metadata store. Thread safe.
 /// </summary>
 internal sealed class MetadataMaintenance(
-    NodeContext node, ProcessMetadata metadata, IBlobRouter router, IBlobListing listing, SecretSeal seal)
+    NodeContext node,
+    ProcessMetadata metadata,
+    IBlobRouter router,
+    IBlobListing listing,
+    SecretSeal seal,
+    NodeFence fence)
 {
     private const double PollSecondsMax = 15;
 
@@ -65,6 +71,7 @@ internal sealed class MetadataMaintenance(
         if (!_hasWaited)
         {
             await metadata.StoreAsync(token);
+            await fence.WaitForMarkAsync(token);
             _hasWaited = true;
             return 0;
         }
@@ -84,7 +91,8 @@ internal sealed class MetadataMaintenance(
             return await _scan.RunOnceAsync(token);
         }
 
-        // The first run deletes nothing: a metadata replica that was rolled back needs a moment to mark the store.
+        // The first run deletes nothing: another replica that was rolled back needs a moment to mark the store.
+        await fence.WaitForMarkAsync(token);
         _scan = CreateScan(await metadata.StoreAsync(token));
         await _scan.PrepareAsync(token);
         return 0;

@@ -324,7 +324,7 @@ internal sealed class ServerNode : IAsyncDisposable
         if (router is not null && MetadataStore.Place != MetadataPlace.None)
         {
             var listing = new ClusterBlobListing(Maps.Live, ReplicationClient());
-            Maintenance = new MetadataMaintenance(_node, MetadataStore, router, listing, Seal);
+            Maintenance = new MetadataMaintenance(_node, MetadataStore, router, listing, Seal, Fence);
             Maintenance.Drive();
         }
     }
