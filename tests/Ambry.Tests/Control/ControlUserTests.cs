@@ -22,7 +22,9 @@ public sealed class ControlUserTests : IAsyncDisposable
             "--secret-key", "sss");
 
         run.ShouldBe(new ControlRun(
-            0, "user        ann\naccount id  111122223333\naccess key  AKX\nsecret key  sss\n", ""));
+            0,
+            "user        ann\naccount id  111122223333\naccess key  AKX\nsecret key  sss\n",
+            "ambryctl: warning: a secret of fewer than 16 characters can be guessed from one presigned URL.\n"));
         _node.Requests.ShouldHaveSingleItem().ShouldStartWith("POST /users ");
         _body.ShouldBe("{\"id\":\"ann\",\"name\":\"Ann\",\"email\":\"a@b.example\",\"accountId\":null,"
             + "\"accessKey\":\"AKX\",\"secretKey\":\"sss\"}");
