@@ -121,7 +121,7 @@ public sealed class BackupWorkerTests
         var good = await world.FindAsync();
         await world.ChangeAsync();
         world.Objects.Routing.Peers.FaultBefore =
-            call => call.Operation == PeerOperation.Put ? PeerError.Full : PeerError.None;
+            call => call.Operation == PeerOperation.Put ? PeerError.PartitionReadOnly : PeerError.None;
 
         await world.RunAsync();
         for (int i = 0; i < 15; i++)

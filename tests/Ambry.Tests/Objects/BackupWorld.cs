@@ -53,7 +53,7 @@ internal sealed class BackupWorld : IAsyncDisposable
     {
         await Objects.DisposeAsync();
         _disk = disk ?? _disk;
-        Store = await BackupTesting.OpenAsync(_disk, time: Objects.Routing.Time);
+        Store = await BackupTesting.OpenAsync(_disk, time: new DateOnlyClock(Objects.Routing.Time));
         Objects.UseMetadata(Store);
         Worker = NewWorker();
     }
@@ -121,4 +121,10 @@ internal sealed class BackupWorld : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => Objects.DisposeAsync();
+
+    /// <summary>The test's date with real timers, so that skipping days does not fire every period.</summary>
+    private sealed class DateOnlyClock(TimeProvider dates) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => dates.GetUtcNow();
+    }
 }
