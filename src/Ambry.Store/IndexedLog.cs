@@ -162,6 +162,12 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
         async ValueTask<PeerError> WaitAsync(Task running)
         {
             await running;
+            if (Index.SealedWithoutFile > MaxSealedInMemory)
+            {
+                // That flush may have begun before these segments were sealed, and so says nothing about the disk.
+                await StartSealedFlushAsync();
+            }
+
             return Index.SealedWithoutFile <= MaxSealedInMemory ? PeerError.None : PeerError.Full;
         }
     }
