@@ -14,13 +14,15 @@ internal static class GivenSecret
     /// <summary>
     /// Makes an option that takes these forms. A missing file fails the parsing, before the verb does anything.
     /// </summary>
-    public static Option<string> CreateOption(string name, string helpName, string description)
+    /// <param name="isToken">Takes a word that looks like no path as the token, which the server then checks.</param>
+    public static Option<string> CreateOption(string name, string helpName, string description, bool isToken = false)
     {
         var option = new Option<string>(name) { Description = description, HelpName = helpName };
         option.Validators.Add(result =>
         {
             // The file may be a pipe, which can be read only once.
-            if (result.Tokens is [{ Value: ['@', .. var path] }] && !File.Exists(path))
+            if (result.Tokens is [{ Value: ['@', .. var path] }] && !File.Exists(path)
+                && !(isToken && MayBeToken(path)))
             {
                 result.AddError(
                     $"{name}: there is no file '{path}'. A secret that begins with @ must come from a file or from -.");
@@ -39,7 +41,7 @@ internal static class GivenSecret
                 : throw new UsageException("standard input has no line with the secret.");
         }
 
-        if (given is not ['@', .. var path])
+        if (given is not ['@', .. var path] || (!File.Exists(path) && MayBeToken(path)))
         {
             return given;
         }
@@ -56,4 +58,7 @@ internal static class GivenSecret
             throw new UsageException($"the secret in '{path}' cannot be read: {fault.Message}");
         }
     }
+
+    /// <summary>A token may begin with @, and has at least 16 characters with it.</summary>
+    private static bool MayBeToken(string afterAt) => afterAt.Length >= 15 && afterAt.IndexOfAny(['/', '\\']) < 0;
 }

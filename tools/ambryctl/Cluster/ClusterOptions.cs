@@ -22,7 +22,10 @@ internal static class ClusterOptions
     };
 
     public static readonly Option<string> Token = GivenSecret.CreateOption(
-        "--token", "TOKEN", $"The token of the admin listeners: {GivenSecret.Forms}; or in {TokenVariable}.");
+        "--token",
+        "TOKEN",
+        $"The token of the admin listeners: {GivenSecret.Forms}; or in {TokenVariable}.",
+        isToken: true);
 
     public static readonly Option<bool> DryRun = new("--dry-run")
     {
