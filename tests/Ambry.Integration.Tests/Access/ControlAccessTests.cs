@@ -43,7 +43,7 @@ public sealed class ControlAccessTests : IDisposable
         string[] words = ["user", "remove", "x", "--admin", $"127.0.0.1:{admin.Port}", "--token"];
 
         (await RunAsync([.. words, "@" + PathOf("token")])).ShouldBe((0, "admin"));
-        (await RunAsync([.. words, "@" + PathOf("none")])).Exit.ShouldBe(1);
+        (await RunAsync([.. words, "@" + PathOf("none")])).Exit.ShouldBe(2);
     }
 
     private static PemPair MakeAuthority() =>
