@@ -68,11 +68,13 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
 
     private async Task InjectAsync(ClusterHealth health, Func<int> countFaults, CancellationToken token)
     {
+        // A slow start of the cluster must not use up the time for faults.
+        long began = time.GetTimestamp();
         int faults = 0;
         foreach (FaultStep step in FaultPlan.Create(options.Seed, target.Nodes, options.Kinds))
         {
             await Task.Delay(step.Quiescence, time, token);
-            if (time.GetElapsedTime(_start) + step.Length > options.Length)
+            if (time.GetElapsedTime(began) + step.Length > options.Length)
             {
                 return;
             }
