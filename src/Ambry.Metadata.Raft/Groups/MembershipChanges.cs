@@ -31,7 +31,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
             token).ConfigureAwait(false);
     }
 
-    /// <summary>A leader that is to be removed steps down and returns NoLeader.</summary>
+    /// <summary>A leader cannot remove itself, and returns NoLeader.</summary>
     public async ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token)
     {
         if (!group.IsLeader || group.Cluster is not { } cluster)
@@ -46,7 +46,6 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
 
         if (node == setup.Self)
         {
-            await group.ResignAsync("it is being removed", token).ConfigureAwait(false);
             return MetadataError.NoLeader;
         }
 

@@ -99,17 +99,32 @@ internal sealed class RaftShard : IShard
     public ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token) =>
         _levels?.AddMemberAsync(node, token) ?? _group.Membership.AddMemberAsync(node, token);
 
-    /// <summary>Removes a member; leader only. Returns None if the node is no longer a member.</summary>
-    public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token) =>
-        _group.Membership.RemoveMemberAsync(node, token);
+    /// <summary>
+    /// Removes a member; leader only. Returns None if the node is no longer a member. A leader that is to be removed
+    /// hands over and returns NoLeader.
+    /// </summary>
+    public async ValueTask<MetadataError> RemoveMemberAsync(DataNodeId node, CancellationToken token)
+    {
+        if (node != Self || !Members.Contains(node))
+        {
+            return await _group.Membership.RemoveMemberAsync(node, token).ConfigureAwait(false);
+        }
+
+        await HandOverAsync("it is being removed", token).ConfigureAwait(false);
+        return MetadataError.NoLeader;
+    }
 
     /// <summary>
     /// Steps down if this member leads. Proposals in flight complete first. New commands wait and are then redirected
     /// to the next leader, so no outcome is left unknown.
     /// </summary>
-    /// <returns>Also false if the proposals in flight do not finish in time.</returns>
-    public ValueTask<bool> ResignAsync(string cause, CancellationToken token) =>
-        _commands.WhilePausedAsync(stop => _group.ResignAsync(cause, stop), _setup.Timing.RequestTimeout, token);
+    /// <returns>Also false if the log is not committed in time.</returns>
+    public ValueTask<bool> ResignAsync(string cause, CancellationToken token) => _commands.WhilePausedAsync(
+        async stop => IsLeader
+            && await TryCommitLogAsync(stop).ConfigureAwait(false)
+            && await _group.ResignAsync(cause, stop).ConfigureAwait(false),
+        _setup.Timing.RequestTimeout,
+        token);
 
     /// <summary>Transfers leadership, if another member wins the election.</summary>
     /// <returns>False if this member still leads, or did not lead.</returns>
@@ -164,6 +179,26 @@ internal sealed class RaftShard : IShard
         await _group.DisposeAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
         await State.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Waits until a majority has the whole log, including the entry that began this term. Until then this member
+    /// votes for no successor, and may be the only one that can win.
+    /// </summary>
+    private async ValueTask<bool> TryCommitLogAsync(CancellationToken token)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(_setup.Timing.RequestTimeout);
+        try
+        {
+            await _group.State.Committed.WaitAsync(_group.State.LastEntryIndex, limit.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception failure) when (
+            failure is OperationCanceledException or InvalidOperationException && !token.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 
     private async ValueTask<BatchResult> ProposeAsync(ReadOnlyMemory<byte>[] commands)

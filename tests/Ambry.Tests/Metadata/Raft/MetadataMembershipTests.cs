@@ -66,6 +66,32 @@ public sealed class MetadataMembershipTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_leader_that_is_removed_stays_until_another_member_has_its_whole_log()
+    {
+        await using var cluster = new MetadataCluster(output.WriteLine)
+        {
+            Timing = MetadataCluster.Patient with { QuorumTimeout = MetadataCluster.Patience },
+        };
+        var (one, two) = (MetadataCluster.Name(1), MetadataCluster.Name(2));
+        var leader = (await cluster.OpenAsync(one, one)).Shards[0];
+        await cluster.OpenAsync(two);
+        await AddAsync(cluster, two);
+        await cluster.SubmitAsync(0, MetadataLoad.Create("both"));
+        cluster.Network.Hang(two);
+        var late = cluster.SubmitAsync(0, MetadataLoad.Create("late")).AsTask();
+        await cluster.UntilAsync(
+            () => leader.Group.State.LastEntryIndex > leader.Group.State.LastCommittedEntryIndex, "an open entry");
+
+        (await leader.RemoveMemberAsync(one, default)).ShouldBe(MetadataError.NoLeader);
+
+        leader.IsLeader.ShouldBeTrue("no other member can win an election yet");
+        cluster.Network.Resume(two);
+        await RemoveAsync(cluster, one);
+        (await late).Error.ShouldBe(MetadataError.None);
+        cluster.Nodes[two].Shards[0].Members.ShouldBe([two]);
+    }
+
+    [Fact]
     public async Task The_members_are_remembered_over_a_restart()
     {
         await using var cluster = new MetadataCluster(output.WriteLine);
