@@ -59,7 +59,7 @@ has_failures() { [ "$(total 2)" -gt 0 ]; }
 finish() {
   local file failed
   printf '\n=== done after %d minutes\n' $((SECONDS / 60))
-  grep -hE '^(skip|flaky|not ok) ' "$work"/logs/*
+  grep -hE '^(skip|flaky|why|not ok) ' "$work"/logs/*
   for file in "$work"/tally/*; do
     read -r _ failed _ <"$file"
     [ "$failed" -eq 0 ] || echo "FAILED: ${file##*/}"

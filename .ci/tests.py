@@ -14,6 +14,7 @@ from xml.etree import ElementTree
 
 # More failures than these are no accident of timing.
 SECOND_RUNS_MAX = 3
+MESSAGE_CHARACTERS_MAX = 800
 
 
 @dataclass(frozen=True)
@@ -22,6 +23,7 @@ class Result:
     name: str
     outcome: str
     duration: str
+    message: str
 
     @property
     def is_failed(self):
@@ -41,7 +43,13 @@ def read_results(report):
         method = test.find("{*}TestMethod")
         methods[test.get("id")] = f"{method.get('className')}.{method.get('name').split('(')[0]}"
     return [
-        Result(methods[result.get("testId")], result.get("testName"), result.get("outcome"), result.get("duration", ""))
+        Result(
+            methods[result.get("testId")],
+            result.get("testName"),
+            result.get("outcome"),
+            result.get("duration", ""),
+            " ".join(result.findtext(".//{*}ErrorInfo/{*}Message", "").split()),
+        )
         for result in report.iterfind(".//{*}UnitTestResult")
     ]
 
@@ -92,6 +100,7 @@ def main(arguments):
     for result in skipped:
         print(f"skip {result.name}")
     for result in failed:
+        print("why", result.message[:MESSAGE_CHARACTERS_MAX])
         print("flaky" if result.method in flaky else "not ok", result.name)
     is_broken = first.is_broken or not first.results
     if is_broken:
