@@ -31,7 +31,10 @@ public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelp
     public async Task What_clients_see_has_one_order_whatever_happens_to_the_members()
     {
         await using var links = await CutLinksAsync();
-        var load = new RegisterLoad(new S3RegisterStore(cluster.S3, await cluster.NewBucketAsync()), Seed);
+        var load = new RegisterLoad(new S3RegisterStore(cluster.S3, await cluster.NewBucketAsync()), Seed)
+        {
+            Think = TimeSpan.FromMilliseconds(50),
+        };
         using var stop = new CancellationTokenSource();
         var running = load.RunAsync(stop.Token);
         await load.WaitForProgressAsync(Changes);

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Cluster;
 
@@ -20,6 +21,9 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
 
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ProgressLimit = TimeSpan.FromSeconds(90);
+
+    /// <summary>Between the requests of one client: the load should test the cluster, not starve the machine.</summary>
+    private static readonly TimeSpan Think = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<string, string> _acknowledged = [];
     private readonly ConcurrentDictionary<string, byte> _deleted = [];
@@ -43,7 +47,7 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
 
     public IReadOnlyCollection<string> Faults => _faults;
 
-    /// <summary>The longest time from a 503 until the same request succeeded.</summary>
+    /// <summary>The longest time from a 503 until the same request succeeded, as on a quiet machine.</summary>
     public TimeSpan LongestRefusal => new(Interlocked.Read(ref _longestRefusalTicks));
 
     /// <summary>The longest time that a request took, with all its repetitions.</summary>
@@ -74,20 +78,22 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
     {
         foreach (var (key, hash) in _acknowledged)
         {
-            (await HashAsync(key)).ShouldBe(hash, key);
+            await SucceedAsync($"GET {key}", async () => (await HashAsync(key)).ShouldBe(hash, key));
         }
 
         foreach (string key in _deleted.Keys)
         {
-            var gone = await Should.ThrowAsync<AmazonS3Exception>(() => s3.GetObjectMetadataAsync(bucket, key), key);
-            gone.StatusCode.ShouldBe(HttpStatusCode.NotFound, key);
+            await SucceedAsync($"HEAD {key}", async () => (await ExistsAsync(key)).ShouldBeFalse(key));
         }
+
+        _faults.ShouldBeEmpty();
     }
 
     private async Task WriteAsync(int writer, CancellationToken stop)
     {
         var random = new Random(seed + writer);
-        for (int number = 0; !stop.IsCancellationRequested; number++)
+        using var pace = new PeriodicTimer(Think);
+        for (int number = 0; await IsNextDueAsync(pace, stop); number++)
         {
             string key = $"w{writer}/{number:D6}";
             byte[] body = new byte[number % 25 == 24 ? LargeBytes : random.Next(64 * 1024)];
@@ -122,7 +128,8 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
     private async Task ReadAsync(int reader, CancellationToken stop)
     {
         var random = new Random(seed + 1000 + reader);
-        while (!stop.IsCancellationRequested)
+        using var pace = new PeriodicTimer(Think);
+        while (await IsNextDueAsync(pace, stop))
         {
             string? key;
             lock (_gate)
@@ -132,7 +139,6 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
 
             if (key is null || !_acknowledged.TryGetValue(key, out string? wanted))
             {
-                await Task.Yield();
                 continue;
             }
 
@@ -150,6 +156,9 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
             Interlocked.Increment(ref _reads);
         }
     }
+
+    private static async Task<bool> IsNextDueAsync(PeriodicTimer pace, CancellationToken stop) =>
+        await pace.WaitForNextTickAsync(CancellationToken.None) && !stop.IsCancellationRequested;
 
     private Task PutAsync(string key, byte[] body) => s3.PutObjectAsync(new PutObjectRequest
     {
@@ -169,6 +178,19 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
             && !_acknowledged.ContainsKey(key))
         {
             return wanted;
+        }
+    }
+
+    private async Task<bool> ExistsAsync(string key)
+    {
+        try
+        {
+            await s3.GetObjectMetadataAsync(bucket, key);
+            return true;
+        }
+        catch (AmazonS3Exception gone) when (gone.StatusCode == HttpStatusCode.NotFound)
+        {
+            return false;
         }
     }
 
@@ -192,7 +214,7 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
                 Note(ref _slowestTicks, _time.GetElapsedTime(began));
                 if (refusedAt != 0)
                 {
-                    Note(ref _longestRefusalTicks, _time.GetElapsedTime(refusedAt));
+                    Note(ref _longestRefusalTicks, _time.GetElapsedTime(refusedAt) / BusyMachine.Slowdown());
                 }
 
                 _progress.Release();
@@ -202,6 +224,7 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
             {
                 Interlocked.Increment(ref _refusals);
                 refusedAt = refusedAt == 0 ? _time.GetTimestamp() : refusedAt;
+                _time.GetElapsedTime(refusedAt).ShouldBeLessThan(ProgressLimit, what);
                 await again.WaitForNextTickAsync();
             }
             catch (Exception fault) when (fault is AmazonServiceException or HttpRequestException or IOException)
