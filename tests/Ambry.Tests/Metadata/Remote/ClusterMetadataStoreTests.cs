@@ -164,6 +164,9 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreTest
         await other.RunMaintenanceOnceAsync();
 
         (await other.FindBucketAsync(Bucket.Name, Token)).ShouldBe(Bucket);
+
+        // The first process follows in the background; a listing brings its copy up to date.
+        (await Store.ListBucketsAsync(Token)).ShouldBe([Bucket]);
         (await CommitAsync("k")).ETag.ShouldNotBeNull();
     }
 
