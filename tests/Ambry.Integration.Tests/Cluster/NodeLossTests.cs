@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.Integration.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Ambry.Integration.Tests.Cluster;
@@ -14,8 +15,8 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
     /// <summary>Requests that succeed while a node is away, and after it came back.</summary>
     private const int Requests = 200;
 
-    /// <summary>Three elections in a row. <see cref="MetadataHistoryTests"/> bounds the usual failover.</summary>
-    private static readonly TimeSpan RefusalMax = TimeSpan.FromSeconds(6);
+    /// <summary>What a client may be refused for at most.</summary>
+    private static readonly TimeSpan RefusalMax = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan LevelLimit = TimeSpan.FromSeconds(90);
 
@@ -51,8 +52,8 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
             $"seed {Seed}: {load.Acknowledged} objects, {load.Deleted} deleted, {load.Reads} reads; "
             + $"{load.Refusals} times 503, the longest for {load.LongestRefusal}; the slowest request {load.Slowest}");
         load.Faults.ShouldBeEmpty();
+        load.LongestRefusal.ShouldBeLessThanOrEqualTo(BusyMachine.Allow(RefusalMax));
         await load.VerifyAsync();
-        load.LongestRefusal.ShouldBeLessThanOrEqualTo(RefusalMax);
         await ClusterFixture.UntilAsync(IsInSyncAsync, LevelLimit, "no replica lacks what another one has");
         string admin = (await cluster.NodeAsync("data1")).Admin;
         output.WriteLine(await ClusterFixture.ControlAsync("verify", "cluster", "--content", "--admin", admin));

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Cluster;
 
@@ -47,7 +46,7 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
 
     public IReadOnlyCollection<string> Faults => _faults;
 
-    /// <summary>The longest time from a 503 until the same request succeeded, as on a quiet machine.</summary>
+    /// <summary>The longest time from a 503 until the same request succeeded.</summary>
     public TimeSpan LongestRefusal => new(Interlocked.Read(ref _longestRefusalTicks));
 
     /// <summary>The longest time that a request took, with all its repetitions.</summary>
@@ -78,15 +77,14 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
     {
         foreach (var (key, hash) in _acknowledged)
         {
-            await SucceedAsync($"GET {key}", async () => (await HashAsync(key)).ShouldBe(hash, key));
+            (await HashAsync(key)).ShouldBe(hash, key);
         }
 
         foreach (string key in _deleted.Keys)
         {
-            await SucceedAsync($"HEAD {key}", async () => (await ExistsAsync(key)).ShouldBeFalse(key));
+            var gone = await Should.ThrowAsync<AmazonS3Exception>(() => s3.GetObjectMetadataAsync(bucket, key), key);
+            gone.StatusCode.ShouldBe(HttpStatusCode.NotFound, key);
         }
-
-        _faults.ShouldBeEmpty();
     }
 
     private async Task WriteAsync(int writer, CancellationToken stop)
@@ -181,19 +179,6 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
         }
     }
 
-    private async Task<bool> ExistsAsync(string key)
-    {
-        try
-        {
-            await s3.GetObjectMetadataAsync(bucket, key);
-            return true;
-        }
-        catch (AmazonS3Exception gone) when (gone.StatusCode == HttpStatusCode.NotFound)
-        {
-            return false;
-        }
-    }
-
     private async Task<string> HashAsync(string key)
     {
         using var got = await s3.GetObjectAsync(bucket, key);
@@ -214,7 +199,7 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
                 Note(ref _slowestTicks, _time.GetElapsedTime(began));
                 if (refusedAt != 0)
                 {
-                    Note(ref _longestRefusalTicks, _time.GetElapsedTime(refusedAt) / BusyMachine.Slowdown());
+                    Note(ref _longestRefusalTicks, _time.GetElapsedTime(refusedAt));
                 }
 
                 _progress.Release();
@@ -224,7 +209,6 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
             {
                 Interlocked.Increment(ref _refusals);
                 refusedAt = refusedAt == 0 ? _time.GetTimestamp() : refusedAt;
-                _time.GetElapsedTime(refusedAt).ShouldBeLessThan(ProgressLimit, what);
                 await again.WaitForNextTickAsync();
             }
             catch (Exception fault) when (fault is AmazonServiceException or HttpRequestException or IOException)

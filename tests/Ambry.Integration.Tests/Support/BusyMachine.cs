@@ -12,10 +12,7 @@ internal static class BusyMachine
     private const string LoadFile = "/proc/loadavg";
 
     /// <summary>What a quiet machine needs at most, for this one as it is now.</summary>
-    public static TimeSpan Allow(TimeSpan quiet) => quiet * Slowdown();
-
-    /// <summary>How many times longer work takes now than on a quiet machine.</summary>
-    public static double Slowdown() => Math.Max(1, Load() / Environment.ProcessorCount);
+    public static TimeSpan Allow(TimeSpan quiet) => quiet * Math.Max(1, Load() / Environment.ProcessorCount);
 
     /// <summary>Of the last minute; none where the system does not say.</summary>
     private static double Load() => File.Exists(LoadFile)
