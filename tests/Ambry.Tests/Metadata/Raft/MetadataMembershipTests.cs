@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Raft.Groups;
 using Ambry.Metadata.Storage;
@@ -65,8 +66,10 @@ public sealed class MetadataMembershipTests(ITestOutputHelper output)
         cluster.Nodes.Values.First().Members().Select(member => member.Node).ShouldNotContain(leader);
     }
 
-    [Fact]
-    public async Task A_leader_that_is_removed_stays_until_another_member_has_its_whole_log()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_leader_that_is_removed_stays_until_another_member_has_its_whole_log(bool isAwaited)
     {
         await using var cluster = new MetadataCluster(output.WriteLine)
         {
@@ -78,7 +81,8 @@ public sealed class MetadataMembershipTests(ITestOutputHelper output)
         await AddAsync(cluster, two);
         await cluster.SubmitAsync(0, MetadataLoad.Create("both"));
         cluster.Network.Hang(two);
-        var late = cluster.SubmitAsync(0, MetadataLoad.Create("late")).AsTask();
+        var command = MetadataLoad.Create("late");
+        var late = isAwaited ? cluster.SubmitAsync(0, command).AsTask() : AppendAsync(leader, command);
         await cluster.UntilAsync(
             () => leader.Group.State.LastEntryIndex > leader.Group.State.LastCommittedEntryIndex, "an open entry");
 
@@ -87,7 +91,8 @@ public sealed class MetadataMembershipTests(ITestOutputHelper output)
         leader.IsLeader.ShouldBeTrue("no other member can win an election yet");
         cluster.Network.Resume(two);
         await RemoveAsync(cluster, one);
-        (await late).Error.ShouldBe(MetadataError.None);
+        await late;
+        (await cluster.ReadAsync(0, MetadataLoad.Find("late"))).Rows.Count.ShouldBe(1);
         cluster.Nodes[two].Shards[0].Members.ShouldBe([two]);
     }
 
@@ -173,6 +178,16 @@ public sealed class MetadataMembershipTests(ITestOutputHelper output)
         await cluster.OpenAsync(one);
         (await cluster.ReadAsync(0, MetadataLoad.Find("new"))).Rows.Count.ShouldBe(1);
         (await cluster.ReadAsync(0, MetadataLoad.Find("old"))).Rows.Count.ShouldBe(1);
+    }
+
+    /// <summary>Appends an entry that no command waits for, as a new leader does with its first.</summary>
+    private static Task AppendAsync(RaftShard leader, Command command)
+    {
+        byte[] entry = BatchEnvelope.Encode(default, BatchCodec.Encode([CommandCodec.Encode(command)]));
+        var proposal = new RaftProposal(leader.Group.State.Term, entry);
+
+        // The library may report the step-down instead of the commit.
+        return Task.WhenAny(leader.Group.ReplicateAsync(proposal, default).AsTask());
     }
 
     private static async Task AddAsync(MetadataCluster cluster, DataNodeId node) =>
