@@ -275,7 +275,8 @@ public sealed partial class SimDisk : IDisk
         {
             ThrowIfDead();
             return [.. paths
-                .Where(path => path.Length > 0 && SimTree.Parent(path) == directory)
+                .Where(path => path.Length > directory.Length && path.StartsWith(directory, StringComparison.Ordinal)
+                    && SimTree.Parent(path) == directory)
                 .Select(path => path[(path.LastIndexOf('/') + 1)..])
                 .Order(StringComparer.Ordinal)];
         }
