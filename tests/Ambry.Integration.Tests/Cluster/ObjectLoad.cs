@@ -18,6 +18,12 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
     private const int Readers = 4;
     private const int LargeBytes = (5 * 1024 * 1024) + 1234;
 
+    /// <summary>
+    /// Large objects from one wait for progress to the next. Their number follows the test's steps and not the clock,
+    /// or a slower machine would have more to copy to a wiped node.
+    /// </summary>
+    private const int LargePerStep = 2;
+
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ProgressLimit = TimeSpan.FromSeconds(90);
 
@@ -33,6 +39,7 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
     private readonly TimeProvider _time = TimeProvider.System;
     private long _longestRefusalTicks;
     private long _slowestTicks;
+    private int _largeLeft;
     private int _refusals;
     private int _reads;
 
@@ -60,6 +67,8 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
     /// <summary>Waits until so many more requests have succeeded.</summary>
     public async Task WaitForProgressAsync(int requests)
     {
+        Volatile.Write(ref _largeLeft, LargePerStep);
+
         // What was counted before does not speak of the time from now on.
         while (_progress.CurrentCount > 0 && await _progress.WaitAsync(TimeSpan.Zero))
         {
@@ -94,7 +103,8 @@ internal sealed class ObjectLoad(AmazonS3Client s3, string bucket, int seed)
         for (int number = 0; await IsNextDueAsync(pace, stop); number++)
         {
             string key = $"w{writer}/{number:D6}";
-            byte[] body = new byte[number % 25 == 24 ? LargeBytes : random.Next(64 * 1024)];
+            bool isLarge = number % 25 == 24 && Interlocked.Decrement(ref _largeLeft) >= 0;
+            byte[] body = new byte[isLarge ? LargeBytes : random.Next(64 * 1024)];
             random.NextBytes(body);
             if (!await SucceedAsync($"PUT {key}", () => PutAsync(key, body)))
             {
