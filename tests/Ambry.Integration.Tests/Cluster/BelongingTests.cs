@@ -7,6 +7,7 @@ using Ambry.Control;
 namespace Ambry.Integration.Tests.Cluster;
 
 /// <summary>Real processes with and without the cluster's secret, and many that say nothing.</summary>
+[Collection(OwnClusterCollection.Name)]
 public sealed class BelongingTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

@@ -10,6 +10,7 @@ namespace Ambry.Integration.Tests.Cluster;
 /// The three members of a mapping are killed, stopped and cut off from each other while clients read, list and write
 /// with conditions: whatever was acknowledged stays, and all that the clients saw has one order.
 /// </summary>
+[Collection(OwnClusterCollection.Name)]
 public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelper output)
     : IClassFixture<ClusterFixture>
 {

@@ -9,6 +9,7 @@ using static Ambry.Integration.Tests.Support.Programs;
 namespace Ambry.Integration.Tests.Cluster;
 
 /// <summary>Two data nodes with a gateway, and a metadata replica of its own that loses everything.</summary>
+[Collection(OwnClusterCollection.Name)]
 public sealed class MetadataLossTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);

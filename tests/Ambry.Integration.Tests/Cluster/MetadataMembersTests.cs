@@ -13,6 +13,7 @@ namespace Ambry.Integration.Tests.Cluster;
 /// The life of a mapping, with real processes: it begins in one process without members, becomes a member's, grows to
 /// three, loses one, and gets another in its place. What was stored is there all the while.
 /// </summary>
+[Collection(OwnClusterCollection.Name)]
 public sealed class MetadataMembersTests : IAsyncLifetime
 {
     /// <summary>For a machine that runs other tests meanwhile: what fail-over takes is not asked here.</summary>

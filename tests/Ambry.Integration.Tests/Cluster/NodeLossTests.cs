@@ -8,6 +8,7 @@ namespace Ambry.Integration.Tests.Cluster;
 /// A cluster of three nodes under load loses each of them in turn: killed, stopped, wiped. Nothing acknowledged is
 /// lost, clients see at most a short 503, and in the end all replicas hold the same.
 /// </summary>
+[Collection(OwnClusterCollection.Name)]
 public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper output) : IClassFixture<ClusterFixture>
 {
     private const int Seed = 20_264;

@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 namespace Ambry.Integration.Tests.Cluster;
 
 /// <summary>What each data centre can do alone, and what the two do together, as clients of both see it.</summary>
+[Collection(OwnClusterCollection.Name)]
 public sealed class TwoDataCentersTests(TwoDataCenters cluster, ITestOutputHelper output)
     : IClassFixture<TwoDataCenters>
 {
