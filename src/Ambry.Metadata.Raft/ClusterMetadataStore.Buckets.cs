@@ -5,10 +5,7 @@ public sealed partial class ClusterMetadataStore
 {
     private readonly HashSet<BucketId> _seenDeleting = [];
 
-    /// <summary>
-    /// Queries the system shard on a cache miss, or always once the cache is stale. Every request passes here, so this
-    /// also bounds how long a revoked access key works.
-    /// </summary>
+    /// <summary>Queries the system shard on a cache miss, or always once the cache is stale.</summary>
     /// <exception cref="IOException">The cache is insufficient and the system shard is unavailable.</exception>
     public override async ValueTask<BucketRecord?> FindBucketAsync(string name, CancellationToken token)
     {
@@ -17,19 +14,27 @@ public sealed partial class ClusterMetadataStore
             return known;
         }
 
-        var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
-        return error == MetadataError.None
-            ? _parts.View.Buckets.Find(name)
-            : throw new IOException($"The system shard of the metadata store cannot answer: {error}.");
+        await CatchUpAsync(token).ConfigureAwait(false);
+        return _parts.View.Buckets.Find(name);
     }
 
     /// <summary>Includes every bucket whose creation any process acknowledged before the call.</summary>
     public override async ValueTask<IReadOnlyList<BucketRecord>> ListBucketsAsync(CancellationToken token)
     {
-        var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
-        return error == MetadataError.None
-            ? _parts.View.Buckets.List()
-            : throw new IOException($"The system shard of the metadata store cannot answer: {error}.");
+        await CatchUpAsync(token).ConfigureAwait(false);
+        return _parts.View.Buckets.List();
+    }
+
+    private protected override async ValueTask<TimeSpan> ConfirmCacheAsync(CancellationToken token)
+    {
+        var remaining = _setup.StaleAfter - _parts.View.Age;
+        if (remaining > TimeSpan.Zero)
+        {
+            return remaining;
+        }
+
+        await CatchUpAsync(token).ConfigureAwait(false);
+        return _setup.StaleAfter;
     }
 
     private protected override async ValueTask BucketsChangedAsync() =>
@@ -49,6 +54,15 @@ public sealed partial class ClusterMetadataStore
             {
                 Metadata.Log.DeletionResumed(_logger, bucket.Id.Value, outcome);
             }
+        }
+    }
+
+    private async ValueTask CatchUpAsync(CancellationToken token)
+    {
+        var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
+        if (error != MetadataError.None)
+        {
+            throw new IOException($"The system shard of the metadata store cannot answer: {error}.");
         }
     }
 

@@ -47,6 +47,11 @@ public interface ISystemSettings
     /// 0, reread the reported names, and wait from the returned position.
     /// </summary>
     ValueTask<SettingChanges> WaitForChangeAsync(ulong since, CancellationToken token);
+
+    /// <summary>Returns the changes after a position that this process knows of, without waiting for one.</summary>
+    /// <returns>Also how long, from the start of the call, a copy with these changes may decide access.</returns>
+    /// <exception cref="IOException">This process has lost contact with the system shard for too long.</exception>
+    ValueTask<(SettingChanges Changes, TimeSpan ValidFor)> ReadChangesAsync(ulong since, CancellationToken token);
 }
 
 /// <param name="Version">Commit order; never 0.</param>

@@ -31,7 +31,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         TimeProvider? time = null)
     {
         int defaultShards = bucketShards > 0 ? Math.Min(bucketShards, shards.Count) : shards.Count;
-        _shards = new ShardSet(shards, bucketCache, new SystemSettings(shards[0], bucketCache.Changes, gate));
+        var settings = new SystemSettings(shards[0], bucketCache.Changes, gate, ConfirmCacheAsync);
+        _shards = new ShardSet(shards, bucketCache, settings);
         _buckets = new BucketOperations(_shards, defaultShards, limits ?? new BucketLimits(), BucketsChangedAsync);
         _objects = new ObjectOperations(_shards);
         _uploads = new UploadOperations(_shards);
@@ -247,6 +248,14 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
 
     /// <summary>Refreshes the bucket cache with this process's changes, where that is not automatic.</summary>
     private protected virtual ValueTask BucketsChangedAsync() => ValueTask.CompletedTask;
+
+    /// <summary>
+    /// Returns how long, from the start of the call, the cached buckets and the journal of changed settings may decide
+    /// access. A single process has every change at once, so the limit only bounds the lag of the journal's readers.
+    /// </summary>
+    /// <exception cref="IOException">The cache is stale and the system shard is unavailable.</exception>
+    private protected virtual ValueTask<TimeSpan> ConfirmCacheAsync(CancellationToken token) =>
+        new(TimeSpan.FromSeconds(5));
 
     /// <inheritdoc cref="BucketOperations.ResumeDeletionsAsync"/>
     private protected ValueTask<List<(BucketRecord Bucket, MetadataError Outcome)>> ResumeDeletionsAsync() =>

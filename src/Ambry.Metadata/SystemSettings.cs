@@ -8,7 +8,12 @@ namespace Ambry.Metadata;
 
 /// <summary>System settings, backed by the system shard and its change journal. Thread safe.</summary>
 /// <param name="gate">Null for a single-process store.</param>
-internal sealed class SystemSettings(IShard system, SystemChanges changes, ICommandGate? gate) : ISystemSettings
+/// <param name="confirmJournal">Returns how much longer the journal counts as current.</param>
+internal sealed class SystemSettings(
+    IShard system,
+    SystemChanges changes,
+    ICommandGate? gate,
+    Func<CancellationToken, ValueTask<TimeSpan>> confirmJournal) : ISystemSettings
 {
     private const int ListPage = 256;
 
@@ -72,18 +77,21 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
         while (true)
         {
             var page = await changes.WaitAsync(since, token);
-            if (!page.IsComplete)
+            if (!page.IsComplete || page.Settings.Count > 0)
             {
-                return new SettingChanges(page.Position, null);
-            }
-
-            if (page.Settings.Count > 0)
-            {
-                return new SettingChanges(page.Position, [.. page.Settings.Select(setting => setting.Name)]);
+                return ToChanges(page);
             }
 
             since = page.Position;
         }
+    }
+
+    public async ValueTask<(SettingChanges Changes, TimeSpan ValidFor)> ReadChangesAsync(
+        ulong since, CancellationToken token)
+    {
+        // The journal is read second, so it has at least the changes that the confirmation covers.
+        var validFor = await confirmJournal(token);
+        return (ToChanges(changes.Read(since)), validFor);
     }
 
     /// <summary>
@@ -128,6 +136,9 @@ internal sealed class SystemSettings(IShard system, SystemChanges changes, IComm
         var raise = new PutSettingCommand(Name, value, expected, CommandKind.PutSettingOfMany);
         return (await SubmitAsync(raise, token)).Error;
     }
+
+    private static SettingChanges ToChanges(SystemChangePage page) =>
+        new(page.Position, page.IsComplete ? [.. page.Settings.Select(setting => setting.Name)] : null);
 
     private static bool IsName(string name) =>
         Encoding.UTF8.GetByteCount(name) is > 0 and <= ISystemSettings.MaxNameBytes;

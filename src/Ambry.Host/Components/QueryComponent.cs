@@ -28,10 +28,15 @@ internal static class QueryComponent
         CallerIdentity.Register(actions);
         new CallerSessions(iam.Store, keys, iam.Audit).Register(actions);
         new RoleSessions(iam.Store, keys, iam.Audit).Register(actions);
-        new WebIdentitySessions(iam.Store.Directory, issuers, keys, iam.Audit).Register(actions);
-        return new QueryEndpoint(gateway, actions, options, iam.Time);
+        new WebIdentitySessions(iam.Store.Directory, setup.Access, issuers, keys, iam.Audit).Register(actions);
+        return new QueryEndpoint(gateway, actions, setup.Credentials, options, iam.Time);
     }
 }
 
 /// <summary>The dependencies of IAM and STS. Immutable.</summary>
-internal sealed record QuerySetup(IamServices Iam, SessionKeys SessionKeys, IReadOnlyList<string> PrivateOrigins);
+internal sealed record QuerySetup(
+    IamServices Iam,
+    SessionKeys SessionKeys,
+    SessionCredentials Credentials,
+    AccessFollower Access,
+    IReadOnlyList<string> PrivateOrigins);

@@ -50,6 +50,12 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     public IReadOnlyCollection<string> ConfiguredKeys => _roots.Keys;
 
     /// <inheritdoc/>
+    public bool IsConfigured(string accessKey) => _roots.ContainsKey(accessKey);
+
+    /// <inheritdoc/>
+    public CredentialRecord? FindRecord(string accessKey) => _keys.GetValueOrDefault(accessKey)?.Record;
+
+    /// <inheritdoc/>
     public ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token) =>
         ValueTask.FromResult(Find(accessKey));
 

@@ -6,7 +6,6 @@ using Ambry.Host.Credentials;
 using Ambry.Host.Encryption;
 using Ambry.Host.Fences;
 using Ambry.Host.MetadataStore;
-using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
@@ -22,6 +21,7 @@ internal sealed class NodeSecrets
     private readonly NodeContext _node;
     private readonly FileDisk _disk;
     private readonly KeyRingFile _ring;
+    private readonly AccessFollower? _access;
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private NodeSecrets(NodeContext node, FileDisk disk, RootCredentials? root, KeyRingFile ring, SecretSeal seal)
@@ -32,7 +32,13 @@ internal sealed class NodeSecrets
         Root = root;
         Seal = seal;
         SessionKeys = new SessionKeys(seal);
-        Accounts = root is null ? null : S3Component.OpenAccounts(root, seal, node.Logs);
+        if (root is not null)
+        {
+            ILogger logger = node.Logs.CreateLogger("Ambry.Host.Credentials");
+            Accounts = S3Component.OpenAccounts(root, seal, node.Logs);
+            _access = new AccessFollower(Accounts, SessionKeys, node.Time, logger);
+            Credentials = new SessionCredentials(Accounts, Accounts.Iam, SessionKeys, _access);
+        }
     }
 
     /// <summary>The root keys at the start; null without an S3 listener.</summary>
@@ -45,6 +51,9 @@ internal sealed class NodeSecrets
 
     /// <summary>Null without an S3 listener.</summary>
     public CredentialCache? Accounts { get; }
+
+    /// <summary>Finds the credentials of requests; null without an S3 listener.</summary>
+    public SessionCredentials? Credentials { get; }
 
     /// <summary>Null until <see cref="CheckRingAsync"/>.</summary>
     public KeyRingCheck? RingCheck { get; private set; }
@@ -92,23 +101,19 @@ internal sealed class NodeSecrets
         ? new IamServices(settings, Accounts, Seal, _node.Time, _node.Logs.CreateLogger(AuditLog.Category))
         : null;
 
+    /// <summary>Call it with an S3 listener, once the metadata store is available.</summary>
+    public QuerySetup QuerySetupOf(ProcessMetadata metadata) =>
+        new(FindIam(metadata)!, SessionKeys, Credentials!, _access!, _node.Options.Identity.PrivateOrigins);
+
     /// <summary>Subscribes to accounts, IAM and access keys. Call before <see cref="ProcessMetadata.Drive"/>.</summary>
     public void Follow(ProcessMetadata metadata)
     {
-        if (Accounts is not null)
+        if (_access is not null)
         {
-            metadata.Follow(UserRecord.Prefix, Accounts.RefreshAsync);
-            metadata.Follow(CredentialRecord.Prefix, Accounts.RefreshAsync);
-            metadata.Follow(SessionState.SettingName, (settings, _, stop) => SessionKeys.RefreshAsync(settings, stop));
-
-            // Tenants decide how long this step takes, so it comes after disabled keys and revoked sessions.
-            metadata.Follow(IamDirectory.Prefix, Accounts.Iam.RefreshAsync);
-
-            // Subscribers are refreshed in order, so this one first runs after the others have read everything.
-            metadata.Follow(CredentialRecord.Prefix, (_, _, _) =>
+            metadata.Follow(prefix: "", async (settings, _, stop) =>
             {
+                await _access.RefreshAsync(settings, stop);
                 _loaded.TrySetResult();
-                return ValueTask.CompletedTask;
             });
         }
     }

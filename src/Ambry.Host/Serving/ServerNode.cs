@@ -13,7 +13,6 @@ using Ambry.Host.MetadataStore;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
-using Ambry.Identity.Sts;
 using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage.Engine;
@@ -278,7 +277,7 @@ internal sealed class ServerNode : IAsyncDisposable
         };
         var setup = new S3ComponentSetup(
             options,
-            new SessionCredentials(Secrets.Accounts!, Secrets.Accounts!.Iam, Secrets.SessionKeys),
+            Secrets.Credentials!,
             Router,
             new ClusterBlobListing(Maps.Live, ReplicationClient()),
             _node.Ids,
@@ -297,7 +296,7 @@ internal sealed class ServerNode : IAsyncDisposable
             {
                 Kms = new NodeKms(_node, metadataStore, Seal, vault);
                 lifetime.Drive("master keys", Kms.RunOnceAsync, NodeKms.Interval, _node.Time, _node.WorkerLog);
-                var query = new QuerySetup(Iam!, Secrets.SessionKeys, _options.Identity.PrivateOrigins);
+                QuerySetup query = Secrets.QuerySetupOf(MetadataStore);
                 var late = setup with { Options = options with { Keys = Kms.Service }, Query = query };
                 return S3Component.Open(lifetime, late, metadataStore);
             },

@@ -11,6 +11,12 @@ internal interface IKeyCache
     /// <summary>The root account's keys that come from this process's configuration and are not stored.</summary>
     IReadOnlyCollection<string> ConfiguredKeys { get; }
 
+    /// <summary>Whether <see cref="ConfiguredKeys"/> has the key.</summary>
+    bool IsConfigured(string accessKey);
+
+    /// <summary>A stored key, even a disabled one; null if the copy has none.</summary>
+    CredentialRecord? FindRecord(string accessKey);
+
     /// <summary>The stored keys of an account itself, disabled ones too, without those of its IAM users.</summary>
     IReadOnlyList<CredentialRecord> ListOwnKeys(string accountId);
 

@@ -107,11 +107,7 @@ internal sealed class IamDirectory : IPrincipalDirectory
     public async ValueTask RefreshAsync(
         ISystemSettings settings, IReadOnlyCollection<string>? names, CancellationToken token)
     {
-        IEnumerable<AccountCache?> changed = names is null
-            ? await FindChangedAsync(settings, token)
-            : names.Select(name => name[Prefix.Length..].Split('/')[0])
-                .Select(id => FindCache(id == UserService.RootName ? Root.Id : id));
-        foreach (AccountCache cache in changed.OfType<AccountCache>())
+        foreach (AccountCache cache in await FindChangedAsync(settings, names, token))
         {
             await cache.ReadAsync(settings, token);
         }
@@ -119,9 +115,16 @@ internal sealed class IamDirectory : IPrincipalDirectory
 
     internal AccountCache? FindCache(string id) => _byId.GetValueOrDefault(id);
 
-    private async ValueTask<IEnumerable<AccountCache>> FindChangedAsync(
-        ISystemSettings settings, CancellationToken token)
+    /// <summary>The accounts that <see cref="RefreshAsync"/> would read.</summary>
+    internal async ValueTask<IEnumerable<AccountCache>> FindChangedAsync(
+        ISystemSettings settings, IReadOnlyCollection<string>? names, CancellationToken token)
     {
+        if (names is not null)
+        {
+            return names.Select(name => name[Prefix.Length..].Split('/')[0])
+                .Select(id => FindCache(id == UserService.RootName ? Root.Id : id)).OfType<AccountCache>();
+        }
+
         Dictionary<string, ulong> versions = (await settings.ListAsync(Prefix, token))
             .ToDictionary(setting => setting.Name, setting => setting.Version, StringComparer.Ordinal);
         return _byId.Values.Where(

@@ -11,4 +11,7 @@ internal static partial class Log
     [LoggerMessage(7551, LogLevel.Information, "Access file '{File}' in account {Account}: {Verb} {Kind} {Name}")]
     public static partial void FileChanged(
         ILogger logger, string file, string account, string verb, string kind, string name);
+
+    [LoggerMessage(7552, LogLevel.Warning, "The IAM entities of account {Account} cannot be read: {Reason}")]
+    public static partial void AccountUnreadable(ILogger logger, string account, string reason);
 }

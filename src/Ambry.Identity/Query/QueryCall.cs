@@ -1,16 +1,23 @@
 using Ambry.Access;
+using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 
 namespace Ambry.Identity.Query;
 
 /// <summary>An authenticated request as the handler of its action sees it. Not thread safe.</summary>
 /// <param name="requestKeys">The condition keys that every request has.</param>
-internal sealed class QueryCall(QueryAction action, ConditionValues requestKeys, AccessState state)
+/// <param name="credential">Null only for an action that is not signed.</param>
+internal sealed class QueryCall(
+    QueryAction action,
+    ConditionValues requestKeys,
+    AccessState state,
+    S3Credential? credential,
+    SessionCredentials credentials)
 {
     public required QueryParameters Parameters { get; init; }
 
     /// <summary>Null only for an action that is not signed.</summary>
-    public required S3Credential? Credential { get; init; }
+    public S3Credential? Credential { get; private set; } = credential;
 
     public required string RequestId { get; init; }
 
@@ -49,6 +56,12 @@ internal sealed class QueryCall(QueryAction action, ConditionValues requestKeys,
             throw Denied(who, askedAction, askedArn ?? resourceArn, cause);
         }
     }
+
+    /// <summary>Replaces the caller by its latest state. Call it after the caller's account has been read.</summary>
+    /// <exception cref="QueryException">The credential was revoked meanwhile.</exception>
+    public async ValueTask ConfirmCallerAsync() =>
+        Credential = await credentials.FindLatestAsync(Credential!, CancellationToken.None) ?? throw new QueryException(
+            QueryErrors.InvalidClientTokenId, "The security token included in the request is invalid.");
 
     /// <summary>Marks an action that every authenticated caller may perform.</summary>
     public void SkipAuthorization() => IsChecked = true;

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Access;
 using Ambry.Gateway;
+using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 using Microsoft.AspNetCore.Http;
 
@@ -10,7 +11,8 @@ namespace Ambry.Identity.Query;
 /// The endpoint of IAM and STS, a terminal middleware: reads the parameters, verifies the signature, runs the action's
 /// handler and writes its result or error. Thread safe.
 /// </summary>
-internal sealed class QueryEndpoint(S3Gateway gateway, QueryActions actions, GatewayOptions options, TimeProvider time)
+internal sealed class QueryEndpoint(
+    S3Gateway gateway, QueryActions actions, SessionCredentials credentials, GatewayOptions options, TimeProvider time)
 {
     /// <summary>Holds a policy of the greatest length with every character percent-encoded.</summary>
     public const int BodyBytesMax = 512 * 1024;
@@ -70,10 +72,10 @@ internal sealed class QueryEndpoint(S3Gateway gateway, QueryActions actions, Gat
             request.Head.Target.Split('?', 2) is [_, var query] ? query : "",
             Encoding.Latin1.GetString(exchange.Body).TrimEnd('\r', '\n'));
         QueryAction action = Resolve(exchange, parameters);
-        var call = new QueryCall(action, request.ReadKeys(), _state)
+        S3Credential? credential = action.IsSigned ? await AuthenticateAsync(exchange, action) : null;
+        var call = new QueryCall(action, request.ReadKeys(), _state, credential, credentials)
         {
             Parameters = parameters,
-            Credential = action.IsSigned ? await AuthenticateAsync(exchange, action) : null,
             RequestId = request.Id,
             Now = time.GetUtcNow(),
             Aborted = http.RequestAborted,

@@ -10,10 +10,11 @@ namespace Ambry.Identity.Sts;
 
 /// <summary>
 /// Adds temporary credentials to a store of long-lived keys. A token is decrypted once; later requests only check that
-/// the objects its rights came from are still the current ones. The cache is cleared when it is full. Thread safe.
+/// the objects its rights came from are still the current ones. The cache is cleared when it is full. No credential
+/// comes from an expired copy: the look-up throws <see cref="IOException"/> instead. Thread safe.
 /// </summary>
-internal sealed class SessionCredentials(ICredentialStore keys, IamDirectory directory, SessionKeys sessionKeys)
-    : ICredentialStore
+internal sealed class SessionCredentials(
+    ICredentialStore keys, IamDirectory directory, SessionKeys sessionKeys, AccessFollower access) : ICredentialStore
 {
     public const int CachedMax = 4_096;
 
@@ -24,8 +25,34 @@ internal sealed class SessionCredentials(ICredentialStore keys, IamDirectory dir
     /// <summary>Returns an expired session too, so that the verifier can report ExpiredToken.</summary>
     public ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token) =>
         string.IsNullOrEmpty(sessionToken) || !SessionTokens.IsAccessKey(accessKey)
-            ? keys.FindAsync(accessKey, sessionToken, token)
+            ? FindKeyAsync(accessKey, token)
             : FindSessionAsync(accessKey, sessionToken, token);
+
+    /// <summary>
+    /// Finds an authenticated caller again, with every revocation that any gateway has acknowledged. Call it after the
+    /// caller's account has been read. Returns null if the credential is no longer valid.
+    /// </summary>
+    public async ValueTask<S3Credential?> FindLatestAsync(S3Credential known, CancellationToken token)
+    {
+        string? longLived = known.AccessKey;
+        if (known.SessionToken is { } text)
+        {
+            await sessionKeys.ReadAsync(token);
+            longLived = (await OpenAsync(known.AccessKey, text, token))?.ParentKey;
+        }
+
+        if (longLived is not null)
+        {
+            await access.ReadKeyAsync(longLived, known.Principal.Account, token);
+        }
+
+        // An operator may have imported another key under the same name.
+        return await FindAsync(known.AccessKey, known.SessionToken, token) is { } latest
+            && latest.HashSecret([]).AsSpan().SequenceEqual(known.HashSecret([]))
+            && latest.Principal.Account == known.Principal.Account
+                ? latest
+                : null;
+    }
 
     public S3Owner? FindOwner(string id) => keys.FindOwner(id);
 
@@ -33,12 +60,23 @@ internal sealed class SessionCredentials(ICredentialStore keys, IamDirectory dir
 
     public Policy? FindTrustPolicy(string roleArn) => keys.FindTrustPolicy(roleArn);
 
+    private async ValueTask<S3Credential?> FindKeyAsync(string accessKey, CancellationToken token)
+    {
+        await access.RequireKeyAsync(accessKey, token);
+        return await keys.FindAsync(accessKey, sessionToken: null, token);
+    }
+
     private async ValueTask<S3Credential?> FindSessionAsync(string accessKey, string text, CancellationToken token)
     {
-        if (_cache.TryGetValue(accessKey, out Cached? known) && known.Credential.SessionToken == text
-            && IsCurrent(known, await FindParentAsync(known.ParentKey, token)))
+        await access.RequireAsync(token);
+        if (_cache.TryGetValue(accessKey, out Cached? known) && known.Credential.SessionToken == text)
         {
-            return known.Credential;
+            await access.RequireAccountAsync(known.Account.Id, token);
+            await access.RequireAccountAsync(known.ProviderAccount?.Id, token);
+            if (IsCurrent(known, await FindParentAsync(known.ParentKey, token)))
+            {
+                return known.Credential;
+            }
         }
 
         if (await OpenAsync(accessKey, text, token) is not { } opened)
@@ -56,7 +94,7 @@ internal sealed class SessionCredentials(ICredentialStore keys, IamDirectory dir
     }
 
     private ValueTask<S3Credential?> FindParentAsync(string? parentKey, CancellationToken token) =>
-        parentKey is null ? default : keys.FindAsync(parentKey, sessionToken: null, token);
+        parentKey is null ? default : FindKeyAsync(parentKey, token);
 
     private bool IsCurrent(Cached known, S3Credential? parent) =>
         ReferenceEquals(known.Parent, parent) && known.StateStamp == sessionKeys.State?.Stamp
@@ -76,6 +114,12 @@ internal sealed class SessionCredentials(ICredentialStore keys, IamDirectory dir
             || SessionTokens.TryOpen(text, accessKey, key) is not { } session || state.HasRevoked(session))
         {
             return null;
+        }
+
+        await access.RequireAccountAsync(session.Account, token);
+        if (IamArn.TryParse(session.ProviderArn ?? "") is { } providerArn)
+        {
+            await access.RequireAccountAsync(directory.FindAccountByNumber(providerArn.Account)?.Owner.Id, token);
         }
 
         S3Credential? parent = await FindParentAsync(session.ParentKey, token);

@@ -8,10 +8,11 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Identity.Sts;
 
 /// <summary>
-/// AssumeRoleWithWebIdentity. The request is unsigned, so it reaches the metadata store only after the token and the
-/// trust policy have been checked, and the network only for a provider of the role's account. Thread safe.
+/// AssumeRoleWithWebIdentity. The request is unsigned, so its token and the trust policy are checked against this
+/// gateway's copy of IAM, and it reaches the network only for a provider of the role's account. Thread safe.
 /// </summary>
-internal sealed class WebIdentitySessions(IamDirectory directory, IssuerKeys issuers, SessionKeys keys, ILogger logger)
+internal sealed class WebIdentitySessions(
+    IamDirectory directory, AccessFollower access, IssuerKeys issuers, SessionKeys keys, ILogger logger)
 {
     private const int TokenLengthMax = 20_000;
 
@@ -22,6 +23,8 @@ internal sealed class WebIdentitySessions(IamDirectory directory, IssuerKeys iss
     {
         var wanted = new RoleRequest(call);
         var token = WebToken.Parse(call.Parameters.Required("WebIdentityToken", 4, TokenLengthMax));
+        await access.RequireAsync(call.Aborted);
+        await access.RequireAccountAsync(wanted.FindAccount(directory)?.Owner.Id, call.Aborted);
         (IamAccount account, OidcProvider provider) = FindProvider(wanted, token);
         string clientId = await token.VerifyAsync(
             issuers, account.Owner.Id, provider.ClientIds, call.Now, call.Aborted);

@@ -67,6 +67,16 @@ internal sealed class MemorySettings : ISystemSettings
         }
     }
 
+    public ValueTask<(SettingChanges Changes, TimeSpan ValidFor)> ReadChangesAsync(ulong since, CancellationToken token)
+    {
+        ThrowIfDown();
+        lock (_gate)
+        {
+            var names = _log.Where(change => change.Position > since).Select(change => change.Name);
+            return new((new SettingChanges(_version, [.. names.Distinct()]), TimeSpan.FromSeconds(5)));
+        }
+    }
+
     /// <summary>Completes waits without a change, as a failure does.</summary>
     public void Wake()
     {

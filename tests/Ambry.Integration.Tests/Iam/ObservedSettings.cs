@@ -41,6 +41,9 @@ internal sealed class ObservedSettings(ISystemSettings inner) : ISystemSettings
     public ValueTask<SettingChanges> WaitForChangeAsync(ulong since, CancellationToken token) =>
         inner.WaitForChangeAsync(since, token);
 
+    public ValueTask<(SettingChanges Changes, TimeSpan ValidFor)> ReadChangesAsync(
+        ulong since, CancellationToken token) => inner.ReadChangesAsync(since, token);
+
     private void Count(string name, ReadOnlyMemory<byte> value) =>
         Interlocked.Add(ref _bytes, name.Length + value.Length);
 }

@@ -44,6 +44,8 @@ public abstract class SessionWorld : IAsyncLifetime
 
     private protected ISystemSettings Settings => _metadata.Settings;
 
+    private protected UserService Users => new(Settings, _metadata, SecretSeal.None, Time);
+
     private protected TestGateway Gateway => _gateways[0];
 
     public virtual async Task InitializeAsync()
@@ -78,7 +80,8 @@ public abstract class SessionWorld : IAsyncLifetime
 
     private protected async Task<TestGateway> StartGatewayAsync(KeyRing? ring = null)
     {
-        var gateway = new TestGateway(_objects, Settings, new SecretSeal(ring, isAlone: false), Time);
+        var gateway = new TestGateway(
+            _objects, new SettingsLine(Settings, Time), new SecretSeal(ring, isAlone: false), Time);
         _gateways.Add(gateway);
         await gateway.StartAsync(Root, PrivateOrigins(), Logger);
         return gateway;

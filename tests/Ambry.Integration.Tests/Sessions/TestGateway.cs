@@ -7,19 +7,22 @@ using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
-using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.S3.Requests;
 using Ambry.Testing;
+using Ambry.Testing.Metadata;
 using Ambry.Tests.S3.Auth;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 
 namespace Ambry.Integration.Tests.Sessions;
 
-/// <summary>S3, IAM and STS as the host assembles them. It follows other gateways' changes only on request.</summary>
-internal sealed class TestGateway(IObjectStore objects, ISystemSettings settings, SecretSeal seal, TimeProvider time)
+/// <summary>
+/// S3, IAM and STS as the host assembles them. It follows other gateways' changes only on request, or when its copies
+/// have expired.
+/// </summary>
+internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, SecretSeal seal, TimeProvider time)
     : IAsyncDisposable
 {
     public const string Form = "application/x-www-form-urlencoded";
@@ -28,11 +31,14 @@ internal sealed class TestGateway(IObjectStore objects, ISystemSettings settings
     private readonly SessionKeys _keys = new(seal);
     private ComponentLifetime _parts = null!;
     private CredentialCache _accounts = null!;
+    private AccessFollower _access = null!;
     private WebApplication _app = null!;
 
     public SessionCredentials Credentials { get; private set; } = null!;
 
     public SecretSeal Seal => seal;
+
+    public SettingsLine Line => settings;
 
     public string Host => new Uri(_app.Urls.Single()).Authority;
 
@@ -41,10 +47,12 @@ internal sealed class TestGateway(IObjectStore objects, ISystemSettings settings
         var options = new GatewayOptions { Domains = ["s3.test"] };
         _parts = new ComponentLifetime(logs);
         _accounts = S3Component.OpenAccounts(new RootCredentials(root.AccessKey, root.Secret, false), seal, logs);
-        Credentials = new SessionCredentials(_accounts, _accounts.Iam, _keys);
+        _access = new AccessFollower(_accounts, _keys, time, logs);
+        Credentials = new SessionCredentials(_accounts, _accounts.Iam, _keys, _access);
         var s3 = _parts.Own(new S3Gateway(objects, Credentials, time, new RandomIdSource(), logs, options));
         var iam = new IamServices(settings, _accounts, seal, time, logs);
-        QueryEndpoint query = QueryComponent.Open(_parts, s3, options, new(iam, _keys, [.. privateOrigins]), logs);
+        var setup = new QuerySetup(iam, _keys, Credentials, _access, [.. privateOrigins]);
+        QueryEndpoint query = QueryComponent.Open(_parts, s3, options, setup, logs);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
@@ -57,12 +65,7 @@ internal sealed class TestGateway(IObjectStore objects, ISystemSettings settings
         await FollowAsync();
     }
 
-    public async Task FollowAsync()
-    {
-        await _accounts.RefreshAsync(settings, null, default);
-        await _accounts.Iam.RefreshAsync(settings, null, default);
-        await _keys.RefreshAsync(settings, default);
-    }
+    public async Task FollowAsync() => await _access.RefreshAsync(settings, default);
 
     public void UseRoot(Keys root) => _accounts.UseRoot(new RootCredentials(root.AccessKey, root.Secret, false));
 
@@ -89,6 +92,23 @@ internal sealed class TestGateway(IObjectStore objects, ISystemSettings settings
     {
         string[] words = request.Split(' ');
         return (await SendAsync(Signer(caller).SignHeader(words[0], words[1], null, TokenOf(caller)))).Outcome;
+    }
+
+    /// <param name="request">"METHOD /path?query", then each header after a '|'.</param>
+    public Task<Reply> S3Async(Keys caller, string request, string body)
+    {
+        string[] lines = request.Split('|');
+        string[] words = lines[0].Split([' ', '?', '&'], StringSplitOptions.RemoveEmptyEntries);
+        S3Request head = Signer(caller).SignHeader(
+            words[0],
+            words[1],
+            [.. words.Skip(2).Select(word => Pair(word, "="))],
+            [.. lines.Skip(1).Select(line => Pair(line, ": ")), .. TokenOf(caller)],
+            HashOf(body));
+        return SendAsync(head, body.Length == 0 ? null : body, "application/xml");
+
+        static (string, string) Pair(string text, string between) =>
+            text.Split(between, 2) is [var name, var value] ? (name, value) : (text, "");
     }
 
     public async Task<Reply> SendAsync(S3Request head, string? body = null, string type = Form)

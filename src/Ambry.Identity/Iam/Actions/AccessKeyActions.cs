@@ -34,6 +34,17 @@ internal sealed class AccessKeyActions(IamServices services, UserKeys keys)
         IamUser? user = call.TargetOrCaller();
         EntityRules.Limit((await ListAsync(call, user)).Count + 1, EntityRules.AccessKeysMax, "AccessKeysPerUser");
         CredentialRecord key = await keys.CreateAsync(call.Account.Owner, user, new NewCredential(null, null));
+        try
+        {
+            // Otherwise a key that is being revoked could leave a successor that the revoker has not seen.
+            await AuthorizeAgainAsync(call);
+        }
+        catch (QueryException)
+        {
+            await keys.DeleteAsync(call.Account.Owner, key);
+            throw;
+        }
+
         call.Targets.Add(key.AccessKey);
         QueryResult result = Describe(user, key);
         result.Add("SecretAccessKey", key.SecretKey);
@@ -48,9 +59,28 @@ internal sealed class AccessKeyActions(IamServices services, UserKeys keys)
             "Inactive" => false,
             _ => throw IamErrors.Validation("The status must be Active or Inactive."),
         };
-        await keys.EnableAsync(await TargetAsync(call), isEnabled);
+        CredentialRecord key = await TargetAsync(call);
         call.Targets.Add(call.Parameters["Status"]!);
+
+        // A caller must not undo its own revocation. So a key that was read as enabled is not written, and one that
+        // was read as disabled is enabled only for a caller that is valid after that read.
+        if (isEnabled && key.IsEnabled)
+        {
+            await services.RefreshKeysAsync([key.AccessKey], call.Query.Aborted);
+            return null;
+        }
+
+        await AuthorizeAgainAsync(call);
+        await keys.EnableAsync(key, isEnabled);
         return null;
+    }
+
+    /// <summary>Key records change outside the account's transactions, which would notice a revocation.</summary>
+    private async ValueTask AuthorizeAgainAsync(IamCall call)
+    {
+        IamAccount account = await services.Store.ReadAsync(call.Account.Owner.Id, CancellationToken.None);
+        await call.Query.ConfirmCallerAsync();
+        new IamCall(call.Query, new IamEdit(account)).TargetOrCaller();
     }
 
     private async ValueTask<QueryResult?> DeleteAsync(IamCall call)

@@ -4,7 +4,8 @@ namespace Ambry.Identity.Iam.Actions;
 
 /// <summary>
 /// Adds IAM actions to the endpoint. A handler that reads sees every acknowledged change. A handler that changes runs
-/// in a transaction, so its permission check and its change see the same state, and it may run more than once.
+/// in a transaction, so its caller, its permission check and its change see the same state, and it may run more than
+/// once.
 /// </summary>
 internal sealed class IamActionTable(QueryActions actions, IamServices services)
 {
@@ -42,6 +43,14 @@ internal sealed class IamActionTable(QueryActions actions, IamServices services)
 
         return result;
 
-        ValueTask<QueryResult?> HandleAsync(IamEdit edit) => handle(call = new IamCall(query, edit));
+        async ValueTask<QueryResult?> HandleAsync(IamEdit edit)
+        {
+            if (action.ChangesAccess)
+            {
+                await query.ConfirmCallerAsync();
+            }
+
+            return await handle(call = new IamCall(query, edit));
+        }
     }
 }

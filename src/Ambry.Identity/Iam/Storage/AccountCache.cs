@@ -21,6 +21,14 @@ internal sealed class AccountCache(Account owner)
     // Serialises reads and commits, so that an older state never replaces a newer one.
     private readonly SemaphoreSlim _gate = new(1);
 
+    // Guards the two expiry times. Taken after _gate.
+    private readonly Lock _expiryGate = new();
+
+    // When the copy expires for lack of a change: one noted after the latest read began, and one noted before.
+    private long _expiryOfNoted = long.MaxValue;
+    private long _expiryOfReading = long.MaxValue;
+    private long _expiry = long.MaxValue;
+
     private volatile AccountState _state = new(new IamAccount(owner), IamHead.None, 0);
     private long _readsBegun;
     private long _lastRead;
@@ -30,6 +38,21 @@ internal sealed class AccountCache(Account owner)
 
     /// <summary>The version of the head's setting that <see cref="Current"/> reflects.</summary>
     public ulong Version => _state.Version;
+
+    /// <summary>
+    /// When <see cref="Current"/> stops deciding access, on the clock of <see cref="NoteChange"/>;
+    /// <see cref="long.MaxValue"/> if it lacks no noted change.
+    /// </summary>
+    public long Expiry => Volatile.Read(ref _expiry);
+
+    /// <summary>Lets the copy expire unless a read that begins after this call succeeds.</summary>
+    public void NoteChange(long expiry)
+    {
+        lock (_expiryGate)
+        {
+            SetExpiriesLocked(Math.Min(_expiryOfNoted, expiry), _expiryOfReading);
+        }
+    }
 
     /// <summary>
     /// Waiting callers share one read. Otherwise an account's requests would delay the loop that follows revocations.
@@ -44,7 +67,7 @@ internal sealed class AccountCache(Account owner)
             if (_lastRead <= arrival)
             {
                 long read = Interlocked.Increment(ref _readsBegun);
-                _state = await new AccountLog(settings, owner).ReadAsync(_state, token);
+                await LoadAsync(settings, token);
                 _lastRead = read;
             }
 
@@ -69,6 +92,26 @@ internal sealed class AccountCache(Account owner)
         {
             _changing.Release();
         }
+    }
+
+    private async ValueTask LoadAsync(ISystemSettings settings, CancellationToken token)
+    {
+        lock (_expiryGate)
+        {
+            SetExpiriesLocked(long.MaxValue, _expiry);
+        }
+
+        _state = await new AccountLog(settings, owner).ReadAsync(_state, token);
+        lock (_expiryGate)
+        {
+            SetExpiriesLocked(_expiryOfNoted, long.MaxValue);
+        }
+    }
+
+    private void SetExpiriesLocked(long ofNoted, long ofReading)
+    {
+        (_expiryOfNoted, _expiryOfReading) = (ofNoted, ofReading);
+        Volatile.Write(ref _expiry, Math.Min(ofNoted, ofReading));
     }
 
     private async ValueTask WaitToChangeAsync(CancellationToken token)

@@ -74,6 +74,15 @@ internal sealed class ModelSettings(ModelState state) : ISystemSettings
         }
     }
 
+    public ValueTask<(SettingChanges Changes, TimeSpan ValidFor)> ReadChangesAsync(ulong since, CancellationToken token)
+    {
+        lock (state.Gate)
+        {
+            var names = _changes.Where(change => change.Position > since).Select(change => change.Name);
+            return new((new SettingChanges(state.Clock, [.. names.Distinct()]), TimeSpan.FromSeconds(5)));
+        }
+    }
+
     public ValueTask<MetadataError> MarkRebuiltAsync(CancellationToken token)
     {
         _isRebuilt = true;

@@ -274,10 +274,13 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreTest
         await Eventually.ShouldBeTrueAsync(() => store.SystemAge > TimeSpan.FromSeconds(0.5), "Nothing is heard.");
 
         await Should.ThrowAsync<IOException>(() => store.FindBucketAsync(Bucket.Name, Token).AsTask().InTimeAsync());
+        await Should.ThrowAsync<IOException>(() => store.Settings.ReadChangesAsync(0, Token).AsTask().InTimeAsync());
 
         _members.Lead(0, leader);
         await Eventually.ShouldBeTrueAsync(() => store.SystemAge < TimeSpan.FromSeconds(0.3), "It is heard again.");
         (await store.FindBucketAsync(Bucket.Name, Token)).ShouldBe(Bucket);
+        var (_, validFor) = await store.Settings.ReadChangesAsync(0, Token);
+        validFor.ShouldBeInRange(TimeSpan.FromTicks(1), TimeSpan.FromSeconds(0.5));
     }
 
     [Fact]
