@@ -24,6 +24,9 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     /// <summary>The 12 digits by which policies name the account.</summary>
     public string? AccountNumber { get; init; }
 
+    /// <summary>Above 0 if a removed account had the same id or number, and then above that account's.</summary>
+    public int AccountGeneration { get; init; }
+
     /// <summary>The ARN of the account root, the user, the session or the identity provider.</summary>
     public string? Arn
     {

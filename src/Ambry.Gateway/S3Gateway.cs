@@ -64,7 +64,7 @@ public sealed class S3Gateway : IDisposable
         _owners = new Owners(options, credentials);
         _permissions = new Permissions(options, time);
         var blocks = new AccountBlocks(store, time);
-        var buckets = new BucketAccessCache(store, blocks, _logger, options.AccessCacheBytes);
+        var buckets = new BucketAccessCache(store, blocks, _owners.Acls, _logger, options.AccessCacheBytes);
         Explainer = new AccessExplainer(store, credentials, buckets, options, time);
         _authorizer = new Authorizer(store, buckets, _refusals, options);
         _handlers = new OperationHandlers(store, blocks, options, _cors, time);

@@ -68,6 +68,16 @@ public sealed class Policy
     public Policy Bind(IReadOnlyDictionary<string, string> uniqueIdByArn) =>
         new(Text, Kind, _statements, ReadsObjectTags, uniqueIdByArn);
 
+    /// <summary>
+    /// The entries for <see cref="Bind"/> that tie account ids and numbers to the present accounts. An account of
+    /// generation 0 needs none.
+    /// </summary>
+    public Dictionary<string, string> FindGenerations(IPrincipalDirectory directory) => _statements
+        .SelectMany(statement => statement.Principals?.Accounts ?? []).Distinct()
+        .Select(name => (Name: name, Generation: directory.FindPrincipal(name)?.AccountGeneration ?? 0))
+        .Where(account => account.Generation > 0)
+        .ToDictionary(account => account.Name, account => FormattableString.Invariant($"{account.Generation}"));
+
     internal PolicyResult Evaluate(in Evaluation evaluation, string source, string name)
     {
         var result = default(PolicyResult);

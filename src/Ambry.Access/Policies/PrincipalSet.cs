@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Ambry.Access.Policies;
 
 /// <summary>The value of Principal or NotPrincipal. Immutable.</summary>
@@ -33,14 +35,18 @@ internal sealed class PrincipalSet
 
     public IEnumerable<string> CanonicalIds => _canonicalIds;
 
-    /// <param name="ids">The unique ids that ARNs are bound to; null to compare names only.</param>
+    /// <summary>The account ids and numbers that no unique id of an entity stands for.</summary>
+    public IEnumerable<string> Accounts =>
+        _accountNumbers.Concat(_canonicalIds).Concat(_identities.Except(Names).Select(arn => arn.Split(':')[4]));
+
+    /// <param name="ids">The unique ids of ARNs and the generations of accounts; null to compare names only.</param>
     public PrincipalMatch Match(Principal who, IReadOnlyDictionary<string, string>? ids) => who.Kind switch
     {
         PrincipalKind.Anonymous => _isEverybody ? PrincipalMatch.Indirect : PrincipalMatch.None,
         PrincipalKind.WebIdentity => NamesProvider(who.Arn ?? "") ? PrincipalMatch.Direct : PrincipalMatch.None,
         _ when NamesCaller(who, ids) => PrincipalMatch.Direct,
         _ when _isEverybody || NamesIssuer(who, ids) => PrincipalMatch.Indirect,
-        _ => NamesAccount(who) ? PrincipalMatch.Account : PrincipalMatch.None,
+        _ => NamesAccount(who, ids) ? PrincipalMatch.Account : PrincipalMatch.None,
     };
 
     /// <summary>A denial applies by name and follows a renamed user. "Everybody" includes web identities.</summary>
@@ -54,7 +60,7 @@ internal sealed class PrincipalSet
     /// </summary>
     public bool Exempts(Principal who, IReadOnlyDictionary<string, string>? ids) =>
         _isEverybody
-        || (NamesAccount(who) && who.Boundary is null
+        || (NamesAccount(who, ids) && who.Boundary is null
             && (who.Kind == PrincipalKind.Account || NamesCaller(who, ids))
             && (who.Kind != PrincipalKind.RoleSession || NamesIssuer(who, ids)));
 
@@ -77,11 +83,18 @@ internal sealed class PrincipalSet
         || (arn.Split('/', 2) is [_, ("accounts.google.com" or "cognito-identity.amazonaws.com") and var name]
             && _providers.Contains(name));
 
-    private bool NamesAccount(Principal who) =>
-        _accountNumbers.Contains(who.AccountNumber ?? "") || _canonicalIds.Contains(who.Account);
+    private bool NamesAccount(Principal who, IReadOnlyDictionary<string, string>? ids) =>
+        (who.AccountNumber is { } number && _accountNumbers.Contains(number) && IsGenerationOf(who, number, ids))
+        || (_canonicalIds.Contains(who.Account) && IsGenerationOf(who, who.Account, ids));
+
+    private static bool IsGenerationOf(Principal who, string account, IReadOnlyDictionary<string, string>? ids) =>
+        ids is null || (ids.TryGetValue(account, out var bound)
+            ? int.TryParse(bound, CultureInfo.InvariantCulture, out var value) && value == who.AccountGeneration
+            : who.AccountGeneration == 0);
 
     private bool NamesCaller(Principal who, IReadOnlyDictionary<string, string>? ids) =>
-        who.Kind != PrincipalKind.Account && Lists(who.Arn, who.UniqueId, ids);
+        who.Kind != PrincipalKind.Account && Lists(who.Arn, who.UniqueId, ids)
+        && (who.Kind != PrincipalKind.FederatedUser || IsGenerationOf(who, who.AccountNumber ?? "", ids));
 
     private bool NamesIssuer(Principal who, IReadOnlyDictionary<string, string>? ids) =>
         Lists(who.IssuerArn, who.IssuerId ?? who.UniqueId, ids);

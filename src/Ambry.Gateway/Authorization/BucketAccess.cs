@@ -21,6 +21,9 @@ internal sealed record BucketAccess(Policy? Policy, ObjectOwnership Ownership, A
     public static readonly BucketAccess Default =
         new(null, ObjectOwnership.BucketOwnerEnforced, null, PublicAccessBlock.None);
 
+    /// <summary>Set for every stored bucket that has ACLs.</summary>
+    public AclGenerations? Generations { get; init; }
+
     public bool HasAcls => Ownership != ObjectOwnership.BucketOwnerEnforced;
 
     public bool MayBePublic => HasAcls || Policy is { IsPublic: true };
@@ -28,7 +31,7 @@ internal sealed record BucketAccess(Policy? Policy, ObjectOwnership Ownership, A
     /// <summary>Null when ACLs are disabled or the version is private to the bucket's owner.</summary>
     public Acl? AclOf(ObjectVersion? version, string bucketOwner) =>
         HasAcls && version?.Fields.Find(VersionFields.Access) is { } field
-            ? AclCodec.Read(field.Span, bucketOwner)
+            ? Generations!.Resolve(AclCodec.Read(field.Span, bucketOwner), bucketOwner)
             : null;
 
     /// <summary>Whether a decision for this caller may depend on the ACL or the tags of the existing object.</summary>

@@ -12,7 +12,8 @@ namespace Ambry.Gateway.Authorization;
 /// Compiles the access settings of each bucket once. An entry belongs to one instance of the bucket's record, so it is
 /// exactly as fresh as the bucket cache. Thread safe; <c>_gate</c> guards additions.
 /// </summary>
-internal sealed class BucketAccessCache(IObjectStore store, AccountBlocks accounts, ILogger logger, long bytesMax)
+internal sealed class BucketAccessCache(
+    IObjectStore store, AccountBlocks accounts, AclGenerations generations, ILogger logger, long bytesMax)
 {
     private const int EntryBytes = 128;
 
@@ -49,7 +50,10 @@ internal sealed class BucketAccessCache(IObjectStore store, AccountBlocks accoun
 
         var access = entry.Access;
         var block = access.Block | (access.MayBePublic ? await accounts.FindAsync(bucket.Owner, token) : default);
-        return block == access.Block ? access : access with { Block = block };
+
+        // Accounts change without the bucket's record, so the entry keeps the stored names.
+        var acl = access.Acl is { } stored ? generations.Resolve(stored, bucket.Owner) : null;
+        return block == access.Block && acl == access.Acl ? access : access with { Block = block, Acl = acl };
     }
 
     private async Task<Entry> CompileAsync(BucketRecord bucket, CancellationToken token)
@@ -69,7 +73,10 @@ internal sealed class BucketAccessCache(IObjectStore store, AccountBlocks accoun
             policy,
             ownership,
             acl is null ? null : AclCodec.Read(acl.Value.Span, bucket.Owner),
-            BlockCodec.Read(await ReadAsync(bucket, BucketSettingNames.PublicAccessBlock, token)) ?? default);
+            BlockCodec.Read(await ReadAsync(bucket, BucketSettingNames.PublicAccessBlock, token)) ?? default)
+        {
+            Generations = generations,
+        };
         return new Entry(bucket, access, EntryBytes + (text?.Length ?? 0) + (acl?.Length ?? 0));
     }
 

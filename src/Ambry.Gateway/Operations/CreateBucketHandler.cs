@@ -81,7 +81,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
         }
 
         if (RequestedAcls.FromHeaders(call, target, call.Owner) is { } acl
-            && AclCodec.Write(acl, call.Owner) is { } value)
+            && call.Owners.Acls.Write(acl, call.Owner) is { } value)
         {
             settings.Add(new(BucketSettingNames.Acl, value));
         }

@@ -16,7 +16,7 @@ internal static class ObjectAcls
     {
         var owner = OwnerOfNew(call);
         var acl = RequestedAcls.FromHeaders(call, call.TargetFor(call.Target.Key), owner);
-        return call.Access.HasAcls && AclCodec.Write(acl ?? Acl.Private(owner), call.BucketOwner) is { } value
+        return call.Access.HasAcls && call.Owners.Acls.Write(acl ?? Acl.Private(owner), call.BucketOwner) is { } value
             ? [new VersionField(VersionFields.Access, value)]
             : [];
     }

@@ -1,4 +1,3 @@
-using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -16,7 +15,7 @@ internal sealed class PutBucketAclHandler(IObjectStore store, GatewayOptions opt
         var acl = await RequestedAcls.ReadAsync(call, call.BucketOwner, options);
         if (call.Access.HasAcls)
         {
-            var value = AclCodec.Write(acl, call.BucketOwner);
+            var value = call.Owners.Acls.Write(acl, call.BucketOwner);
             (await store.SetBucketSettingAsync(call.Bucket, BucketSettingNames.Acl, value, call.Aborted)).Require(call);
         }
 

@@ -50,10 +50,10 @@ internal sealed class PutBucketPolicyHandler(IObjectStore store, AccountBlocks a
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
     }
 
-    /// <summary>Checks that every named principal exists, and returns the unique ids of the users and roles.</summary>
+    /// <summary>Checks that every named principal exists, and returns what ties each name to its principal.</summary>
     private static Dictionary<string, string> ResolvePrincipals(S3Call call, Policy policy)
     {
-        var ids = new Dictionary<string, string>();
+        var ids = policy.FindGenerations(call.Owners.Directory);
         foreach (var name in policy.NamedPrincipals)
         {
             var found = call.Owners.Directory.FindPrincipal(name);

@@ -16,7 +16,7 @@ internal sealed class PutObjectAclHandler(IObjectStore store, GatewayOptions opt
     {
         var found = (await store.FindTargetAsync(call)).Require(call);
         var acl = await RequestedAcls.ReadAsync(call, ObjectAcls.Of(call, found.Version).Owner, options);
-        var value = AclCodec.Write(acl, call.BucketOwner);
+        var value = call.Owners.Acls.Write(acl, call.BucketOwner);
 
         // While ACLs are disabled, "private" still removes a dormant ACL, which could otherwise wake up later.
         if (value is not null || found.Version.Fields.Find(VersionFields.Access) is not null)

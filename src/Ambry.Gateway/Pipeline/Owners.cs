@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Gateway.Authorization;
 using Ambry.S3.Auth;
 using Ambry.S3.Xml;
 
@@ -10,6 +11,8 @@ namespace Ambry.Gateway.Pipeline;
 internal sealed class Owners(GatewayOptions options, ICredentialStore accounts)
 {
     public IPrincipalDirectory Directory => accounts;
+
+    public AclGenerations Acls { get; } = new(accounts);
 
     /// <summary>The Owner element for an id. A deleted owner is shown by its id.</summary>
     public XmlOwner Show(string id) => new(id, Find(id)?.DisplayName ?? id);

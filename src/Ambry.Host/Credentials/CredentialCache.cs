@@ -161,7 +161,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     {
         if (id != Iam.Root.Id && setting is not null && UserRecord.TryParse(setting.Name, setting.Value) is { } user)
         {
-            _owners[id] = new S3Owner(user.Id, user.Name, user.AccountId);
+            _owners[id] = new S3Owner(user.Id, user.Name, user.AccountId) { Generation = user.Generation };
             Iam.SetAccount(Account.Of(user));
             return true;
         }

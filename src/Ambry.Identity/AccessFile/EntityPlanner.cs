@@ -126,7 +126,8 @@ internal sealed class EntityPlanner(IamEdit edit, string source, IamDirectory di
             directory,
             arn => _idByArn.GetValueOrDefault(arn)
                 ?? (stored?.Trust.Text == role.Trust.Text ? stored.TrustedIds.GetValueOrDefault(arn) : null)
-                ?? TrustBinding.FindId(arn, edit.Account, directory)),
+                ?? TrustBinding.FindId(arn, edit.Account, directory),
+            stored?.Trust.Text == role.Trust.Text ? stored.TrustedIds : null),
     };
 
     /// <summary>

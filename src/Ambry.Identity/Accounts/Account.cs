@@ -6,21 +6,24 @@ namespace Ambry.Identity.Accounts;
 /// <summary>A bucket owner in its role as an AWS account: the root owner or a <see cref="UserRecord"/>.</summary>
 /// <param name="Id">The canonical id.</param>
 /// <param name="Number">The 12 digits in ARNs.</param>
-internal sealed record Account(string Id, string Name, string Number, DateTimeOffset CreatedAt)
+/// <param name="Generation">See <see cref="Principal.AccountGeneration"/>.</param>
+internal sealed record Account(string Id, string Name, string Number, DateTimeOffset CreatedAt, int Generation = 0)
 {
     private const string RootScope = UserService.RootName + "/0";
 
     /// <summary>The caller that the account's own access keys identify.</summary>
-    public Principal Principal { get; } = new(PrincipalKind.Account, Id, Name) { AccountNumber = Number };
+    public Principal Principal { get; } =
+        new(PrincipalKind.Account, Id, Name) { AccountNumber = Number, AccountGeneration = Generation };
 
     /// <summary>
     /// The part of setting names that ties IAM entities to the account. It contains the creation time, so that a new
-    /// account with an old id inherits nothing.
+    /// account with an old id inherits no entity.
     /// </summary>
     public string Scope { get; private init; } = $"{Id}/{CreatedAt.UtcTicks}";
 
     public static Account Root(string id, string name) =>
         new(id, name, GatewayOptions.DefaultAccountId, DateTimeOffset.UnixEpoch) { Scope = RootScope };
 
-    public static Account Of(UserRecord user) => new(user.Id, user.Name, user.AccountId, user.CreatedAt);
+    public static Account Of(UserRecord user) =>
+        new(user.Id, user.Name, user.AccountId, user.CreatedAt, user.Generation);
 }

@@ -12,6 +12,9 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
 
     public string SettingName => Prefix + Id;
 
+    /// <summary>See <see cref="Access.Principal.AccountGeneration"/>.</summary>
+    public int Generation { get; init; }
+
     public byte[] ToJson()
     {
         var output = new ArrayBufferWriter<byte>();
@@ -22,6 +25,11 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
             json.WriteString("email", Email);
             json.WriteString("accountId", AccountId);
             json.WriteString("createdAt", CreatedAt);
+            if (Generation > 0)
+            {
+                json.WriteNumber("generation", Generation);
+            }
+
             json.WriteEndObject();
         }
 
@@ -43,6 +51,9 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
                     root.GetProperty("email").GetString() ?? "",
                     root.GetProperty("accountId").GetString() ?? "",
                     root.GetProperty("createdAt").GetDateTimeOffset())
+                {
+                    Generation = root.TryGetProperty("generation", out JsonElement number) ? number.GetInt32() : 0,
+                }
                 : null;
         }
         catch (Exception fault) when (

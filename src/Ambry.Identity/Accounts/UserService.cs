@@ -14,8 +14,12 @@ internal sealed class UserService(
     /// <summary>The name that operators use for the root owner, which has no setting.</summary>
     public const string RootName = "root";
 
+    /// <summary>The gateway stores an account's public access block under this prefix and the account's id.</summary>
+    private const string BlockPrefix = "public-access-block/";
+
     private readonly CredentialService _credentials = new(settings, seal, time);
     private readonly AccountNumbers _numbers = new(settings);
+    private readonly RemovedAccounts _removed = new(settings);
 
     /// <summary>
     /// Creates a user with its first access key. If only the user was stored, the error states that, and the key can be
@@ -38,6 +42,8 @@ internal sealed class UserService(
         {
             return (null, null, new ServiceResult(clash));
         }
+
+        user = user with { Generation = await _removed.NextGenerationAsync(user, token) };
 
         // An earlier user with this id may have created a key while it was being removed.
         string[] leftovers = wanted.Id is null ? [] : await ListLeftoverKeysAsync(user, token);
@@ -67,8 +73,8 @@ internal sealed class UserService(
     }
 
     /// <summary>
-    /// Removes a user: its access keys first, then its buckets and IAM entities, and its record last, so that an
-    /// interrupted removal can be repeated.
+    /// Removes a user: its access keys first, then its buckets, IAM entities and public access block, and its record
+    /// last, so that an interrupted removal can be repeated.
     /// </summary>
     /// <param name="heir">The new owner of its buckets; if null, a user with buckets is not removed.</param>
     /// <exception cref="IOException">The metadata store is temporarily unavailable.</exception>
@@ -100,14 +106,24 @@ internal sealed class UserService(
             return refusal;
         }
 
-        await new AccountLog(settings, Account.Of(leaving.User)).PurgeAsync(token);
-        SettingResult gone = await settings.DeleteAsync(leaving.User.SettingName, null, token);
-        if (gone.Error == MetadataError.None)
+        return ServiceResult.Of(await EraseAsync(leaving.User, token));
+    }
+
+    private async ValueTask<MetadataError> EraseAsync(UserRecord user, CancellationToken token)
+    {
+        await new AccountLog(settings, Account.Of(user)).PurgeAsync(token);
+        MetadataError error = await _removed.AddAsync(user, token);
+        foreach (string name in (string[])[BlockPrefix + user.Id, user.SettingName])
         {
-            await FreeNumbersAsync(leaving.User, token);
+            error = error == MetadataError.None ? (await settings.DeleteAsync(name, null, token)).Error : error;
         }
 
-        return ServiceResult.Of(gone.Error);
+        if (error == MetadataError.None)
+        {
+            await FreeNumbersAsync(user, token);
+        }
+
+        return error;
     }
 
     /// <summary>The keys are read before the user, so those of a concurrently added user are left alone.</summary>

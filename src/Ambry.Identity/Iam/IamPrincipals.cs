@@ -16,6 +16,7 @@ internal static class IamPrincipals
         var principal = new Principal(PrincipalKind.User, account.Owner.Id, identity.Name)
         {
             AccountNumber = account.Owner.Number,
+            AccountGeneration = account.Owner.Generation,
             Arn = arn,
             UniqueId = identity.Id,
             Policies = [.. PoliciesOf(account, identity), .. GroupPoliciesOf(account, identity)],

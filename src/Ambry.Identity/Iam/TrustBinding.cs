@@ -7,12 +7,20 @@ namespace Ambry.Identity.Iam;
 internal static class TrustBinding
 {
     /// <param name="findId">Returns the unique id of the user or role with exactly this ARN, or null.</param>
+    /// <param name="earlier">The ids of the same policy text, whose accounts stay as they were bound.</param>
     /// <exception cref="Query.QueryException">A named account, user or role does not exist.</exception>
     public static SortedDictionary<string, string> Bind(
-        PolicyDocument trust, IamDirectory directory, Func<string, string?> findId)
+        PolicyDocument trust,
+        IamDirectory directory,
+        Func<string, string?> findId,
+        IReadOnlyDictionary<string, string>? earlier = null)
     {
-        var ids = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (string name in trust.Compile(PolicyKind.Trust).NamedPrincipals)
+        Policy policy = trust.Compile(PolicyKind.Trust);
+        Dictionary<string, string> generations = earlier is null
+            ? policy.FindGenerations(directory)
+            : earlier.Where(pair => !pair.Key.StartsWith("arn:", StringComparison.Ordinal)).ToDictionary();
+        var ids = new SortedDictionary<string, string>(generations, StringComparer.Ordinal);
+        foreach (string name in policy.NamedPrincipals)
         {
             if (directory.FindAccountByNumber(name) is null)
             {

@@ -211,7 +211,8 @@ public sealed class IamStoreTests
 
         (await users.RemoveAsync("team", null, default)).ShouldBe(ServiceResult.Done);
 
-        (await _settings.ListAsync("", default)).ShouldBeEmpty();
+        (await _settings.ListAsync("", default)).Select(setting => setting.Name)
+            .ShouldBe(["removed-account/111122223333", "removed-account/team"]);
         await behind.ChangeAsync(edit => edit.Put(NewUser("late")), "team");
         await users.AddAsync(new NewUser("team", "111122223333", "", ""), new NewCredential(null, null), default);
         (await gateway.FollowAsync()).Cache.Iam.FindAccountByNumber("111122223333")!.All.ShouldBeEmpty();
