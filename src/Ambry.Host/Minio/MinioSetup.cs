@@ -13,10 +13,14 @@ internal sealed class MinioSetup(
 {
     private const string UserVariable = "MINIO_ROOT_USER";
     private const string PasswordVariable = "MINIO_ROOT_PASSWORD";
+    private const string OriginsVariable = "MINIO_API_CORS_ALLOW_ORIGIN";
+
+    /// <summary>MinIO's default, which many compose files repeat.</summary>
+    private const string PublicPassword = "minioadmin";
 
     private readonly List<string> _warnings = [];
 
-    /// <summary>One line for each setting that has no effect.</summary>
+    /// <summary>One line for each setting that is unsafe or has no effect.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>Empty when neither the command line nor MINIO_VOLUMES names a drive.</summary>
@@ -38,14 +42,15 @@ internal sealed class MinioSetup(
         var minio = new MinioOptions(ReadMetricsAccess(), ReadPublicUrl());
         S3Options s3 = ReadS3(tuned.S3!, minio.PublicUrl);
         ListenAddress? console = ReadAddress(MinioFlags.ConsoleAddress, "MINIO_CONSOLE_ADDRESS", s3.Tls);
+        IReadOnlyDictionary<string, string> withKeys = await ReadRootKeysAsync(token);
         ServerOptions options = tuned with
         {
             Minio = minio,
-            S3 = s3,
+            S3 = s3 with { CorsOrigins = ReadOrigins(withKeys) },
             Identity = IdentityFlags.Read(parsed, s3.Tls),
             Admin = console ?? tuned.Admin with { Port = s3.Listen.Port + (s3.Listen.Port < ushort.MaxValue ? 1 : -1) },
             AdminTls = console is null ? null : s3.Tls,
-            Variables = (await ReadRootKeysAsync(token)).GetValueOrDefault,
+            Variables = withKeys.GetValueOrDefault,
         };
         Warn(console is null ? null : "there is no web console: --console-address serves the admin API of ambryctl.");
         Warn(MinioFolder.FindBucketFolders(options.DataFolder, s3.Buckets));
@@ -70,9 +75,22 @@ internal sealed class MinioSetup(
             Region = region ?? tuned.Region,
             AcceptsAnyRegion = region is null,
             Domains = ReadDomains(publicUrl),
-            CorsOrigins = [.. variables.FindList("MINIO_API_CORS_ALLOW_ORIGIN").DefaultIfEmpty("*")],
             Buckets = DefaultBuckets.Parse(variables.FindList(DefaultBuckets.Variable)),
         };
+    }
+
+    /// <summary>MinIO allows every origin. With a public password, any web page could then sign as root.</summary>
+    private string[] ReadOrigins(IReadOnlyDictionary<string, string> withKeys)
+    {
+        string[] named = variables.FindList(OriginsVariable);
+        if (withKeys.GetValueOrDefault(RootCredentials.SecretKeyVariable)?.Trim() != PublicPassword)
+        {
+            return named.Length > 0 ? named : ["*"];
+        }
+
+        Warn($"the root password is {PublicPassword}, which is public: anybody who reaches this server is root. "
+            + $"Change {PasswordVariable}. Until then, only the origins in {OriginsVariable} are allowed.");
+        return named;
     }
 
     private ListenAddress? ReadAddress(Option<string?> flag, string variable, TlsFiles? tls)

@@ -34,6 +34,22 @@ public sealed class MinioSetupTests : IDisposable
         _warnings.ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData(Password, null, "*", false)]
+    [InlineData("minioadmin", null, "", true)]
+    [InlineData("minioadmin", "https://app.example", "https://app.example", true)]
+    [InlineData("minioadmin", "*", "*", true)]
+    public async Task With_the_public_password_only_named_origins_are_allowed(
+        string password, string? named, string allowed, bool isWarned)
+    {
+        _environment["MINIO_ROOT_PASSWORD"] = password;
+        _environment["MINIO_API_CORS_ALLOW_ORIGIN"] = named ?? "";
+
+        string.Join(',', (await ReadAsync(_folder)).S3!.CorsOrigins).ShouldBe(allowed);
+
+        _warnings.Any(line => line.Contains("minioadmin, which is public")).ShouldBe(isWarned);
+    }
+
     [Fact]
     public async Task Flags_override_variables_and_the_tuning_flags_of_dev_apply()
     {
