@@ -149,6 +149,7 @@ internal static class RestoreCommand
             ? await KeyRingCommand.ExtendEnvironmentAsync(options.Encryption.RingCommand, options.Variables, token)
             : _ => null;
         KeyRing? ring = await new KeyRingFile(disk, keys ?? options.KeyRing, environment).ReadAsync(token);
+        var access = new RestoredAccess();
         RestoreSummary done = await MetadataRestore.ToFolderAsync(
             disk,
             ProcessMetadata.Folder,
@@ -157,6 +158,7 @@ internal static class RestoreCommand
             {
                 LogSegmentBytes = ProcessMetadata.SegmentBytes,
                 CheckSetting = parsed.GetValue(WithoutKeys) ? null : setting => RequireKey(setting, ring),
+                OnSetting = access.Count,
             },
             TimeProvider.System,
             NullLoggerFactory.Instance,
@@ -166,6 +168,7 @@ internal static class RestoreCommand
             await disk.WriteSecretAsync(KeyRingFile.FileName, await File.ReadAllBytesAsync(keys, token), token);
         }
 
+        await ProcessLife.PrintErrorAsync(access.WarningFor(done.CreatedAt));
         return done;
     }
 

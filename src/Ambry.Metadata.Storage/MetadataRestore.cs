@@ -18,6 +18,9 @@ public sealed record MetadataRestoreOptions
 
     /// <summary>Called for each setting before it can be used. An exception aborts the restore.</summary>
     public Action<Setting>? CheckSetting { get; init; }
+
+    /// <summary>Called for each setting that <see cref="CheckSetting"/> has not refused.</summary>
+    public Action<Setting>? OnSetting { get; init; }
 }
 
 /// <summary>The result of a restore.</summary>

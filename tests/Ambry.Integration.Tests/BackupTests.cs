@@ -74,6 +74,8 @@ public sealed class BackupTests : IDisposable
 
         (exit, said) = await RunAsync("ambry.dll", "restore", "--data", data, "--file", BackupFile, "--keys", keys);
         exit.ShouldBe(0, said);
+        said.ShouldContain("warning: every revocation since");
+        said.ShouldContain("1 access key(s) and 0 named KMS key(s) are enabled");
         (await File.ReadAllTextAsync(Path.Combine(data, "keys"))).ShouldBe(await File.ReadAllTextAsync(keys));
     }
 

@@ -107,7 +107,7 @@ internal sealed class RestoreRun(
     private async ValueTask AppendAsync(List<ShardItem> items, CancellationToken token)
     {
         _itemsOfShard += items.Count;
-        if (_shard == 0 && options.CheckSetting is { } check)
+        if (_shard == 0 && options.CheckSetting + options.OnSetting is { } check)
         {
             foreach (var item in items.Where(item => item.Key.Length > 0 && item.Key.Span[0] == StateKeys.SettingTable))
             {
