@@ -22,6 +22,7 @@ namespace Ambry.Gateway;
 /// </summary>
 public sealed class S3Gateway : IDisposable
 {
+    private readonly ICredentialStore _credentials;
     private readonly TimeProvider _time;
     private readonly IIdSource _ids;
     private readonly GatewayOptions _options;
@@ -48,6 +49,7 @@ public sealed class S3Gateway : IDisposable
         ILoggerFactory loggers,
         GatewayOptions options)
     {
+        _credentials = credentials;
         _time = time;
         _ids = ids;
         _options = options;
@@ -160,8 +162,9 @@ public sealed class S3Gateway : IDisposable
         if (call.Operation.Kind != S3OperationKind.CorsPreflight)
         {
             await AuthenticateAsync(call, received);
-            if (call.Authentication.Credential is not null)
+            if (call.Authentication.Credential is { } credential)
             {
+                _credentials.NoteUse(credential, "s3", _options.Region, _time.GetUtcNow());
                 call.Http.Features.Get<IClientConnection>()?.Trust();
             }
 

@@ -54,6 +54,9 @@ internal static partial class Log
         8019, LogLevel.Error, "The setting {Name} is neither an access key nor a user that this release reads.")]
     public static partial void CredentialUnreadable(ILogger logger, string name);
 
+    [LoggerMessage(8490, LogLevel.Warning, "The last uses of access keys were not stored: {Fault}")]
+    public static partial void KeyUsesNotStored(ILogger logger, string fault);
+
     [LoggerMessage(8020, LogLevel.Information, "Cluster map {Version} put into the metadata store.")]
     public static partial void MapPublished(ILogger logger, long version);
 

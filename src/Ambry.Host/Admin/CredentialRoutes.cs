@@ -20,7 +20,8 @@ internal static class CredentialRoutes
     public static IEnumerable<AdminRoute> Create(
         Func<ISystemSettings?> settings, Func<SecretSeal> seal, Func<IamServices?> iam, TimeProvider time)
     {
-        yield return new AdminRoute("GET", "/credentials", On((call, service) => ListAsync(call, service, iam())));
+        yield return new AdminRoute("GET", "/credentials", WithMetadata(
+            settings, (call, open) => ListAsync(call, new CredentialService(open, seal(), time), open, iam())));
         yield return new AdminRoute("POST", "/credentials", On((call, service) => CreateAsync(call, service, iam())))
         {
             BodyBytesMax = TextFields.BodyBytesMax,
@@ -63,9 +64,12 @@ internal static class CredentialRoutes
     public static Task RefuseAsync(AdminCall call, ServiceResult answer) => call.LineAsync(
         answer.IsTemporary ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status409Conflict, answer.Fault!);
 
-    private static async Task ListAsync(AdminCall call, CredentialService service, IamServices? iam)
+    private static async Task ListAsync(
+        AdminCall call, CredentialService service, ISystemSettings settings, IamServices? iam)
     {
         IReadOnlyList<CredentialRecord> records = await service.ListAsync(call.Token);
+        var pending = records.ToDictionary(key => key.AccessKey, key => iam?.Keys.Uses.FindPending(key.AccessKey));
+        Dictionary<string, KeyUse> stored = await KeyUseLog.ListStoredAsync(settings, call.Token);
         await call.JsonAsync(StatusCodes.Status200OK, json =>
         {
             json.WriteStartArray("credentials");
@@ -83,6 +87,13 @@ internal static class CredentialRoutes
                 json.WriteBoolean("isEnabled", record.IsEnabled);
                 json.WriteString("createdAt", record.CreatedAt);
                 json.WriteString("note", record.Note);
+                string key = record.AccessKey;
+                if (KeyUse.LatestOf(record, stored.GetValueOrDefault(key), pending[key]) is { } use)
+                {
+                    json.WriteString("lastUsedAt", use.At);
+                    json.WriteString("lastUsedService", use.Service);
+                }
+
                 json.WriteEndObject();
             }
 

@@ -85,6 +85,9 @@ internal static class S3Component
         var lifecycle = LifecycleComponent.Open(parts, setup, metadataStore, metrics);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
         QueryEndpoint query = QueryComponent.Open(parts, gateway, setup.Options, setup.Query!, logs);
+        ILogger workerLog = logs.CreateLogger("Ambry.Host.Workers");
+        var uses = parts.Own(new KeyUseWriter(setup.Query!.Iam, workerLog));
+        parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
         return new OpenS3(gateway, query, consistency, lifecycle);
     }
 

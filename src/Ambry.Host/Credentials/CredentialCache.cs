@@ -40,11 +40,15 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     {
         (_seal, _logger) = (seal, logger);
         Iam = new IamDirectory(Account.Root(ownerId, displayName));
+        Uses = new KeyUseLog(this);
         UseRoot(root);
     }
 
     /// <summary>This cache sets its accounts. Its entities follow the settings separately.</summary>
     public IamDirectory Iam { get; }
+
+    /// <inheritdoc/>
+    public KeyUseLog Uses { get; }
 
     /// <inheritdoc/>
     public IReadOnlyCollection<string> ConfiguredKeys => _roots.Keys;
@@ -68,6 +72,10 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
     /// <inheritdoc/>
     public S3Owner? FindOwner(string id) => _owners.GetValueOrDefault(id);
+
+    /// <inheritdoc/>
+    public void NoteUse(S3Credential credential, string service, string region, DateTimeOffset now) =>
+        Uses.Note(credential.AccessKey, service, region, now);
 
     /// <inheritdoc/>
     public Principal? FindPrincipal(string name) => Iam.FindPrincipal(name) ?? Find(name)?.Principal;

@@ -8,6 +8,8 @@ internal interface IKeyCache
 {
     IamDirectory Iam { get; }
 
+    KeyUseLog Uses { get; }
+
     /// <summary>The root account's keys that come from this process's configuration and are not stored.</summary>
     IReadOnlyCollection<string> ConfiguredKeys { get; }
 

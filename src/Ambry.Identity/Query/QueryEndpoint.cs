@@ -112,11 +112,12 @@ internal sealed class QueryEndpoint(
         return action;
     }
 
-    private static async ValueTask<S3Credential> AuthenticateAsync(Exchange exchange, QueryAction action)
+    private async ValueTask<S3Credential> AuthenticateAsync(Exchange exchange, QueryAction action)
     {
         S3Credential credential = await exchange.Request.AuthenticateAsync(action.Service.Name, exchange.Body)
             ?? throw new QueryException(
                 QueryErrors.MissingAuthenticationToken, "Request is missing Authentication Token");
+        credentials.NoteUse(credential, action.Service.Name, options.Region, time.GetUtcNow());
         if (action.Service == QueryService.Iam
             && credential.Principal is { IssuedAt: not null, Kind: not PrincipalKind.RoleSession })
         {

@@ -56,6 +56,15 @@ internal sealed class SessionCredentials(
 
     public S3Owner? FindOwner(string id) => keys.FindOwner(id);
 
+    /// <summary>A request of a session is no use of the key that started it.</summary>
+    public void NoteUse(S3Credential credential, string service, string region, DateTimeOffset now)
+    {
+        if (credential.SessionToken is null)
+        {
+            keys.NoteUse(credential, service, region, now);
+        }
+    }
+
     public Principal? FindPrincipal(string name) => keys.FindPrincipal(name);
 
     public Policy? FindTrustPolicy(string roleArn) => keys.FindTrustPolicy(roleArn);

@@ -15,4 +15,9 @@ public interface ICredentialStore : IPrincipalDirectory
 
     /// <summary>Null when no current owner has this canonical id.</summary>
     S3Owner? FindOwner(string id);
+
+    /// <summary>Receives each credential that signed a request correctly. Must not block.</summary>
+    void NoteUse(S3Credential credential, string service, string region, DateTimeOffset now)
+    {
+    }
 }

@@ -36,6 +36,8 @@ internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, S
 
     public SessionCredentials Credentials { get; private set; } = null!;
 
+    public KeyUseWriter Uses { get; private set; } = null!;
+
     public SecretSeal Seal => seal;
 
     public SettingsLine Line => settings;
@@ -51,6 +53,7 @@ internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, S
         Credentials = new SessionCredentials(_accounts, _accounts.Iam, _keys, _access);
         var s3 = _parts.Own(new S3Gateway(objects, Credentials, time, new RandomIdSource(), logs, options));
         var iam = new IamServices(settings, _accounts, seal, time, logs);
+        Uses = new KeyUseWriter(iam, logs);
         var setup = new QuerySetup(iam, _keys, Credentials, _access, [.. privateOrigins]);
         QueryEndpoint query = QueryComponent.Open(_parts, s3, options, setup, logs);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -30,16 +30,17 @@ public sealed class ControlCredentialTests : IAsyncDisposable
             "200 OK",
             """
             { "credentials": [
-              { "accessKey": "AKX", "isEnabled": true, "createdAt": "2026-01-02T03:04:05Z", "note": "n" },
+              { "accessKey": "AKX", "isEnabled": true, "createdAt": "2026-01-02T03:04:05Z", "note": "n",
+                "lastUsedAt": "2026-02-03T04:05:06Z", "lastUsedService": "s3" },
               { "accessKey": "AKY", "user": "ann", "isEnabled": false, "createdAt": "2026-01-02T03:04:05Z",
                 "note": "" }] }
             """,
             "list");
 
         run.Output.ShouldBe("""
-            ACCESS KEY  USER  STATE     CREATED                   NOTE
-            AKX         root  enabled   2026-01-02T03:04:05.000Z  n
-            AKY         ann   disabled  2026-01-02T03:04:05.000Z
+            ACCESS KEY  USER  STATE     CREATED                   LAST USED                 SERVICE  NOTE
+            AKX         root  enabled   2026-01-02T03:04:05.000Z  2026-02-03T04:05:06.000Z  s3       n
+            AKY         ann   disabled  2026-01-02T03:04:05.000Z  -                         -
 
             """);
     }

@@ -119,7 +119,7 @@ internal static class CredentialCommand
 
     private static Command List(ControlStreams io)
     {
-        var command = new Command("list", "Show the keys, without their secrets.")
+        var command = new Command("list", "Show the keys and their last use, without their secrets.")
         {
             AdminTarget.Admin, ClusterOptions.Token, KeyOptions.Json,
         };
@@ -143,12 +143,13 @@ internal static class CredentialCommand
                 return 0;
             }
 
-            var table = new TextTable("ACCESS KEY", "USER", "STATE", "CREATED", "NOTE");
+            var table = new TextTable("ACCESS KEY", "USER", "STATE", "CREATED", "LAST USED", "SERVICE", "NOTE");
             foreach (KnownKey key in list.Credentials)
             {
                 string state = key.IsEnabled ? "enabled" : "disabled";
                 string user = $"{key.User ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
-                table.Add(key.AccessKey, user, state, Formats.Time(key.CreatedAt), key.Note);
+                (string created, string used) = (Formats.Time(key.CreatedAt), Formats.Time(key.LastUsedAt));
+                table.Add(key.AccessKey, user, state, created, used, key.LastUsedService ?? "-", key.Note);
             }
 
             await table.PrintAsync(io.Output);
@@ -185,5 +186,12 @@ internal static class CredentialCommand
     private sealed record KeyList(IReadOnlyList<KnownKey>? Credentials);
 
     private sealed record KnownKey(
-        string AccessKey, string? User, string? IamUser, bool IsEnabled, DateTimeOffset CreatedAt, string Note);
+        string AccessKey,
+        string? User,
+        string? IamUser,
+        bool IsEnabled,
+        DateTimeOffset CreatedAt,
+        string Note,
+        DateTimeOffset? LastUsedAt = null,
+        string? LastUsedService = null);
 }

@@ -96,7 +96,6 @@ internal sealed class AccessKeyActions(IamServices services, UserKeys keys)
             call, "AccessKeyMetadata", await ListAsync(call, user), key => key.AccessKey, key => Describe(user, key));
     }
 
-    /// <summary>Names the key's user, which Terraform's import needs. The use of keys is not recorded.</summary>
     private async ValueTask<QueryResult?> GetLastUsedAsync(IamCall call)
     {
         string accessKey = call.Parameters.Required("AccessKeyId", 1, KeyLengthMax);
@@ -111,10 +110,13 @@ internal sealed class AccessKeyActions(IamServices services, UserKeys keys)
             call.Authorize(user);
         }
 
-        var use = new QueryResult { { "ServiceName", "N/A" }, { "Region", "N/A" } };
-        return (await ListAsync(call, user)).Exists(own => own.AccessKey == accessKey)
-            ? new QueryResult { { "UserName", user?.Name }, { "AccessKeyLastUsed", use } }
-            : throw Missing(accessKey);
+        key = (await ListAsync(call, user)).Find(own => own.AccessKey == accessKey) ?? throw Missing(accessKey);
+        KeyUse? use = await services.Keys.Uses.FindAsync(services.Settings, key, call.Query.Aborted);
+        var last = new QueryResult
+        {
+            { "LastUsedDate", use?.At }, { "ServiceName", use?.Service ?? "N/A" }, { "Region", use?.Region ?? "N/A" },
+        };
+        return new QueryResult { { "UserName", user?.Name }, { "AccessKeyLastUsed", last } };
     }
 
     private async ValueTask<CredentialRecord> TargetAsync(IamCall call)
