@@ -8,10 +8,13 @@ internal sealed record IamArn(string Account, EntityKind Kind, string Path, stri
 {
     public const string BuiltInAccount = "aws";
 
-    /// <summary>Accepts the partitions that clients derive from a region's name.</summary>
+    /// <summary>Accepts any service, in the partitions that clients derive from a region's name.</summary>
+    public static bool IsArn(string text) =>
+        text.Split(':', 6) is ["arn", "aws" or "aws-cn" or "aws-us-gov", _, _, _, _];
+
     public static IamArn? TryParse(string text)
     {
-        if (text.Split(':', 6) is not ["arn", "aws" or "aws-cn" or "aws-us-gov", "iam", "", var account, var resource]
+        if (!IsArn(text) || text.Split(':', 6) is not [_, _, "iam", "", var account, var resource]
             || resource.Split('/', 2) is not [var word, { Length: > 0 } rest]
             || EntityKind.All.FirstOrDefault(kind => kind.Word == word) is not { } kind)
         {

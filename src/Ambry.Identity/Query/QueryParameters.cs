@@ -73,8 +73,12 @@ internal sealed class QueryParameters
         : throw Invalid(name, "be true or false");
 
     /// <summary>The values of Name.member.1, Name.member.2 and so on.</summary>
-    public IReadOnlyList<string> List(string name, int countMax) =>
-        [.. MemberNames(name, countMax).Select(member => Required(member, 0, int.MaxValue))];
+    public IReadOnlyList<string> List(string name, int countMax, int lengthMin = 0) =>
+        [.. MemberNames(name, countMax).Select(member => Required(member, lengthMin, int.MaxValue))];
+
+    /// <summary>A list of the keys of tags.</summary>
+    public IReadOnlyList<string> TagKeys(string name) =>
+        [.. MemberNames(name, TagsMax).Select(member => Required(member, 1, TagKeyLengthMax, QueryPatterns.Tag))];
 
     /// <summary>The members of a list of structures, such as Tags.member.1.Key and Tags.member.1.Value.</summary>
     public IReadOnlyList<QueryParameters> Members(string name, int countMax) =>

@@ -11,4 +11,10 @@ internal static partial class QueryPatterns
 
     [GeneratedRegex(@"[\p{L}\p{Z}\p{N}_.:/=+\-@]*")]
     public static partial Regex Tag { get; }
+
+    [GeneratedRegex(@"[\w+=/:,.@-]*", RegexOptions.ECMAScript)]
+    public static partial Regex SerialNumber { get; }
+
+    [GeneratedRegex("[0-9]*")]
+    public static partial Regex Digits { get; }
 }

@@ -13,7 +13,6 @@ internal sealed class SessionRequest
 
     private const int PolicyLengthMax = 2048;
     private const int PolicyArnsMax = 10;
-    private const int TagsMax = 50;
 
     private readonly string? _policy;
     private readonly string[] _policyArns;
@@ -29,7 +28,7 @@ internal sealed class SessionRequest
             : null;
         _policyArns = [.. parameters.Members("PolicyArns", PolicyArnsMax).Select(member => ReadArn(member, "arn"))];
         _tags = tagSource.Tags();
-        _transitiveKeys = tagSource.List("TransitiveTagKeys", TagsMax);
+        _transitiveKeys = tagSource.TagKeys("TransitiveTagKeys");
         if (_transitiveKeys.FirstOrDefault(key => !_tags.ContainsKey(key)) is { } unknown)
         {
             throw new QueryException(
@@ -46,7 +45,8 @@ internal sealed class SessionRequest
     /// <summary>Refuses an MFA code, which the caller would otherwise believe was checked.</summary>
     public static void RefuseMfa(QueryParameters parameters)
     {
-        if ((parameters["SerialNumber"] ?? parameters["TokenCode"]) is not null)
+        string? device = parameters.Optional("SerialNumber", 9, 256, QueryPatterns.SerialNumber);
+        if ((parameters.Optional("TokenCode", 6, 6, QueryPatterns.Digits) ?? device) is not null)
         {
             throw new QueryException(
                 QueryErrors.AccessDenied, "MultiFactorAuthentication failed: this store has no MFA devices.");

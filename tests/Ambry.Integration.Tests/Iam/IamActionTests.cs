@@ -116,7 +116,7 @@ public sealed class IamActionTests : SessionWorld
         await ShouldFailAsync("409 EntityAlreadyExists", "CreateUser", "UserName=ANN", "Path=/other/");
         await ShouldFailAsync("400 MalformedPolicyDocument", "CreatePolicy", "PolicyName=p", "PolicyDocument={");
         await ShouldFailAsync("400 MalformedPolicyDocument", "CreateRole", "RoleName=r", stranger);
-        await ShouldFailAsync("400 InvalidInput", "GetPolicy", "PolicyArn=not an ARN, but long enough");
+        await ShouldFailAsync("400 ValidationError", "GetPolicy", "PolicyArn=not an ARN, but long enough");
         await ShouldFailAsync("400 ValidationError", "CreateUser", "UserName=a/b");
         await ShouldFailAsync("400 ValidationError", "CreateUser", "UserName=bob", "Path=/a\n/");
         await ShouldFailAsync("400 ValidationError", "ListUsers", "Marker=!");

@@ -57,6 +57,7 @@ internal sealed class AccessKeyActions(IamServices services, UserKeys keys)
         {
             "Active" => true,
             "Inactive" => false,
+            "Expired" => throw IamErrors.InvalidInput("An access key cannot be set to Expired."),
             _ => throw IamErrors.Validation("The status must be Active or Inactive."),
         };
         CredentialRecord key = await TargetAsync(call);

@@ -1,3 +1,4 @@
+using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
 
@@ -16,9 +17,16 @@ internal static class AccountActions
 
     private static readonly string[] Filters = ["User", "Group", "Role", "LocalManagedPolicy", "AWSManagedPolicy"];
 
-    public static void Register(IamActionTable table)
+    /// <summary>Entries of the summary that are always 0. Security checks read them without a default.</summary>
+    private static readonly string[] Absent =
+    [
+        "AccountMFAEnabled", "AccountPasswordPresent", "AccountSigningCertificatesPresent", "MFADevices",
+        "MFADevicesInUse", "InstanceProfiles", "ServerCertificates",
+    ];
+
+    public static void Register(IamActionTable table, IKeyCache keys)
     {
-        table.Add("GetAccountSummary", Summarize);
+        table.Add("GetAccountSummary", call => Summarize(call, keys));
         table.Add("GetAccountAuthorizationDetails", Export);
         AddEmpty(table, "ListAccountAliases", "AccountAliases", call => call.Authorize(Everything));
         AddEmpty(table, "ListVirtualMFADevices", "VirtualMFADevices", call => call.Authorize(Everything));
@@ -41,7 +49,7 @@ internal static class AccountActions
     private static QueryResult RefuseLoginProfile(IamCall call) => throw IamErrors.NoSuchEntity(
         $"Login Profile for User {call.TargetOrCaller()?.Name ?? "root"} cannot be found.");
 
-    private static QueryResult Summarize(IamCall call)
+    private static QueryResult Summarize(IamCall call, IKeyCache keys)
     {
         call.Authorize(Everything);
         var map = new QueryResult();
@@ -63,6 +71,9 @@ internal static class AccountActions
         Add("PolicySizeQuota", EntityRules.ManagedSizeMax);
         Add("AssumeRolePolicySizeQuota", EntityRules.TrustSizeMax);
         Add("VersionsPerPolicyQuota", EntityRules.VersionsMax);
+        string owner = call.Account.Owner.Id;
+        Add("AccountAccessKeysPresent", owner == keys.Iam.Root.Id || keys.ListOwnKeys(owner).Count > 0 ? 1 : 0);
+        Array.ForEach(Absent, key => Add(key, 0));
         return new QueryResult { { "SummaryMap", map } };
 
         void Add(string key, int value) => map.Add("entry", new QueryResult { { "key", key }, { "value", value } });
@@ -108,7 +119,8 @@ internal static class AccountActions
 
     private static QueryResult Describe(IamCall call, IamIdentity identity)
     {
-        QueryResult result = EntityResults.Detail(call, identity);
+        QueryResult result = EntityResults.Detail(call, identity, hasEmptyTags: identity is not IamGroup);
+        result.Add("InstanceProfileList", identity is IamRole ? Array.Empty<string>() : null);
         result.Add($"{identity.Kind.Title}PolicyList", identity.InlinePolicies.Select(InlinePolicyActions.Describe));
         result.Add("AttachedManagedPolicies", AttachmentActions.PoliciesOf(call.Account, identity)
             .Select(policy => EntityResults.Attached(call, policy)));

@@ -75,7 +75,11 @@ internal static class AttachmentActions
         string? title = call.Parameters["EntityFilter"];
         if (title is not null && EntityKind.Identities.All(kind => kind.Title != title))
         {
-            throw IamErrors.Validation("The entity filter must be User, Group or Role.");
+            // The service model lists two more values, which name no entity that can have a policy.
+            const string Message = "The entity filter must be User, Group or Role.";
+            throw title is "LocalManagedPolicy" or "AWSManagedPolicy"
+                ? IamErrors.InvalidInput(Message)
+                : IamErrors.Validation(Message);
         }
 
         Func<IamIdentity, bool> uses = PolicyActions.ReadUsage(call, id);

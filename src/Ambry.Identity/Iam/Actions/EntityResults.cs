@@ -36,7 +36,8 @@ internal static class EntityResults
         return result;
     }
 
-    public static QueryResult Detail(IamCall call, IamEntity entity)
+    /// <param name="hasEmptyTags">Whether an entity without tags gets an empty list instead of none.</param>
+    public static QueryResult Detail(IamCall call, IamEntity entity, bool hasEmptyTags = false)
     {
         QueryResult result = Summary(call, entity);
         if (call.BoundaryArnOf(entity) is { } boundary)
@@ -47,7 +48,12 @@ internal static class EntityResults
         }
 
         result.Add("Description", (entity as ManagedPolicy)?.Description);
-        result.Add("Tags", entity.Tags.Count > 0 ? entity.Tags.Select(Of) : null);
+        result.Add("Tags", entity.Tags.Count > 0 || hasEmptyTags ? entity.Tags.Select(Of) : null);
+        if (entity is IamRole && call.Query.Action is "iam:GetRole" or "iam:GetAccountAuthorizationDetails")
+        {
+            result.Add("RoleLastUsed", new QueryResult());
+        }
+
         return result;
     }
 

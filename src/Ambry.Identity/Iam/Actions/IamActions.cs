@@ -17,7 +17,7 @@ internal static class IamActions
         PolicyActions.Register(table);
         PolicyVersionActions.Register(table);
         TagActions.Register(table);
-        AccountActions.Register(table);
+        AccountActions.Register(table, services.Keys);
         SimulationActions.Register(table);
         new AccessKeyActions(services, keys).Register(table);
         return table;

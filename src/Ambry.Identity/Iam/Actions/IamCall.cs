@@ -32,10 +32,13 @@ internal sealed class IamCall(QueryCall query, IamEdit edit)
     public string Name(string parameter, int lengthMax = NameLengthMax) =>
         Parameters.Required(parameter, 1, lengthMax, QueryPatterns.Name);
 
-    public string Arn(string parameter) => Parameters.Required(parameter, ArnLengthMin, ArnLengthMax) is var arn
-        && IamArn.TryParse(arn) is not null
-            ? arn
-            : throw IamErrors.InvalidInput($"ARN {IamErrors.Quote(arn)} is not valid.");
+    /// <summary>As at AWS, a text that is no ARN and an ARN of something else have different codes.</summary>
+    public string Arn(string parameter) => Parameters.Required(parameter, ArnLengthMin, ArnLengthMax) switch
+    {
+        var arn when IamArn.TryParse(arn) is not null => arn,
+        var arn when IamArn.IsArn(arn) => throw IamErrors.InvalidInput($"ARN {IamErrors.Quote(arn)} is not valid."),
+        var text => throw IamErrors.Validation($"Invalid ARN: {IamErrors.Quote(text)} could not be parsed."),
+    };
 
     public string? Path(string parameter) => Parameters[parameter] is { } path ? EntityRules.CheckPath(path) : null;
 
@@ -95,7 +98,7 @@ internal sealed class IamCall(QueryCall query, IamEdit edit)
 
     public IamIdentity Target(EntityKind kind, ConditionValues? keys = null)
     {
-        string name = Name($"{kind.Title}Name");
+        string name = Name($"{kind.Title}Name", TakesLongName(kind) ? NameLengthMax : kind.NameLengthMax);
         if (Account.Find(kind, name) is IamIdentity identity)
         {
             Authorize(identity, keys);
@@ -195,6 +198,12 @@ internal sealed class IamCall(QueryCall query, IamEdit edit)
 
     public static QueryException Missing(EntityKind kind, string name) =>
         IamErrors.NoSuchEntity($"The {kind.Word} with name {name} cannot be found.");
+
+    /// <summary>AWS's model allows 128 characters for an existing user, except beside a managed policy.</summary>
+    private bool TakesLongName(EntityKind kind) =>
+        kind == EntityKind.User && query.Action is not (
+            "iam:AttachUserPolicy" or "iam:DetachUserPolicy" or "iam:ListAttachedUserPolicies"
+            or "iam:PutUserPermissionsBoundary" or "iam:DeleteUserPermissionsBoundary");
 
     private string PathPrefix() => Parameters.Optional("PathPrefix", 1, 512) switch
     {

@@ -1,11 +1,17 @@
+using System.Text.RegularExpressions;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
 
 namespace Ambry.Identity.Iam.Actions;
 
 /// <summary>The versions of managed policies.</summary>
-internal static class PolicyVersionActions
+internal static partial class PolicyVersionActions
 {
+    private const int VersionIdLengthMax = 128;
+
+    [GeneratedRegex(@"v[1-9][0-9]*(\.[A-Za-z0-9-]*)?")]
+    private static partial Regex VersionIdPattern { get; }
+
     public static void Register(IamActionTable table)
     {
         table.Add("CreatePolicyVersion", Create);
@@ -63,7 +69,7 @@ internal static class PolicyVersionActions
 
     private static (ManagedPolicy Policy, PolicyVersion Version) Target(IamCall call)
     {
-        string id = call.Name("VersionId");
+        string id = call.Parameters.Required("VersionId", 1, VersionIdLengthMax, VersionIdPattern);
         ManagedPolicy policy = call.TargetPolicy();
         call.Targets.Add(id);
         return (policy, policy.Versions.FirstOrDefault(version => EntityResults.VersionId(version.Number) == id)

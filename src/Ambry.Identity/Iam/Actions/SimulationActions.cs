@@ -60,13 +60,15 @@ internal static class SimulationActions
         var facts = new Facts(who.Account)
         {
             Context = ReadContext(call),
-            Policy = call.Parameters["ResourcePolicy"] is { } text ? Compile(text, PolicyKind.Resource) : null,
+            Policy = call.Parameters.Optional("ResourcePolicy", 1, Policy.TextLengthMax) is { } text
+                ? Compile(text, PolicyKind.Resource)
+                : null,
         };
         string[] resources = [.. call.Parameters.List("ResourceArns", ListLengthMax).DefaultIfEmpty("*")];
         IReadOnlyList<string> actions = call.Parameters.List("ActionNames", ListLengthMax);
         if (actions.Count == 0 || actions.Concat(resources).Any(name => name.Length is 0 or > ResourceLengthMax))
         {
-            throw IamErrors.InvalidInput(
+            throw IamErrors.Validation(
                 $"Name at least one action. Actions and resources have 1 to {ResourceLengthMax} characters.");
         }
 
@@ -118,7 +120,7 @@ internal static class SimulationActions
     }
 
     private static IEnumerable<NamedPolicy> ReadPolicies(IamCall call, string list, int countMax) =>
-        call.Parameters.List(list, countMax)
+        call.Parameters.List(list, countMax, lengthMin: 1)
             .Select((text, index) => new NamedPolicy($"{list}.{index + 1}", Compile(text, PolicyKind.Identity)));
 
     /// <summary>The size limit bounds the work of one request.</summary>

@@ -165,8 +165,11 @@ internal static partial class EntityRules
 
         if (provider.Thumbprints.Count > ThumbprintsMax || !provider.Thumbprints.All(ThumbprintPattern.IsMatch))
         {
-            throw IamErrors.InvalidInput(
-                $"A provider has at most {ThumbprintsMax} thumbprints of 40 hexadecimal digits each.");
+            // Only the length is a constraint of the service model.
+            string message = $"A provider has at most {ThumbprintsMax} thumbprints of 40 hexadecimal digits each.";
+            throw provider.Thumbprints.Any(print => print.Length != 40)
+                ? IamErrors.Validation(message)
+                : IamErrors.InvalidInput(message);
         }
     }
 }
