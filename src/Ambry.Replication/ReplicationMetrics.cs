@@ -53,8 +53,14 @@ public sealed class ReplicationMetrics
 
     internal void Corrupt(string scope) => _corrupt.Add(1, Scope(scope));
 
-    /// <summary>Reports the engine's lags for the lifetime of the meter.</summary>
-    internal void Register(ReplicationEngine engine) => _engines[engine] = 0;
+    /// <summary>Reports the engine's lags for the lifetime of the meter, which never ends for None.</summary>
+    internal void Register(ReplicationEngine engine)
+    {
+        if (!ReferenceEquals(this, None))
+        {
+            _engines[engine] = 0;
+        }
+    }
 
     private static double LongestOf(IEnumerable<ReplicaLag> lags) =>
         lags.Select(lag => lag.LagSeconds).DefaultIfEmpty().Max();

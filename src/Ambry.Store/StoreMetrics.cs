@@ -119,7 +119,13 @@ public sealed class StoreMetrics
     internal void IndexFlushed(string disk) => _indexFlushes.Add(1, Disk(disk));
 
     /// <summary>Includes the store in its disk's totals.</summary>
-    internal void Register(BlobStore store, string disk) => _stores[store] = disk;
+    internal void Register(BlobStore store, string disk)
+    {
+        if (!ReferenceEquals(this, None))
+        {
+            _stores[store] = disk;
+        }
+    }
 
     internal void Unregister(BlobStore store) => _stores.TryRemove(store, out _);
 
