@@ -24,4 +24,11 @@ internal static partial class Log
         "{Blobs} unreferenced blobs with {Bytes} bytes predate an upgrade, a rollback or a rebuild, and are kept. If "
         + "no object is missing, 'ambryctl mapping orphans --delete' deletes them.")]
     public static partial void GarbageWithheld(ILogger logger, long blobs, long bytes);
+
+    [LoggerMessage(
+        6412,
+        LogLevel.Warning,
+        "The clocks of the gateways differ by more than 30 minutes. The automatic garbage scan waits until they "
+        + "agree.")]
+    public static partial void ClocksDiffer(ILogger logger);
 }

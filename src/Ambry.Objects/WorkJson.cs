@@ -10,6 +10,7 @@ namespace Ambry.Objects;
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(LeaseRecord))]
+[JsonSerializable(typeof(ClockRecord))]
 [JsonSerializable(typeof(BackupLabel))]
 [JsonSerializable(typeof(BackupCatalog))]
 [JsonSerializable(typeof(GarbageScanPass))]

@@ -24,6 +24,8 @@ public sealed class GarbageScanWorker(
     private readonly WorkLease _lease =
         new(metadata.Settings, SettingName + "/lease", schedule.Worker, time, schedule.IsShared);
 
+    private readonly SharedClock? _clock = schedule.IsShared ? new SharedClock(metadata.Settings, time) : null;
+
     private long _finishedAtTicks;
 
     /// <summary>The time since the last pass ended, or since the store was marked; null while unknown.</summary>
@@ -51,7 +53,8 @@ public sealed class GarbageScanWorker(
         bool isDue = false;
         try
         {
-            isDue = await FindDueAsync(token) is not null;
+            bool isClockRight = await IsClockRightAsync(token);
+            isDue = await FindDueAsync(token) is not null && isClockRight;
             if (isDue)
             {
                 await _lease.TryRunAsync(RunPassAsync, token);
@@ -67,6 +70,24 @@ public sealed class GarbageScanWorker(
         }
 
         return 0;
+    }
+
+    /// <summary>To a clock that is a day ahead, the uploads in flight on other gateways look abandoned.</summary>
+    private async ValueTask<bool> IsClockRightAsync(CancellationToken token)
+    {
+        if (_clock is null)
+        {
+            return true;
+        }
+
+        bool wasDisputed = _clock.IsDisputed;
+        bool agrees = await _clock.AgreesAsync(token);
+        if (_clock.IsDisputed && !wasDisputed)
+        {
+            Log.ClocksDiffer(logger);
+        }
+
+        return agrees;
     }
 
     private async ValueTask<GarbageScanPass?> FindDueAsync(CancellationToken token)
@@ -109,6 +130,10 @@ public sealed class GarbageScanWorker(
                 {
                     await SaveAsync(pass with { Position = ScanPosition.Of(reached) }, stop);
                     savedAt = time.GetTimestamp();
+                    if (!await IsClockRightAsync(stop))
+                    {
+                        throw new IOException("A gateway's clock has changed.");
+                    }
                 }
             },
         };

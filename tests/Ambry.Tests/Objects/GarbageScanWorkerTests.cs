@@ -5,6 +5,7 @@ using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Ambry.Tests.Router;
+using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
 
@@ -13,6 +14,9 @@ namespace Ambry.Tests.Objects;
 public sealed class GarbageScanWorkerTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromDays(1);
+
+    /// <summary>After a pause, a gateway waits this long for others to dispute its clock.</summary>
+    private static readonly TimeSpan ClockWait = TimeSpan.FromMinutes(2);
 
     [Fact]
     public async Task The_blobs_of_a_crash_go_when_they_are_old_and_a_pass_is_due()
@@ -109,8 +113,8 @@ public sealed class GarbageScanWorkerTests
                 stop.Cancel();
             }
         };
-        world.Objects.Routing.Time.Advance(2 * Interval);
-        await Should.ThrowAsync<OperationCanceledException>(async () => await Create(world).RunOnceAsync(stop.Token));
+        GarbageScanWorker worker = await WakeAsync(world, 2 * Interval);
+        await Should.ThrowAsync<OperationCanceledException>(async () => await worker.RunOnceAsync(stop.Token));
         nodes.BeforePage = null;
         int requests = nodes.Requests;
 
@@ -122,10 +126,51 @@ public sealed class GarbageScanWorkerTests
         world.Objects.LiveBlobs.Count.ShouldBe(1);
     }
 
+    [Fact]
+    public async Task A_gateway_whose_clock_is_days_ahead_deletes_no_upload_in_flight()
+    {
+        await using var world = await StartAsync();
+        var ahead = new ShiftedClock(world.Objects.Routing.Time) { Shift = 2 * Interval };
+        GarbageScanWorker right = Create(world);
+        var wrong = new GarbageScanWorker(
+            new GarbageScan(
+                world.Objects.Listing,
+                world.Objects.Metadata,
+                world.Objects.Routing.Router,
+                ahead,
+                NullLogger<GarbageScan>.Instance),
+            world.Objects.Metadata,
+            new GarbageScanSchedule(Interval, 0, new RandomIdSource().NextId(), IsShared: true),
+            ahead,
+            world.Log);
+
+        // Until its deadline, nothing tells a leak from an upload that will commit.
+        await LeakAsync(world);
+        var before = world.Objects.LiveBlobs;
+        for (int poll = 0; poll < 40; poll++)
+        {
+            await wrong.RunOnceAsync(default);
+            await right.RunOnceAsync(default);
+            world.Objects.Routing.Time.Advance(TimeSpan.FromSeconds(15));
+        }
+
+        world.Objects.LiveBlobs.ShouldBe(before, ignoreOrder: true);
+        world.Log.Events.Count(id => id == 6412).ShouldBe(2, "each gateway warns once");
+
+        ahead.Shift = TimeSpan.Zero;
+        world.Objects.Routing.Time.Advance(2 * Interval);
+        await wrong.RunOnceAsync(default);
+        world.Objects.Routing.Time.Advance(ClockWait);
+        await wrong.RunOnceAsync(default);
+        world.Objects.LiveBlobs.Count.ShouldBe(before.Count - 4);
+    }
+
     private static async Task<BackupWorld> StartAsync()
     {
         var world = await BackupWorld.CreateAsync();
-        await Create(world).PrepareAsync(default);
+        GarbageScanWorker worker = Create(world);
+        await worker.PrepareAsync(default);
+        await worker.RunOnceAsync(default);
         return world;
     }
 
@@ -136,10 +181,21 @@ public sealed class GarbageScanWorkerTests
         world.Objects.Routing.Time,
         world.Log);
 
-    private static async Task RunAsync(BackupWorld world, TimeSpan after)
+    private static async Task RunAsync(BackupWorld world, TimeSpan after) =>
+        await (await WakeAsync(world, after)).RunOnceAsync(default);
+
+    /// <summary>Advances the time, and returns a new gateway's worker that has compared its clock meanwhile.</summary>
+    private static async Task<GarbageScanWorker> WakeAsync(BackupWorld world, TimeSpan after)
     {
-        world.Objects.Routing.Time.Advance(after);
-        await Create(world).RunOnceAsync(default);
+        GarbageScanWorker worker = Create(world);
+        if (after > ClockWait)
+        {
+            world.Objects.Routing.Time.Advance(after - ClockWait);
+            await worker.RunOnceAsync(default);
+        }
+
+        world.Objects.Routing.Time.Advance(after > ClockWait ? ClockWait : after);
+        return worker;
     }
 
     private static async Task MarkAsync(BackupWorld world) =>
@@ -159,5 +215,16 @@ public sealed class GarbageScanWorkerTests
             : Task.CompletedTask;
         await Should.ThrowAsync<IOException>(write);
         world.Objects.Metadata.Before = null;
+    }
+
+    private sealed class ShiftedClock(TimeProvider time) : TimeProvider
+    {
+        public TimeSpan Shift { get; set; }
+
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        public override DateTimeOffset GetUtcNow() => time.GetUtcNow() + Shift;
+
+        public override long GetTimestamp() => time.GetTimestamp();
     }
 }
