@@ -88,6 +88,21 @@ public sealed class StoredBackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_missing_partition_is_not_taken_for_an_empty_one()
+    {
+        var backups = await TakeBackupsAsync(
+            taken => taken is [var newest, var before, ..] && PartitionOf(newest.Id) != PartitionOf(before.Id));
+        string folder = Path.Combine(_ambry.DataFolder, "disk0", "partitions", PartitionOf(backups[0].Id).ToString());
+        LoseMetadata();
+        Directory.Delete(folder, recursive: true);
+
+        string output = await RestoreAsync().ShouldExitAsync(0);
+
+        output.ShouldContain($"{backups[1].Id} is restored, but the search may have missed a newer one");
+        File.Exists(Path.Combine(folder, "store.descriptor")).ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task Backups_that_break_off_or_cannot_be_read_are_passed_over_with_a_warning()
     {
         var backups = await TakeBackupsAsync(taken => taken.Count == 3);
@@ -101,6 +116,9 @@ public sealed class StoredBackupTests : IAsyncLifetime
             return Task.CompletedTask;
         });
 
+        var unavailable = new BlobReadException(RouterError.Unavailable, "No replica answers.");
+        (await Should.ThrowAsync<IOException>(() => restore.RunAsync(named: null, _ => throw unavailable, default)))
+            .Message.ShouldStartWith($"the backup {backups[0].Id} cannot be read now");
         RestoreSummary restored = await restore.RunAsync(named: null, RestoreStreamAsync, default);
 
         restored.Items.ShouldBe(backups[2].Items);

@@ -4,6 +4,7 @@ using Ambry.Disks;
 using Ambry.Host.Cluster;
 using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
+using Ambry.Host.Fences;
 using Ambry.Host.Serving;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -29,7 +30,7 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
 
     public IBlobRouter Router { get; private set; } = null!;
 
-    /// <summary>Why disks or replicas of this node do not serve.</summary>
+    /// <summary>Why disks or replicas of this node do not serve, or lack records.</summary>
     public IReadOnlyList<string> Faults { get; private set; } = [];
 
     public IReadOnlyList<PartitionId> Partitions => _own.Partitions;
@@ -69,6 +70,11 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
             .SelectMany(datacenter => datacenter.DataNodes)
             .Select(node => new DataNodeId(node.Hostname, node.Port));
 
+    private static IEnumerable<string> DescribeOlderCopies(
+        StorageNode storage, Dictionary<PartitionId, RecordedPosition> recorded) => storage.Replicas
+        .Where(replica => replica.IsServing && replica.LastLsn < recorded.GetValueOrDefault(replica.Partition).Lsn)
+        .Select(replica => $"partition {replica.Partition} is an older copy, and may lack the newest backup");
+
     private async Task OpenAsync(FileDisk folder, CancellationToken token)
     {
         ServerOptions options = _node.Options;
@@ -93,8 +99,11 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
         IReplicationClient peers = network is null ? local : network.Client;
         if (options.Has(NodeRole.Data))
         {
-            storage = _node.Lifetime.Own(await OpenStorageAsync(folder, maps.Live.Current, peers, token));
-            Faults = storage.Health.Faults;
+            ClusterView view = maps.Live.Current;
+            Fence? fence = await new FenceCopies(options, folder, NullLogger.Instance).ReadAsync(view, token);
+            var onlyCopies = (fence?.Replicas ?? []).Where(entry => entry.Value.IsOnlyCopy).ToDictionary();
+            storage = _node.Lifetime.Own(await OpenStorageAsync(folder, view, peers, onlyCopies, token));
+            Faults = [.. storage.Health.Faults, .. DescribeOlderCopies(storage, onlyCopies)];
         }
 
         IPeerClient client = network is null ? local
@@ -109,7 +118,11 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
 
     /// <summary>Nothing drives the node's workers, so it only answers reads.</summary>
     private async Task<StorageNode> OpenStorageAsync(
-        FileDisk folder, ClusterView view, IReplicationClient peers, CancellationToken token)
+        FileDisk folder,
+        ClusterView view,
+        IReplicationClient peers,
+        Dictionary<PartitionId, RecordedPosition> onlyCopies,
+        CancellationToken token)
     {
         ServerOptions options = _node.Options;
         var storage = new StorageNodeOptions
@@ -123,6 +136,10 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
         {
             Mounts = options.IsDev ? null : await MountRegister.OpenAsync(folder, _node.Ids, token),
             Replication = peers,
+
+            // A missing replica must not be created empty, but an older copy still has backups to offer.
+            Positions = new ReplicaPositions(
+                onlyCopies.Select(entry => KeyValuePair.Create(entry.Key, entry.Value with { Lsn = 0 }))),
         };
         return await StorageNode.OpenAsync(setup, OpenDisk, token);
 

@@ -40,6 +40,13 @@ internal sealed class StoredBackupRestore(OfflineBlobs blobs, Func<string, Task>
                 await WarnOfOthersAsync(found, backup, token);
                 return summary;
             }
+            catch (BlobReadException fault) when (fault.Error is not (RouterError.Corrupt or RouterError.NotFound))
+            {
+                throw new IOException(
+                    $"the backup {backup.Blob} cannot be read now, and nothing was restored. {fault.Message} Start "
+                    + "the data nodes that are down, or choose an older one of --list with --backup.",
+                    fault);
+            }
             catch (Exception fault) when (
                 fault is BlobReadException or InvalidDataException
                     or MetadataRestoreException { InnerException: CorruptRecordException })
