@@ -31,6 +31,9 @@ internal sealed record Fence
     /// <summary>The member lost its folder and has not caught up since.</summary>
     public bool IsRejoining { get; init; }
 
+    /// <summary>Where a rejoining member's lost log ended. It may come back while the new one is empty.</summary>
+    public MetadataPosition? LostMetadata { get; init; }
+
     /// <summary>The operator accepted a loss of metadata, which the metadata store does not record yet.</summary>
     public bool IsRolledBack { get; init; }
 
@@ -55,9 +58,8 @@ internal sealed record Fence
             Sequence = ToNumber(lines["sequence"].Single()[1]),
             Node = lines["node"].Single()[1],
             MapVersion = ToNumber(lines["map"].Single()[1]),
-            Metadata = lines["metadata"]
-                .Select(words => new MetadataPosition(Guid.Parse(words[1]), ToNumber(words[2]), ToNumber(words[3])))
-                .SingleOrDefault(),
+            Metadata = lines["metadata"].Select(ToPosition).SingleOrDefault(),
+            LostMetadata = lines["lost-metadata"].Select(ToPosition).SingleOrDefault(),
             IsRejoining = lines.Contains("rejoining"),
             IsRolledBack = lines.Contains("rolled-back"),
             LostKeys = [.. lines["lost-key"].Select(words => words[1])],
@@ -79,6 +81,11 @@ internal sealed record Fence
             text.Append(plain, $"metadata {log.LogId} {log.Lsn} {log.MembershipIndex}\n");
         }
 
+        if (LostMetadata is { } lost)
+        {
+            text.Append(plain, $"lost-metadata {lost.LogId} {lost.Lsn} {lost.MembershipIndex}\n");
+        }
+
         text.Append(IsRejoining ? "rejoining\n" : "").Append(IsRolledBack ? "rolled-back\n" : "");
         text.AppendJoin("", LostKeys.Select(id => $"lost-key {id}\n"));
         foreach ((PartitionId partition, RecordedPosition at) in Replicas)
@@ -89,6 +96,9 @@ internal sealed record Fence
 
         return Encoding.UTF8.GetBytes(WithChecksum(text.ToString()));
     }
+
+    private static MetadataPosition ToPosition(string[] words) =>
+        new(Guid.Parse(words[1]), ToNumber(words[2]), ToNumber(words[3]));
 
     private static long ToNumber(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 

@@ -15,6 +15,7 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
 {
     private readonly string _folder = Path.Combine(options.DataFolder, ProcessMetadata.Folder);
     private MetadataPosition? _expected = fence?.Metadata;
+    private MetadataPosition? _lost = fence?.LostMetadata;
     private volatile AppendLog? _log;
     private volatile string? _emptyGroup;
     private volatile bool _isRejoining = fence?.IsRejoining ?? false;
@@ -25,6 +26,9 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
 
     /// <inheritdoc cref="Fence.IsRejoining"/>
     public bool IsRejoining => _isRejoining;
+
+    /// <inheritdoc cref="Fence.LostMetadata"/>
+    public MetadataPosition? Lost => _isRejoining && _log is not { SyncedLsn: > 0 } ? _lost : null;
 
     /// <inheritdoc cref="Fence.IsRolledBack"/>
     public bool IsRolledBack => _isRolledBack;
@@ -61,8 +65,11 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
             return;
         }
 
+        // A copy of the whole data folder agrees with its fence, so only the operator knows of that rollback.
+        _isRolledBack |= IsAccepted;
         bool hasLog = disk.ListFiles($"{ProcessMetadata.Folder}/log").Count > 0;
-        bool hasShards = disk.ListDirectories(ProcessMetadata.Folder).Any(name => name != "log");
+        bool hasShards = disk.ListDirectories(ProcessMetadata.Folder)
+            .Any(name => name == "raft" || name.StartsWith("shard-", StringComparison.Ordinal));
         if (!hasLog && hasShards)
         {
             throw Refuse("its node log is missing, or a restore was interrupted.");
@@ -72,6 +79,7 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
         {
             // A member that had no entry yet lost nothing.
             _isRejoining |= !HasOthers || _expected is not { Lsn: 0 };
+            _lost = _expected is { Lsn: > 0 } ? _expected : _lost;
             _expected = null;
         }
 
@@ -87,6 +95,11 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
     /// <exception cref="StartupException">The log is behind the fence.</exception>
     public void OnLogOpened(AppendLog log)
     {
+        if (_isRejoining && _lost?.LogId == log.Id)
+        {
+            (_expected, _isRejoining) = (_lost, false);
+        }
+
         if (_expected is { } had && (had.LogId != log.Id || log.DurableLsn < had.Lsn))
         {
             string loss = had.LogId != log.Id
@@ -141,7 +154,6 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
             throw refusal;
         }
 
-        _isRolledBack = true;
         Log.LossAccepted(logger, $"the metadata store in {_folder} has less than it had");
     }
 }

@@ -91,7 +91,13 @@ internal sealed class NodeFence : IAsyncDisposable
         if (Metadata.IsRejoining)
         {
             // The member gets a new log, which the next start must take neither for a foreign nor for a complete one.
-            await WriteLockedAsync(_written with { Metadata = null, IsRejoining = true, Node = _copies.Node });
+            await WriteLockedAsync(_written with
+            {
+                Metadata = null,
+                LostMetadata = Metadata.Lost,
+                IsRejoining = true,
+                Node = _copies.Node,
+            });
         }
     }
 
@@ -198,6 +204,7 @@ internal sealed class NodeFence : IAsyncDisposable
             Node = _copies.Node,
             MapVersion = (_storage?.View ?? _maps.Live.Current).Layout.Version,
             Metadata = Metadata.PositionOf(metadata.MembershipIndex),
+            LostMetadata = Metadata.Lost,
             IsRejoining = Metadata.IsRejoining,
             IsRolledBack = Metadata.IsRolledBack,
             LostKeys = LostKeys,

@@ -28,7 +28,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
             await ClearAsync(token).ConfigureAwait(false);
         }
 
-        if (disk.ListFiles(folder).Any(name => name != LockFile) || disk.ListDirectories(folder).Count > 0)
+        if (disk.ListFiles(folder).Any(name => name != LockFile) || ListFolders().Any())
         {
             throw new MetadataRestoreException($"{folder} is not empty: a backup is restored into a new folder only.");
         }
@@ -86,7 +86,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
 
     private async ValueTask ClearAsync(CancellationToken token)
     {
-        foreach (string name in disk.ListDirectories(folder))
+        foreach (string name in ListFolders())
         {
             string path = $"{folder}/{name}";
             foreach (string file in disk.ListFiles(path))
@@ -105,6 +105,9 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
         disk.Delete(_mark);
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
     }
+
+    /// <summary>The root of an ext4 volume is never empty.</summary>
+    private IEnumerable<string> ListFolders() => disk.ListDirectories(folder).Where(name => name != "lost+found");
 
     private static string Parent(string path) =>
         path.LastIndexOf('/') is var slash and >= 0 ? path[..slash] : "";

@@ -133,8 +133,34 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
     [Fact]
     public async Task Members_that_all_lost_their_metadata_form_no_empty_store_until_the_loss_is_accepted()
     {
+        await StartAllWithoutMetadataAsync();
+
+        await Task.WhenAll(_nodes.Select(node => node.StartAsync(AcceptedLoss.Metadata)));
+    }
+
+    [Fact]
+    public async Task Members_that_started_without_their_metadata_take_it_back_but_no_older_copy()
+    {
+        await Victim.StopAsync();
+        var older = new FolderImage(Victim.Folder);
+        await Victim.StartAsync();
+        await ShouldHaveEverythingAsync();
+        FolderImage[] whole = await StartAllWithoutMetadataAsync();
+
+        older.PutBack("mapping");
+        (await Victim.RefuseAsync()).ShouldContain("had reached");
+
+        Array.ForEach(whole, image => image.PutBack("mapping"));
+        await Task.WhenAll(_nodes.Select(node => node.StartAsync()));
+        await ShouldHaveEverythingAsync();
+    }
+
+    /// <summary>Leaves the nodes stopped, and returns their folders from before.</summary>
+    private async Task<FolderImage[]> StartAllWithoutMetadataAsync()
+    {
         await StopAllAsync();
-        Array.ForEach(_nodes, node => Directory.Delete(node.PathOf("mapping"), recursive: true));
+        FolderImage[] whole = [.. _nodes.Select(node => new FolderImage(node.Folder))];
+        Array.ForEach(whole, image => image.Remove("mapping"));
 
         // The second start finds the empty folders that the first one made.
         for (int start = 0; start < 2; start++)
@@ -147,7 +173,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
             await StopAllAsync();
         }
 
-        await Task.WhenAll(_nodes.Select(node => node.StartAsync(AcceptedLoss.Metadata)));
+        return whole;
     }
 
     private static async Task<BlobId[]> ListIntactBlobsAsync(TestNode node)

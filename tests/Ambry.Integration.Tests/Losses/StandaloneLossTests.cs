@@ -148,11 +148,22 @@ public sealed class StandaloneLossTests : IAsyncLifetime
         (await _node.RefuseAsync()).ShouldContain("older copy");
     }
 
-    [Fact]
-    public async Task An_accepted_rollback_of_the_metadata_withholds_all_blobs_from_collection()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_accepted_rollback_of_the_metadata_withholds_all_blobs_from_collection(bool withItsFence)
     {
         _older.PutBack("mapping");
-        await _node.RefuseAsync(AcceptedLoss.Keys | AcceptedLoss.Content);
+        if (withItsFence)
+        {
+            _older.PutBack("fence");
+            _older.PutBack("disk0/ambry.fence");
+        }
+        else
+        {
+            await _node.RefuseAsync(AcceptedLoss.Keys | AcceptedLoss.Content);
+        }
+
         DateTimeOffset before = TimeProvider.System.GetUtcNow();
 
         await _node.StartAsync(AcceptedLoss.Metadata);
@@ -163,6 +174,23 @@ public sealed class StandaloneLossTests : IAsyncLifetime
         StoreProvenance mark = await StoreProvenance.ReadAsync(_node.Node.MetadataStore.Store!, later, default);
         mark.MarkedAt.ShouldBeInRange(before, TimeProvider.System.GetUtcNow());
         mark.Withheld.ShouldNotBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_new_store_starts_on_an_ext4_volume_for_its_metadata()
+    {
+        foreach (string part in (string[])["mapping", "disk0", "fence"])
+        {
+            _older.Remove(part);
+        }
+
+        Directory.CreateDirectory(_node.PathOf("mapping/lost+found"));
+
+        await _node.StartAsync();
+
+        var data = new StoredData();
+        await data.AddAsync(_node);
+        await data.ShouldReadBackAsync(_node);
     }
 
     [Fact]
@@ -188,6 +216,7 @@ public sealed class StandaloneLossTests : IAsyncLifetime
         await _node.StopAsync();
         var before = new FolderImage(_folder);
         before.Remove("mapping");
+        Directory.CreateDirectory(_node.PathOf("mapping/lost+found"));
         backup.Position = 0;
         using (var disk = new FileDisk(_folder))
         {
