@@ -98,6 +98,26 @@ public sealed class AccessFileTests
     }
 
     [Fact]
+    public async Task An_unchanged_trust_policy_stays_bound_to_the_account_that_had_the_number()
+    {
+        const string File = """
+            roles:
+              ci:
+                trust: {Statement: {Effect: Allow, Action: "sts:AssumeRole", Principal: {AWS: "111122223333"}}}
+            """;
+        for (int generation = 1; generation <= 2; generation++)
+        {
+            var other = new UserRecord("other", "", "", "111122223333", DateTimeOffset.UnixEpoch.AddDays(generation));
+            await _settings.PutAsync(
+                other.SettingName, (other with { Generation = generation }).ToJson(), null, default);
+            await _gateway.FollowAsync();
+            await ApplyAsync(File);
+        }
+
+        _gateway.Account.Find<IamRole>("ci")!.TrustedIds.Values.ShouldBe(["1"]);
+    }
+
+    [Fact]
     public async Task Only_the_files_own_entities_and_their_keys_are_pruned_in_every_account()
     {
         var other = new UserRecord("other", "Other", "", "111122223333", DateTimeOffset.UnixEpoch);
