@@ -2,4 +2,8 @@ namespace Ambry.Protocol;
 
 /// <summary>Asks one replica to delete a blob.</summary>
 /// <param name="DeletedAt">The router's timestamp; the same on every replica.</param>
-public sealed record DeleteBlobRequest(BlobId Id, DateTimeOffset DeletedAt);
+public sealed record DeleteBlobRequest(BlobId Id, DateTimeOffset DeletedAt)
+{
+    /// <summary>The time of a delete whose content needs no retention: every retention from then has ended.</summary>
+    public static DateTimeOffset LongAgo => DateTimeOffset.UnixEpoch;
+}

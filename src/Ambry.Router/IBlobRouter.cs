@@ -118,6 +118,12 @@ public enum DeleteScope
 
     /// <summary>Only the metadata blob, because its parts have another owner, as after an unused stitch.</summary>
     MetadataBlobOnly,
+
+    /// <summary>
+    /// Like <see cref="Whole"/>, for a blob that no reader has ever known. Its content is not retained and cannot be
+    /// undeleted.
+    /// </summary>
+    Unused,
 }
 
 /// <summary>One blob inside a composite.</summary>

@@ -66,10 +66,11 @@ public sealed class BackgroundDeleter
     /// <summary>Breaks a dependency cycle: deletes need the router's services, and writers need this queue.</summary>
     internal void Use(DeleteOperation deletes) => _deletes = deletes;
 
+    /// <summary>Deletes a blob whose id no caller has received, so its content is not retained.</summary>
     internal void Enqueue(BlobId id)
     {
         _metrics.DeleteQueued();
-        Enqueue(new Item(id, 0, 0));
+        Enqueue(new Item(id, DeleteScope.Unused, 0, 0));
     }
 
     /// <summary>
@@ -78,7 +79,7 @@ public sealed class BackgroundDeleter
     internal void EnqueueAgain(BlobId id)
     {
         _metrics.DeleteQueued();
-        Enqueue(new Item(id, 0, _time.GetTimestamp() + ToTicks(_options.BackgroundDeleteBackoff)));
+        Enqueue(new Item(id, DeleteScope.Whole, 0, _time.GetTimestamp() + ToTicks(_options.BackgroundDeleteBackoff)));
     }
 
     private void Enqueue(Item item)
@@ -126,7 +127,7 @@ public sealed class BackgroundDeleter
     private async Task<bool> TryDeleteAsync(Item item)
     {
         Invariant.Check(_deletes is not null);
-        DeleteOneResult result = await _deletes.DeleteOneAsync(item.Id);
+        DeleteOneResult result = await _deletes.DeleteOneAsync(item.Id, item.Scope);
         if (result.AllAnswered)
         {
             return true;
@@ -142,7 +143,7 @@ public sealed class BackgroundDeleter
 
         double factor = Math.Min(Math.Pow(2, item.Attempts), MaxBackoffFactor);
         long wait = ToTicks(_options.BackgroundDeleteBackoff * factor);
-        Enqueue(new Item(item.Id, attempts, _time.GetTimestamp() + wait));
+        Enqueue(item with { Attempts = attempts, DueAt = _time.GetTimestamp() + wait });
         return false;
     }
 
@@ -155,5 +156,5 @@ public sealed class BackgroundDeleter
     private long ToTicks(TimeSpan span) => (long)(span.TotalSeconds * _time.TimestampFrequency);
 
     /// <param name="DueAt">Timestamp before which it is not tried again.</param>
-    private readonly record struct Item(BlobId Id, int Attempts, long DueAt);
+    private readonly record struct Item(BlobId Id, DeleteScope Scope, int Attempts, long DueAt);
 }

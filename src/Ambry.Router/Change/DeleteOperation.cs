@@ -12,9 +12,9 @@ namespace Ambry.Router;
 internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetcher, Action<BlobId> repeat)
 {
     public ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token) => new(
-        id.Kind == BlobKind.Composite && scope == DeleteScope.Whole
-            ? DeleteCompositeAsync(id, isNested: false, token)
-            : DeleteOneAndRepeatAsync(id));
+        id.Kind == BlobKind.Composite && scope != DeleteScope.MetadataBlobOnly
+            ? DeleteCompositeAsync(id, scope, isNested: false, token)
+            : DeleteOneAndRepeatAsync(id, scope));
 
     /// <inheritdoc cref="IBlobRouter.DeleteTogetherAsync"/>
     public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids)
@@ -49,7 +49,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// and does not serve deleted content. One missing response, or one from a replica that is not in sync, leaves the
     /// outcome unknown.
     /// </summary>
-    public async Task<DeleteOneResult> DeleteOneAsync(BlobId id)
+    public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope)
     {
         Partition? partition = services.Map.Current.FindPartition(id.Partition);
         IReadOnlyList<Replica> replicas = partition is null
@@ -62,7 +62,11 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
 
         int target = Math.Min(services.Options.DeleteSuccessTarget, replicas.Count);
         var tracker = new DeleteTracker(partition, replicas, target);
-        var request = new DeleteBlobRequest(id, services.Time.GetUtcNow().TruncateToMilliseconds());
+
+        // A list is always retained, because repeating an interrupted delete needs it.
+        bool isRetained = scope != DeleteScope.Unused || id.IsList;
+        var request = new DeleteBlobRequest(
+            id, isRetained ? services.Time.GetUtcNow().TruncateToMilliseconds() : DeleteBlobRequest.LongAgo);
         FanOut fanOut = FanOut.Start(
             services,
             replicas,
@@ -92,9 +96,9 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// tombstone on so few replicas could be lost with them, and a copy of the blob may have been in flight to another
     /// replica when that one responded.
     /// </summary>
-    private async Task<RouterError> DeleteOneAndRepeatAsync(BlobId id)
+    private async Task<RouterError> DeleteOneAndRepeatAsync(BlobId id, DeleteScope scope)
     {
-        DeleteOneResult result = await DeleteOneAsync(id);
+        DeleteOneResult result = await DeleteOneAsync(id, scope);
         if (result.BelowQuorum)
         {
             repeat(id);
@@ -103,7 +107,8 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
         return result.Error;
     }
 
-    private async Task<RouterError> DeleteCompositeAsync(BlobId id, bool isNested, CancellationToken token)
+    private async Task<RouterError> DeleteCompositeAsync(
+        BlobId id, DeleteScope scope, bool isNested, CancellationToken token)
     {
         PartListResult list = await fetcher.FetchPartsAsync(
             id, includeDeleted: true, isNested, token);
@@ -112,23 +117,23 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             return list.Error;
         }
 
-        RouterError metadataBlob = await DeleteOneAndRepeatAsync(id);
+        RouterError metadataBlob = await DeleteOneAndRepeatAsync(id, scope);
         if (list.Error == RouterError.NotFound
             || metadataBlob is not RouterError.None and not RouterError.NotFound)
         {
             return metadataBlob;
         }
 
-        return await DeletePartsAsync(list.Parts, token);
+        return await DeletePartsAsync(list.Parts, scope, token);
     }
 
-    private async Task<RouterError> DeletePartsAsync(BlobPart[] parts, CancellationToken token)
+    private async Task<RouterError> DeletePartsAsync(BlobPart[] parts, DeleteScope scope, CancellationToken token)
     {
         RouterError error = RouterError.None;
         foreach (BlobPart[] batch in parts.Chunk(services.Options.DeletesInFlight))
         {
             token.ThrowIfCancellationRequested();
-            RouterError[] results = await Task.WhenAll(batch.Select(part => DeletePartAsync(part.Id, token)));
+            RouterError[] results = await Task.WhenAll(batch.Select(part => DeletePartAsync(part.Id, scope, token)));
             foreach (RouterError result in results)
             {
                 // A missing part counts as deleted.
@@ -139,10 +144,10 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
         return error;
     }
 
-    private async Task<RouterError> DeletePartAsync(BlobId id, CancellationToken token) =>
+    private async Task<RouterError> DeletePartAsync(BlobId id, DeleteScope scope, CancellationToken token) =>
         id.Kind == BlobKind.Composite
-            ? await DeleteCompositeAsync(id, isNested: true, token)
-            : await DeleteOneAndRepeatAsync(id);
+            ? await DeleteCompositeAsync(id, scope, isNested: true, token)
+            : await DeleteOneAndRepeatAsync(id, scope);
 }
 
 /// <param name="AllAnswered">No replica is left whose answer could still change anything.</param>

@@ -216,7 +216,7 @@ public sealed class InMemoryBlobRouter(IIdSource ids, TimeProvider time) : IBlob
     {
         var blob = _blobs[id];
         blob.IsDeleted = isDeleted;
-        foreach (var part in scope == DeleteScope.Whole && id.Kind == BlobKind.Composite ? blob.Parts : [])
+        foreach (var part in scope != DeleteScope.MetadataBlobOnly && id.Kind == BlobKind.Composite ? blob.Parts : [])
         {
             Mark(part.Id, scope, isDeleted);
         }
