@@ -8,6 +8,7 @@ namespace Ambry.Server;
 /// <summary>
 /// Compacts the stores of one disk sequentially. It gives the policy fresh statistics and runs cycles until the policy
 /// chooses nothing more. A store is rescanned when its next garbage is due. A second concurrent round is refused.
+/// On a disk that is filling up, it shortens the retention of deleted objects and runs more often.
 /// </summary>
 public sealed class CompactionWorker
 {
@@ -22,6 +23,14 @@ public sealed class CompactionWorker
     private readonly ILogger _logger;
     private readonly Dictionary<HostedReplica, Look> _looks = [];
     private int _running;
+
+    // The start of the last round of RunIfFillingAsync, and the retention that the disk could afford then.
+    private (long At, TimeSpan Affordable)? _filling;
+
+    // Only the running round uses these: its retention of objects, and the shortest one that a warning has named since
+    // the disk last had room.
+    private TimeSpan _retention;
+    private TimeSpan _loggedRetention = TimeSpan.MaxValue;
 
     internal CompactionWorker(
         HostedDisk disk,
@@ -39,9 +48,40 @@ public sealed class CompactionWorker
 
     public string MountPath { get; }
 
+    /// <summary>How long the disk retains deleted objects at its present fill.</summary>
+    public TimeSpan ObjectRetention =>
+        _options.ObjectAccount is not null && DiskFill.AffordableRetentionOf(_disk) is { } affordable
+            ? TimeSpan.FromTicks(Math.Min(
+                Math.Max(affordable.Ticks, _options.DeletedRetentionMin.Ticks), _options.DeletedRetention.Ticks))
+            : _options.DeletedRetention;
+
     /// <summary>Compacts the stores that may have garbage; returns how many cycles that took.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token) =>
         (await TryRunAsync(all: false, only: null, token))?.Cycles ?? 0;
+
+    /// <summary>
+    /// Runs a round when the disk has filled by another step, and then as often as its shortened retention passes. One
+    /// caller at a time.
+    /// </summary>
+    public async ValueTask<int> RunIfFillingAsync(CancellationToken token)
+    {
+        if (DiskFill.AffordableRetentionOf(_disk) is not { } affordable)
+        {
+            _filling = null;
+            return 0;
+        }
+
+        bool isDue = _filling is not { } last || affordable < last.Affordable
+            || _time.GetElapsedTime(last.At) >= affordable;
+        long started = _time.GetTimestamp();
+        if (!isDue || await TryRunAsync(all: false, only: null, token) is not { } round)
+        {
+            return 0;
+        }
+
+        _filling = (started, affordable);
+        return round.Cycles;
+    }
 
     /// <summary>Compacts every store thoroughly, due or not. Returns null if another round is running.</summary>
     public ValueTask<CompactionRound?> TryRunNowAsync(CancellationToken token) =>
@@ -60,6 +100,7 @@ public sealed class CompactionWorker
 
         try
         {
+            _retention = ObjectRetention;
             var done = new List<StoreCompaction>();
             IReadOnlyList<HostedReplica> replicas = _disk.Replicas;
             foreach (HostedReplica gone in _looks.Keys.Except(replicas).ToList())
@@ -70,13 +111,25 @@ public sealed class CompactionWorker
             foreach (HostedReplica replica in replicas.Where(r => only is null || r.Partition == only))
             {
                 token.ThrowIfCancellationRequested();
-                if (replica.Store is { } store && replica.IsRunning && (all || IsDue(replica, store)))
+                if (replica.Store is not { } store || !replica.IsRunning)
+                {
+                    continue;
+                }
+
+                if (_options.ObjectAccount is { } account)
+                {
+                    store.LimitRetention(account, _retention);
+                }
+
+                if (all || IsDue(replica, store))
                 {
                     done.Add(await CompactAsync(replica, store, all, token));
                 }
             }
 
-            return new CompactionRound(done);
+            var round = new CompactionRound(done);
+            WarnIfShortened(round);
+            return round;
         }
         finally
         {
@@ -89,6 +142,19 @@ public sealed class CompactionWorker
     /// </summary>
     private bool HasNoRoom => _disk.Health.State == DiskState.Full;
 
+    private void WarnIfShortened(CompactionRound round)
+    {
+        if (_retention == _options.DeletedRetention)
+        {
+            _loggedRetention = TimeSpan.MaxValue;
+        }
+        else if (round.BytesFreed > 0 && _retention < _loggedRetention)
+        {
+            _loggedRetention = _retention;
+            Log.RetentionShortened(_logger, MountPath, _retention, _options.DeletedRetention);
+        }
+    }
+
     private bool IsDue(HostedReplica replica, BlobStore store)
     {
         if (!_looks.TryGetValue(replica, out Look look) || look.Store != store)
@@ -100,10 +166,11 @@ public sealed class CompactionWorker
         return now < look.At
             || (HasNoRoom && !look.HadNoRoom)
             || now >= look.NextGarbageAt
+            || (_retention < look.Retention && store.DeleteCount > 0)
 
             // After a long absence a replica can be so full of such garbage that it cannot replicate.
             || store.OverdueDeletes != look.OverdueDeletes
-            || (store.DeleteCount != look.Deletes && now - look.At >= _options.DeletedRetention)
+            || (store.DeleteCount != look.Deletes && now - look.At >= _retention)
             || (store.LastLsn != look.LastLsn && now - look.At >= LookAgain);
     }
 
@@ -161,7 +228,7 @@ public sealed class CompactionWorker
 
             choices = Math.Max(choices, 8 * statistics.Segments.Count);
             _looks[replica] = new Look(
-                store, lookedAt, statistics.LastLsn, deletes, overdue, statistics.NextGarbageAt, HasNoRoom);
+                store, lookedAt, statistics.LastLsn, deletes, overdue, statistics.NextGarbageAt, HasNoRoom, _retention);
             int cycles = done.Cycles;
             done = await CompactChosenAsync(store, policy, statistics, done, token);
             if (done.Error != PeerError.None)
@@ -241,5 +308,6 @@ public sealed class CompactionWorker
         long Deletes,
         long OverdueDeletes,
         DateTimeOffset? NextGarbageAt,
-        bool HadNoRoom);
+        bool HadNoRoom,
+        TimeSpan Retention);
 }

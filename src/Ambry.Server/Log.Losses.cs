@@ -12,4 +12,8 @@ internal static partial class Log
 
     [LoggerMessage(4581, LogLevel.Warning, "The operator replaced the disk at {MountPath}")]
     public static partial void DiskReplaced(ILogger logger, string mountPath);
+
+    [LoggerMessage(4582, LogLevel.Warning,
+        "The disk at {MountPath} is filling up, so it retains deleted objects for {Retention} instead of {Usual}")]
+    public static partial void RetentionShortened(ILogger logger, string mountPath, TimeSpan retention, TimeSpan usual);
 }

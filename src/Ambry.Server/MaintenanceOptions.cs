@@ -9,6 +9,15 @@ public sealed class MaintenanceOptions
     /// <summary>How long a deleted blob can be undeleted; seven days, as in LinkedIn's Ambry.</summary>
     public TimeSpan DeletedRetention { get; set; } = TimeSpan.FromDays(7);
 
+    /// <summary>
+    /// The account of S3's objects. No client can undelete them, so their retention shrinks as a disk fills. Null gives
+    /// every blob the full retention.
+    /// </summary>
+    public ushort? ObjectAccount { get; set; }
+
+    /// <summary>The least that the retention of objects shrinks to. A minute lets most running reads end.</summary>
+    public TimeSpan DeletedRetentionMin { get; set; } = TimeSpan.FromMinutes(1);
+
     public ICompactionPolicy CompactionPolicy { get; set; } = new StatsBasedPolicy();
 
     public ThrottleOptions CompactionRate { get; set; } = ThrottleOptions.Compaction;
@@ -42,6 +51,7 @@ public sealed class MaintenanceOptions
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(DeletedRetention, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThan(DeletedRetentionMin, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfNegative(ScrubBytesPerSecond);
         ArgumentOutOfRangeException.ThrowIfNegative(HardDeleteBytesPerSecond);
         ArgumentOutOfRangeException.ThrowIfLessThan(ScrubInterval, TimeSpan.Zero);

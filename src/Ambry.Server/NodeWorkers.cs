@@ -55,6 +55,11 @@ internal sealed class NodeWorkers(
             new(NodeWorkerKind.LifeCycle, $"replicas {disk.MountPath}", lifeCycle.RunOnceAsync),
             new(NodeWorkerKind.Compaction, $"compaction {disk.MountPath}", ofDisk.Compaction.RunOnceAsync),
         ];
+        if (setup.Options.Maintenance.ObjectAccount is not null)
+        {
+            all.Add(new(NodeWorkerKind.Space, $"space {disk.MountPath}", ofDisk.Compaction.RunIfFillingAsync));
+        }
+
         if (ofDisk.Scrub is { } scrub)
         {
             all.Add(new NodeWorker(NodeWorkerKind.Scrub, $"scrub {disk.MountPath}", scrub.RunOnceAsync));

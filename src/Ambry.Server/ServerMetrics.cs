@@ -50,6 +50,8 @@ public sealed class ServerMetrics
         meter.CreateObservableGauge(
             "ambry.server.disk.state", DiskStates, null, "1 for the state that a disk is in, 0 for the others");
         meter.CreateObservableGauge(
+            "ambry.server.disk.retention", Retentions, "s", "How long a disk retains deleted objects at its fill");
+        meter.CreateObservableGauge(
             "ambry.server.partition.used", () => OfReplicas(r => r.UsedBytes), "By",
             "Bytes in use in this node's replica of a partition");
         meter.CreateObservableGauge(
@@ -105,6 +107,11 @@ public sealed class ServerMetrics
         from state in Enum.GetValues<DiskState>()
         select new Measurement<long>(
             disk.State == state ? 1 : 0, new("mount", disk.MountPath), new("state", state.ToString()));
+
+    private IEnumerable<Measurement<long>> Retentions() =>
+        from disk in _node?.Maintenance.Compaction ?? []
+        select new Measurement<long>(
+            (long)disk.ObjectRetention.TotalSeconds, new KeyValuePair<string, object?>("mount", disk.MountPath));
 
     private IEnumerable<Measurement<long>> OfReplicas(Func<ReplicaStatus, long> value) =>
         from replica in _node?.Replicas ?? []

@@ -255,7 +255,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         if (found.Kind == StoreRecordKind.Delete)
         {
             if (!request.IncludeDeleted
-                || !LifetimeRules.IsRetained(found, services.Clock.NowMillis, services.Options.DeletedRetention))
+                || !LifetimeRules.IsRetained(found, services.Clock.NowMillis, services.RetentionOf(found)))
             {
                 return new ReadableBlob(PeerError.Deleted);
             }

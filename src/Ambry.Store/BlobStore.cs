@@ -99,6 +99,10 @@ public sealed class BlobStore : IAsyncDisposable
 
     public long CapacityBytes => _services.Options.CapacityBytes;
 
+    /// <summary>The free disk space below which puts are refused; null if the store's space is reserved.</summary>
+    public long? FreeBytesMin =>
+        _services.Options.ReserveSpace ? null : _services.Options.HeadroomBytes + _services.Options.SegmentBytes;
+
     /// <summary>Whether the store is closed and every acknowledged record is on the disk, in any mode.</summary>
     public bool IsClosedCleanly { get; private set; }
 
@@ -124,10 +128,10 @@ public sealed class BlobStore : IAsyncDisposable
     public long DeleteCount => _data.DeleteCount;
 
     /// <summary>
-    /// Counts the deletes replicated since opening that were already past the retention. Their content is garbage at
+    /// Counts the deletes since opening that arrived past their retention or without one. Their content is garbage at
     /// once.
     /// </summary>
-    public long OverdueDeletes => _replicaWriter.OverdueDeletes;
+    public long OverdueDeletes => _replicaWriter.OverdueDeletes + _clientWriter.UnretainedDeletes;
 
     /// <summary>The results of compaction and scrubbing since the store was opened.</summary>
     public MaintenanceStatus Maintenance => _maintenance.State.Status;
@@ -261,6 +265,12 @@ public sealed class BlobStore : IAsyncDisposable
 
     /// <summary>Writes the in-memory index to disk, so that the next start scans only later records.</summary>
     public ValueTask<PeerError> FlushIndexAsync(CancellationToken token) => _data.FlushIndexAsync(token);
+
+    /// <summary>
+    /// Retains the deleted content of one account for at most this long, until the next call. Its tombstones keep the
+    /// full retention. A store has one such account.
+    /// </summary>
+    public void LimitRetention(ushort account, TimeSpan retention) => _services.Retention.Limit(account, retention);
 
     /// <summary>
     /// Measures the used and live bytes, or returns null if the store is not running. Valid bytes are never

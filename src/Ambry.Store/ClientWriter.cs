@@ -8,13 +8,25 @@ namespace Ambry.Store;
 internal sealed class ClientWriter(
     StoreServices services, IndexedLog data, BlobAppender appender, BlobReader reader, StoreSeal seal)
 {
+    private long _unretainedDeletes;
+
+    public long UnretainedDeletes => Interlocked.Read(ref _unretainedDeletes);
+
     public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) =>
         appender.ChangeAsync(
             request.Id, StoreOperations.Put, appender.Check(request), () => PutLockedAsync(request, token), token);
 
-    public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
-        appender.ChangeAsync(
+    public async ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token)
+    {
+        PeerError error = await appender.ChangeAsync(
             request.Id, StoreOperations.Delete, PeerError.None, () => DeleteLockedAsync(request, token), token);
+        if (error == PeerError.None && request.DeletedAt == DeleteBlobRequest.LongAgo)
+        {
+            Interlocked.Increment(ref _unretainedDeletes);
+        }
+
+        return error;
+    }
 
     public ValueTask<PeerError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
         appender.ChangeAsync(
@@ -90,7 +102,7 @@ internal sealed class ClientWriter(
         }
 
         PeerError refused = LifetimeRules.CheckUndelete(
-            state, services.Clock.NowMillis, services.Options.DeletedRetention);
+            state, services.Clock.NowMillis, services.RetentionOf(state.Newest));
         if (refused != PeerError.None)
         {
             return refused;

@@ -150,7 +150,7 @@ internal sealed class ReplicaWriter(
     {
         // Erased content is normally past its retention, but the retention may have been raised since.
         bool hasContent = here is { } state
-            && LifetimeRules.HasContent(state, services.Clock.NowMillis, services.Options.DeletedRetention)
+            && LifetimeRules.HasContent(state, services.Clock.NowMillis, services.RetentionOf(state.Newest))
             && !(state.IsDeleted && await reader.IsErasedAsync(there.Id, token));
         return LifetimeRules.Merge(here, hasContent, there);
     }

@@ -32,9 +32,9 @@ internal static class CompactionFilter
     public static long? MaturityOf(IReadOnlyList<IndexEntry> records, in CompactionRules rules)
     {
         BlobRecords blob = BlobRecords.Of(records, rules.FirstLsn);
-        long? deleted = blob.Newest.Kind == StoreRecordKind.Delete
-            ? rules.MaturityOfDelete(blob.Newest)
-            : null;
+        long? deleted = blob.Newest.Kind != StoreRecordKind.Delete ? null
+            : blob.Put is null ? rules.MaturityOfDelete(blob.Newest)
+            : rules.MaturityOfContent(blob.Newest);
         long? expired = blob.ExpiresAtMillis == Records.UnixMillis.Never || blob.Put is null
             ? null
             : blob.ExpiresAtMillis + CompactionRules.ExpiryGraceMillis;
@@ -46,7 +46,7 @@ internal static class CompactionFilter
 
     private static CompactionDecision FateOfPut(in BlobRecords blob, in CompactionRules rules)
     {
-        if (blob.Newest.Kind == StoreRecordKind.Delete && !rules.IsRetained(blob.Newest))
+        if (blob.Newest.Kind == StoreRecordKind.Delete && rules.MaturityOfContent(blob.Newest) < rules.ReferenceMillis)
         {
             return CompactionDecision.Deleted;
         }

@@ -21,7 +21,13 @@ internal readonly record struct CompactionRules(
     /// </summary>
     public const long ExpiryGraceMillis = LifetimeRules.ExpiryGraceMillis;
 
-    /// <summary>When a deleted or expired blob becomes garbage.</summary>
+    public RetentionLimit Limit { get; init; }
+
+    /// <summary>When the content of a deleted blob becomes garbage; never after its tombstone.</summary>
+    public long MaturityOfContent(in IndexEntry deletion) => deletion.TimeMillis
+        + LifetimeRules.RetentionMillisOf(deletion.Id.Kind, Limit.Shorten(deletion, RetentionMillis));
+
+    /// <summary>When the full retention of a deleted blob ends.</summary>
     public long MaturityOfDelete(in IndexEntry deletion) =>
         deletion.TimeMillis + LifetimeRules.RetentionMillisOf(deletion.Id.Kind, RetentionMillis);
 

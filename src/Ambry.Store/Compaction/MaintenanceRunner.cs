@@ -70,11 +70,15 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
     }
 
     /// <summary>Fixes the rules of one task. The store's clock never falls below their reference time again.</summary>
-    public CompactionRules FreezeRules(long firstLsn) => new(
-        Records.UnixMillis.From(services.Clock.Freeze()),
-        (long)services.Options.DeletedRetention.TotalMilliseconds,
-        firstLsn,
-        services.Options.TombstoneFloorLsn());
+    public CompactionRules FreezeRules(long firstLsn)
+    {
+        long reference = Records.UnixMillis.From(services.Clock.Freeze());
+        long retention = (long)services.Options.DeletedRetention.TotalMilliseconds;
+        return new CompactionRules(reference, retention, firstLsn, services.Options.TombstoneFloorLsn())
+        {
+            Limit = services.Retention.Freeze(reference),
+        };
+    }
 
     public void ReportDamage(in IndexEntry entry, string reason)
     {

@@ -19,7 +19,7 @@ internal sealed class DiskWorld : IAsyncDisposable
     private readonly ClusterView _view;
     private StorageNode? _node;
 
-    public DiskWorld(int disks = 2, int partitions = 2)
+    public DiskWorld(int disks = 2, int partitions = 2, long partitionBytes = 32L << 20)
     {
         Disks = [.. Enumerable.Range(0, disks).Select(_ => new SimDisk())];
         for (int i = 0; i < disks; i++)
@@ -34,7 +34,7 @@ internal sealed class DiskWorld : IAsyncDisposable
             (uint)i,
             "default",
             PartitionState.ReadWrite,
-            32L << 20,
+            partitionBytes,
             [new ReplicaEntry(Id.Host, Id.Port, Mount(i % disks))]))];
         _view = new ClusterView(
             new ClusterLayout(
@@ -50,6 +50,8 @@ internal sealed class DiskWorld : IAsyncDisposable
     public ILogger Logger { get; set; } = NullLogger.Instance;
 
     public StorageNode Node => _node!;
+
+    public ClusterView View => _view;
 
     /// <summary>The mount path whose disk does not open.</summary>
     public string? Unopenable { get; set; }

@@ -1,0 +1,48 @@
+using Ambry.Store;
+
+namespace Ambry.Server;
+
+/// <summary>Decides from a disk's fill how long it can afford to retain deleted objects. Stateless.</summary>
+internal static class DiskFill
+{
+    /// <summary>The last step leaves room for the writes of its minute, below the 95 % that seal a partition.</summary>
+    private static readonly (double Fill, TimeSpan Retention)[] Steps =
+    [
+        (0.90, TimeSpan.FromMinutes(1)),
+        (0.85, TimeSpan.FromHours(1)),
+        (0.80, TimeSpan.FromDays(1)),
+    ];
+
+    /// <summary>Null while the disk has enough room for any retention.</summary>
+    public static TimeSpan? AffordableRetentionOf(HostedDisk disk)
+    {
+        double fill = Of(disk);
+        return Steps.Where(step => fill >= step.Fill).Select(step => (TimeSpan?)step.Retention).FirstOrDefault();
+    }
+
+    /// <summary>The used share of the partitions' capacity or of the file system, whichever is larger.</summary>
+    private static double Of(HostedDisk disk)
+    {
+        BlobStore[] stores = [.. disk.Replicas.Where(r => r.IsRunning).Select(r => r.Store).OfType<BlobStore>()];
+        if (stores.Length == 0)
+        {
+            return 0;
+        }
+
+        DiskStatus status = disk.ToStatus();
+        double ofPartitions = stores.Sum(s => (double)s.UsedBytes) / stores.Sum(s => (double)s.CapacityBytes);
+        if (status.State == DiskState.Full)
+        {
+            return 1;
+        }
+
+        bool isMeasured = status.FreeBytes != long.MaxValue && status.TotalBytes != long.MaxValue;
+        if (!isMeasured || stores.Max(s => s.FreeBytesMin) is not { } reserve)
+        {
+            return ofPartitions;
+        }
+
+        double free = (double)(status.FreeBytes - reserve) / Math.Max(1, status.TotalBytes - reserve);
+        return Math.Max(ofPartitions, 1 - free);
+    }
+}
