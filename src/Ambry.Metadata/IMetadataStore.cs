@@ -55,9 +55,10 @@ public interface IMetadataStore
     ValueTask<ObjectResult> FindVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token);
 
-    /// <summary>Forecasts whether a new version of this size fits the quotas. Reserves nothing.</summary>
+    /// <summary>Forecasts whether a new version or part of this size fits the quotas. Reserves nothing.</summary>
+    /// <param name="part">Null for a version.</param>
     ValueTask<MetadataError> CheckQuotaAsync(
-        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token);
+        BucketRecord bucket, ObjectKey key, long sizeBytes, PartName? part, CancellationToken token);
 
     /// <summary>
     /// Installs a version as current if the condition holds. With versioning enabled, the previous version is kept.

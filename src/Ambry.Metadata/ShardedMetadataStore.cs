@@ -87,8 +87,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _objects.FindObjectAsync(bucket, key, token);
 
     public ValueTask<MetadataError> CheckQuotaAsync(
-        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token) =>
-        _objects.CheckQuotaAsync(bucket, key, sizeBytes, token);
+        BucketRecord bucket, ObjectKey key, long sizeBytes, PartName? part, CancellationToken token) =>
+        _shards.Forecast.CheckAsync(_shards, bucket, key, sizeBytes, part, token);
 
     public ValueTask<ObjectResult> CommitObjectAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>

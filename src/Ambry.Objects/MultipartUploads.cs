@@ -16,6 +16,8 @@ internal sealed class MultipartUploads(
     PendingBlobs pending,
     BlobSharedParts sharedParts)
 {
+    private readonly ContentWriter _content = new(metadata, router);
+
     public async ValueTask<Outcome<UploadRecord>> CreateUploadAsync(
         ObjectPath path, CreateUploadRequest request, CancellationToken token)
     {
@@ -63,15 +65,16 @@ internal sealed class MultipartUploads(
         var begun = await pending.BeginAsync(located.Bucket, upload.Key, upload.Owner, upload.Id, token);
         var write = new PartWrite(begun, partNumber, content, clock.Now);
         var options = PendingBlobs.ToOptions(write.BlobMetadata, content.LengthBytes, write.Describe);
-        var put = await router.PutAsync(options, content.Stream, token);
-        if (put.Error != RouterError.None)
+        var claim = new QuotaClaim(located.Bucket, upload.Key, new PartName(upload.Id, partNumber));
+        var (refusal, put) = await _content.PutAsync(claim, content, options, token);
+        if (refusal != ObjectError.None)
         {
-            return ObjectErrorMap.From(put.Error);
+            return refusal;
         }
 
         if (pending.IsTooLate(write.BlobMetadata, put.Id))
         {
-            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Unused);
             return ObjectError.Unavailable;
         }
 
@@ -81,7 +84,7 @@ internal sealed class MultipartUploads(
         await pending.RescueAsync(write.BlobMetadata, put.Id, error);
         if (error.HadNoEffect())
         {
-            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Unused);
         }
 
         return error == MetadataError.None ? part : ObjectErrorMap.From(error);
@@ -170,6 +173,11 @@ internal sealed class MultipartUploads(
             return ObjectError.NoSuchBucket;
         }
 
+        if (await IsMarkerOfOtherKeyAsync(record, query, token))
+        {
+            return ObjectError.NoSuchUpload;
+        }
+
         var page = await metadata.ListUploadsAsync(record, query, token);
         return page.Error == MetadataError.None ? page : ObjectErrorMap.From(page.Error);
     }
@@ -239,6 +247,24 @@ internal sealed class MultipartUploads(
         bool isTheOne = found.Value is not null && UploadIds.TryParse(uploadId, out var id)
             && found.Value.Version.UploadId == id;
         return isTheOne || found.Error == ObjectError.NoSuchBucket ? found : ObjectError.NoSuchUpload;
+    }
+
+    /// <summary>
+    /// A marker whose upload has ended is valid, because clients abort a page before they list the next. An id does not
+    /// name its key, so only finding it under another one proves it wrong; the search ends after one full page.
+    /// </summary>
+    private async ValueTask<bool> IsMarkerOfOtherKeyAsync(
+        BucketRecord bucket, UploadListQuery query, CancellationToken token)
+    {
+        var key = new ObjectKey(query.KeyMarker);
+        if (query.UploadIdMarker is not { } id || await metadata.FindUploadAsync(bucket, key, id, token) is not null)
+        {
+            return false;
+        }
+
+        var page = await metadata.ListUploadsAsync(
+            bucket, new UploadListQuery(query.Prefix, default, default, UploadIdMarker: null, MaxItems: 1000), token);
+        return page.Items.Any(item => item.Upload?.Id == id);
     }
 
     private ObjectVersion DescribeCompleted(UploadRecord upload, CompleteUploadRequest request) => new()

@@ -23,6 +23,7 @@ internal sealed class ObjectAppends(
     private const int PartsMax = 10_000;
 
     private readonly PartGroups _groups = new(router);
+    private readonly ContentWriter _content = new(metadata, router);
 
     public async ValueTask<Outcome<StoredObject>> AppendObjectAsync(
         StoredObject current, AppendObjectRequest request, CancellationToken token)
@@ -44,12 +45,14 @@ internal sealed class ObjectAppends(
         var begun = await pending.BeginAsync(bucket, key, current.Version.Owner, ids.NextId(), token);
         var write = new PartWrite(begun, Math.Max(current.Version.Parts.Count, 1) + 1, request.Content, clock.Now);
         var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
-        var put = await router.PutAsync(options, request.Content.Stream, token);
-        if (put.Error != RouterError.None)
+        var claim = new QuotaClaim(bucket, key, KeptBytes: current.Version.SizeBytes);
+        var (error, put) = await _content.PutAsync(claim, request.Content, options, token);
+        if (error != ObjectError.None)
         {
-            return ObjectErrorMap.From(put.Error);
+            return error;
         }
 
+        bucket = await pending.FindBucketAgainAsync(bucket, put.Id);
         var appending = new Appending(bucket, key, current, begun, write.ToRecord(put), request);
         var result = pending.IsTooLate(begun, put.Id)
             ? new Appended(ObjectError.Unavailable)
@@ -61,7 +64,7 @@ internal sealed class ObjectAppends(
 
         if (result.HadNoEffect)
         {
-            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Unused);
         }
 
         return result.Version is { } version ? StoredObject.Of(current.Path, bucket, version) : result.Error;

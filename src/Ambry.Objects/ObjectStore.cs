@@ -14,7 +14,7 @@ namespace Ambry.Objects;
 public sealed class ObjectStore : IObjectStore
 {
     /// <summary>One tenant for now: every blob is written in account 1, container 1.</summary>
-    internal const ushort Account = 1;
+    public const ushort Account = 1;
     internal const ushort Container = 1;
 
     private readonly BucketOperations _buckets;

@@ -5,8 +5,8 @@ using Ambry.Router;
 namespace Ambry.Objects;
 
 /// <summary>
-/// An object being written. Its blob metadata and its version agree, because both derive from one description. Used by
-/// one put.
+/// An object being written. Its blob metadata and its version derive from one description, and agree unless the bucket's
+/// settings change during the write. Used by one put.
 /// </summary>
 internal sealed class ObjectWrite(
     ObjectBlobMetadata begun, PutObjectRequest request, BucketRecord bucket, ObjectClock clock, LockClock locks)
@@ -34,7 +34,15 @@ internal sealed class ObjectWrite(
         return BlobMetadata;
     }
 
-    public ObjectVersion ToVersion(PutBlobResult put) => new()
+    /// <param name="current">The bucket as it is now that the content is stored.</param>
+    public async ValueTask<ObjectVersion> ToVersionAsync(PutBlobResult put, BucketRecord current)
+    {
+        var fields = request.Revise is { } revise ? await revise(current, request.Fields) : request.Fields;
+        bool isAsDescribed = ReferenceEquals(current, bucket) && ReferenceEquals(fields, request.Fields);
+        return ToVersion(put, isAsDescribed ? BlobMetadata.Fields : locks.ApplyDefault(current, fields));
+    }
+
+    private ObjectVersion ToVersion(PutBlobResult put, IReadOnlyList<VersionField> fields) => new()
     {
         ReferenceId = BlobMetadata.ReferenceId,
         Blob = new BlobReference(put.Id),
@@ -45,7 +53,7 @@ internal sealed class ObjectWrite(
         Headers = BlobMetadata.Headers,
         UserMetadata = BlobMetadata.UserMetadata,
         Tags = request.Tags,
-        Fields = BlobMetadata.Fields,
+        Fields = fields,
         Checksum = BlobMetadata.Checksums.Count > 0 ? BlobMetadata.Checksums[0] : null,
     };
 }

@@ -1,5 +1,4 @@
 using Ambry.Metadata;
-using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -15,8 +14,7 @@ internal sealed class ObjectWrites(
     ObjectReads reads,
     PendingBlobs pending)
 {
-    /// <summary>From this size on, two more reads cost nothing beside an upload that a quota would refuse.</summary>
-    private const long QuotaPreviewBytes = 16 * 1024 * 1024;
+    private readonly ContentWriter _content = new(metadata, router);
 
     public async ValueTask<Outcome<StoredObject>> PutObjectAsync(
         ObjectPath path, PutObjectRequest request, CancellationToken token)
@@ -29,12 +27,6 @@ internal sealed class ObjectWrites(
 
         var key = new ObjectKey(path.Key);
         var early = await CheckConditionEarlyAsync(bucket, key, request.Condition, token);
-        if (early == ObjectError.None && request.Content.LengthBytes is >= QuotaPreviewBytes and long length)
-        {
-            length = request.Content.PlainBytesOf(length);
-            early = ObjectErrorMap.From(await metadata.CheckQuotaAsync(bucket, key, length, token));
-        }
-
         if (early != ObjectError.None)
         {
             return early;
@@ -43,25 +35,26 @@ internal sealed class ObjectWrites(
         var begun = await pending.BeginAsync(bucket, key, request.Owner, ids.NextId(), token);
         var write = new ObjectWrite(begun, request, bucket, clock, locks);
         var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
-        var put = await router.PutAsync(options, request.Content.Stream, token);
-        if (put.Error != RouterError.None)
+        var (error, put) = await _content.PutAsync(new QuotaClaim(bucket, key), request.Content, options, token);
+        if (error != ObjectError.None)
         {
-            return ObjectErrorMap.From(put.Error);
+            return error;
         }
 
+        bucket = await pending.FindBucketAgainAsync(bucket, put.Id);
+        var version = await pending.DiscardOnFaultAsync(put.Id, write.ToVersionAsync(put, bucket));
         if (pending.IsTooLate(write.BlobMetadata, put.Id))
         {
-            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Unused);
             return ObjectError.Unavailable;
         }
 
         // Not cancellable: a client that disconnects now must not leave the outcome unknown.
-        var result = await metadata.CommitObjectAsync(
-            bucket, key, write.ToVersion(put), request.Condition, CancellationToken.None);
+        var result = await metadata.CommitObjectAsync(bucket, key, version, request.Condition, CancellationToken.None);
         await pending.RescueAsync(write.BlobMetadata, put.Id, result.Error);
         if (result.Error.HadNoEffect())
         {
-            await pending.DiscardAsync(put.Id, DeleteScope.Whole);
+            await pending.DiscardAsync(put.Id, DeleteScope.Unused);
         }
 
         return StoredObject.OutcomeOf(path, bucket, result);

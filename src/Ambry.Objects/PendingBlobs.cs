@@ -81,6 +81,31 @@ internal sealed class PendingBlobs(
         }
     }
 
+    /// <summary>
+    /// The bucket's record after a body, which may have taken hours. If the bucket is gone, the commit reports that.
+    /// </summary>
+    public async ValueTask<BucketRecord> FindBucketAgainAsync(BucketRecord bucket, BlobId blob) =>
+        await DiscardOnFaultAsync(blob, metadata.FindRecordAsync(bucket.Ref, CancellationToken.None)) ?? bucket;
+
+    /// <summary>Awaits a step before the commit of a blob, and deletes the blob if the step throws.</summary>
+    public async ValueTask<T> DiscardOnFaultAsync<T>(BlobId blob, ValueTask<T> step)
+    {
+        bool isDone = false;
+        try
+        {
+            var result = await step;
+            isDone = true;
+            return result;
+        }
+        finally
+        {
+            if (!isDone)
+            {
+                await DiscardAsync(blob, DeleteScope.Unused);
+            }
+        }
+    }
+
     private static VersionMode ToMode(VersioningMode mode) => mode switch
     {
         VersioningMode.Off => VersionMode.Off,

@@ -31,6 +31,16 @@ public sealed record PutObjectRequest(
 
     /// <summary>All fields of the new version; see <see cref="VersionFields"/>.</summary>
     public IReadOnlyList<VersionField> Fields { get; init; } = [];
+
+    /// <summary>
+    /// Adapts the fields to the bucket as it is once the content is stored. An exception propagates, and the content is
+    /// deleted.
+    /// </summary>
+    public Func<BucketRecord, IReadOnlyList<VersionField>, ValueTask<IReadOnlyList<VersionField>>>? Revise
+    {
+        get;
+        init;
+    }
 }
 
 /// <param name="Owner">The owner of the delete marker, if one is created.</param>

@@ -46,10 +46,7 @@ public static class UploadIds
         return Format(id) == text;
     }
 
-    /// <summary>
-    /// Parses the marker of a listing. An unknown marker sorts before every id, so the listing begins with the first
-    /// upload of the marker key.
-    /// </summary>
+    /// <summary>Parses the marker of a listing: null if there is none, and the empty id if it is malformed.</summary>
     public static Guid? ParseMarker(string? text) =>
         string.IsNullOrEmpty(text) ? null : TryParse(text, out var id) ? id : Guid.Empty;
 }

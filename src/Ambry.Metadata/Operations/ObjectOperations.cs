@@ -1,7 +1,6 @@
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Listings;
-using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
@@ -29,21 +28,6 @@ internal sealed class ObjectOperations(ShardSet shards)
 
         static ObjectResult Current(ObjectVersion version) => new(
             version.Kind == VersionKind.DeleteMarker ? MetadataError.NoSuchKey : MetadataError.None, version);
-    }
-
-    public async ValueTask<MetadataError> CheckQuotaAsync(
-        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token)
-    {
-        var replaced = shards.ModeOf(bucket) == VersioningMode.Enabled
-            ? default
-            : await FindVersionAsync(bucket, key, VersionRef.Null, token);
-        if (replaced.Error is not (MetadataError.None or MetadataError.NoSuchVersion))
-        {
-            return replaced.Error;
-        }
-
-        var change = new Usage(sizeBytes, 1) - (replaced.Version is { } old ? Usage.Of(old) : default);
-        return await QuotaAdmission.MakeRoomAsync(shards, bucket, shards.ShardOf(bucket, key), change.Growth);
     }
 
     public ValueTask<ObjectResult> CommitObjectAsync(

@@ -16,6 +16,8 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
 
     public SystemSettings Settings => settings;
 
+    public QuotaForecast Forecast { get; } = new();
+
     public bool IsReady => shards.All(shard => shard.IsOpen);
 
     public IShard ShardOf(BucketRecord bucket, ObjectKey key) => shards[SlotMap.ShardOf(bucket, key, Count)];
@@ -66,6 +68,7 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
             : new CommandOutcome(MetadataError.NoSuchBucket);
         if (outcome.Error == MetadataError.ShareExceeded)
         {
+            Forecast.OnShareExceeded(bucket);
             outcome = await QuotaAdmission.RetryAsync(this, bucket, ShardOf(bucket, key), command, outcome);
         }
 

@@ -71,6 +71,7 @@ internal sealed class QuotaOperations(
     {
         await CountAsync(token);
         await QuotaShares.Of(shards, bucket).DivideAsync(quota.Limit, token);
+        shards.Forecast.OnLimitSet();
     }
 
     public async ValueTask SetAsync(string owner, Quota quota, CancellationToken token)
@@ -81,6 +82,7 @@ internal sealed class QuotaOperations(
         await Task.WhenAll(shards.All.Select(shard => shard.RunAsync(new AssignOwnersCommand([]))));
         await ReconcileOwnersAsync(token);
         await QuotaShares.Of(shards, owner).DivideAsync(quota.Limit, token);
+        shards.Forecast.OnLimitSet();
     }
 
     public async ValueTask ReconcileOwnersAsync(CancellationToken token)

@@ -171,7 +171,7 @@ public sealed class ModelMetadataStore : IMetadataStore
         _objects.FindVersionAsync(bucket, key, version, token);
 
     public ValueTask<MetadataError> CheckQuotaAsync(
-        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token) =>
+        BucketRecord bucket, ObjectKey key, long sizeBytes, PartName? part, CancellationToken token) =>
         ValueTask.FromResult(MetadataError.None);
 
     public ValueTask<ObjectResult> CommitObjectAsync(

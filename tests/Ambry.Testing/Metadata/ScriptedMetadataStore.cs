@@ -47,8 +47,8 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         inner.FindObjectAsync(bucket, key, token);
 
     public ValueTask<MetadataError> CheckQuotaAsync(
-        BucketRecord bucket, ObjectKey key, long sizeBytes, CancellationToken token) =>
-        inner.CheckQuotaAsync(bucket, key, sizeBytes, token);
+        BucketRecord bucket, ObjectKey key, long sizeBytes, PartName? part, CancellationToken token) =>
+        inner.CheckQuotaAsync(bucket, key, sizeBytes, part, token);
 
     public ValueTask<ObjectResult> CommitObjectAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion version, WriteCondition condition, CancellationToken token) =>
