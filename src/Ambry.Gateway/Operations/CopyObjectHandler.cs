@@ -19,7 +19,8 @@ namespace Ambry.Gateway.Operations;
 /// different algorithm than the source's, or to change their encryption.
 /// </summary>
 internal sealed class CopyObjectHandler(
-    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption) : IOperationHandler
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption, SettingChanges changes)
+    : IOperationHandler
 {
     private const string DirectiveHeader = "x-amz-metadata-directive";
 
@@ -78,10 +79,17 @@ internal sealed class CopyObjectHandler(
         if (await encryption.TryShareAsync(call, sourceKey, key) is not { } sharedKey)
         {
             return await KeepAlive.WaitAsync(
-                call, time, RewrittenCopy.WriteAsync(store, call, source, request, algorithm, key));
+                call, time, RewrittenCopy.WriteAsync(store, changes, call, source, request, algorithm, key));
         }
 
         var computed = await KeepAlive.WaitAsync(call, time, ComputeAsync(call, source, algorithm));
+        var fields = sharedKey.AddTo(request.Fields);
+        if (computed is not null)
+        {
+            var bucket = (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
+            fields = await changes.ReviseAsync(call, bucket, fields);
+        }
+
         var copied = await store.CopyObjectAsync(
             call.Source.Path,
             call.Source.VersionId,
@@ -90,7 +98,7 @@ internal sealed class CopyObjectHandler(
             {
                 Checksum = Choose(current, source, computed),
                 Fields = EnvelopeOf(current).SequenceEqual(EnvelopeOf(source))
-                    ? sharedKey.AddTo(request.Fields)
+                    ? fields
                     : throw new SourceChangedException(),
             },
             call.Aborted);

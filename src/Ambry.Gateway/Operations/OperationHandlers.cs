@@ -14,8 +14,14 @@ internal sealed class OperationHandlers
     private readonly UnbuiltOperation _unbuilt;
 
     public OperationHandlers(
-        IObjectStore store, AccountBlocks accounts, GatewayOptions options, Cors cors, TimeProvider time)
+        IObjectStore store,
+        AccountBlocks accounts,
+        BucketAccessCache buckets,
+        GatewayOptions options,
+        Cors cors,
+        TimeProvider time)
     {
+        var changes = new SettingChanges(store, buckets);
         var encryption = new ObjectEncryption(store, options);
         var veeam = new VeeamObjects(store, time);
         IOperationHandler[] handlers =
@@ -23,7 +29,7 @@ internal sealed class OperationHandlers
             .. OfAccess(store, accounts, options),
             new AbortMultipartUploadHandler(store),
             new CompleteMultipartUploadHandler(store, options, time, encryption),
-            new CopyObjectHandler(store, options, time, encryption),
+            new CopyObjectHandler(store, options, time, encryption, changes),
             new CorsPreflightHandler(cors),
             new CreateBucketHandler(store, accounts, options),
             new CreateMultipartUploadHandler(store, options, time, encryption),
@@ -55,13 +61,13 @@ internal sealed class OperationHandlers
             new ListObjectsHandler(store),
             new ListObjectsV2Handler(store),
             new ListPartsHandler(store, encryption),
-            new PostObjectHandler(store, options, time, encryption),
+            new PostObjectHandler(store, options, time, encryption, changes),
             new PutBucketCorsHandler(store, options),
             new PutBucketEncryptionHandler(store, options, encryption),
             new PutBucketLifecycleConfigurationHandler(store),
             new PutBucketTaggingHandler(store, options),
             new PutBucketVersioningHandler(store, options),
-            new PutObjectHandler(store, options, time, encryption),
+            new PutObjectHandler(store, options, time, encryption, changes),
             new PutObjectLockConfigurationHandler(store, options),
             new PutObjectRetentionHandler(store, options, time),
             new PutObjectLegalHoldHandler(store, options),

@@ -16,7 +16,7 @@ namespace Ambry.Gateway.Operations;
 /// byte over the policy's limit.
 /// </summary>
 internal sealed class PostObjectHandler(
-    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption)
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption, SettingChanges changes)
     : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PostObject;
@@ -50,7 +50,7 @@ internal sealed class PostObjectHandler(
             Tags = tags,
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
-        request = (await encryption.CreateKeyAsync(call)).Encrypt(request);
+        request = changes.Follow(call, (await encryption.CreateKeyAsync(call)).Encrypt(request));
         var stored = (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
         await AnswerAsync(call, upload.Form, stored);
     }

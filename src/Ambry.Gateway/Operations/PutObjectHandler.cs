@@ -10,7 +10,7 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>PUT on an object: succeeds only after the bytes and the key are durable.</summary>
 internal sealed class PutObjectHandler(
-    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption)
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption, SettingChanges changes)
     : IOperationHandler
 {
     private readonly ObjectAppender _appender = new(store, time, encryption);
@@ -58,7 +58,7 @@ internal sealed class PutObjectHandler(
             Tags = tags,
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
-        request = (await encryption.CreateKeyAsync(call)).Encrypt(request);
+        request = changes.Follow(call, (await encryption.CreateKeyAsync(call)).Encrypt(request));
         await AnswerAsync(call, (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call));
     }
 }

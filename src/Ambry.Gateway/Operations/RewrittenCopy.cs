@@ -12,6 +12,7 @@ internal static class RewrittenCopy
     /// <param name="algorithm">Null keeps the algorithm of the source's checksum.</param>
     public static async Task<StoredObject> WriteAsync(
         IObjectStore store,
+        SettingChanges changes,
         S3Call call,
         StoredObject source,
         CopyObjectRequest copy,
@@ -36,6 +37,7 @@ internal static class RewrittenCopy
             Tags = copy.Tags,
             Fields = copy.Fields,
         };
-        return (await store.PutObjectAsync(call.Path, key.Encrypt(request), call.Aborted)).Require(call);
+        request = changes.Follow(call, key.Encrypt(request));
+        return (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
     }
 }

@@ -3,6 +3,8 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Operations;
+using Ambry.Tests.S3.Auth;
+using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
 
@@ -16,8 +18,10 @@ public sealed class OperationHandlersTests
         var options = new GatewayOptions();
         var world = new GatewayStore(TimeProvider.System);
         var (store, blocks) = (world.Objects, new AccountBlocks(world.Objects, TimeProvider.System));
+        var generations = new AclGenerations(new AuthWorld());
+        var buckets = new BucketAccessCache(store, blocks, generations, NullLogger.Instance, options.AccessCacheBytes);
         var handlers = new OperationHandlers(
-            store, blocks, options, new Cors(store, options.Cors), TimeProvider.System);
+            store, blocks, buckets, options, new Cors(store, options.Cors), TimeProvider.System);
         var implemented = S3OperationTable.All
             .Where(row => row.State == S3OperationState.Implemented)
             .Select(row => row.Kind)

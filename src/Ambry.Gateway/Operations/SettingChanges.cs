@@ -1,0 +1,61 @@
+using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
+using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.S3.Errors;
+using Ambry.S3.Xml;
+
+namespace Ambry.Gateway.Operations;
+
+/// <summary>
+/// Applies the object ownership, public access block and encryption settings that a bucket got while the content of a
+/// new version was written. Policies are not evaluated again. Thread safe.
+/// </summary>
+internal sealed class SettingChanges(IObjectStore store, BucketAccessCache buckets)
+{
+    public PutObjectRequest Follow(S3Call call, PutObjectRequest request) =>
+        request with { Revise = (bucket, fields) => ReviseAsync(call, bucket, fields) };
+
+    /// <param name="bucket">The authorized bucket as it is now.</param>
+    /// <exception cref="S3Exception">The version must not be stored under the present settings.</exception>
+    public async ValueTask<IReadOnlyList<VersionField>> ReviseAsync(
+        S3Call call, BucketRecord bucket, IReadOnlyList<VersionField> fields)
+    {
+        if (ReferenceEquals(bucket, call.Approved))
+        {
+            return fields;
+        }
+
+        await CheckEncryptionAsync(call, bucket, fields);
+        var access = await buckets.FindAsync(bucket, call.Aborted);
+        if ((access.Ownership, access.Block) == (call.Access.Ownership, call.Access.Block))
+        {
+            return fields;
+        }
+
+        // An ACL that has just been disabled grants nothing, so it need not fail the write.
+        call.Access = access with { Policy = call.Access.Policy, Acl = call.Access.Acl };
+        var acl = access.HasAcls ? ObjectAcls.FieldsOf(call).Find(VersionFields.Access) : null;
+        return fields.With(VersionFields.Access, acl);
+    }
+
+    /// <summary>Stored content cannot change its encryption, but SDKs send it again after a 503.</summary>
+    private async ValueTask CheckEncryptionAsync(S3Call call, BucketRecord bucket, IReadOnlyList<VersionField> fields)
+    {
+        if (await store.FindBucketSettingAsync(bucket, BucketSettingNames.Encryption, call.Aborted) is not { } document)
+        {
+            return;
+        }
+
+        var configuration = EncryptionConfiguration.Parse(document);
+        bool isOutdated = Envelope.Of(fields) is { } envelope
+            ? envelope.Kind == EncryptionKind.Customer && configuration.BlockedType == "SSE-C"
+            : configuration.Algorithm is not null;
+        if (isOutdated)
+        {
+            throw new S3Exception(
+                S3Errors.ServiceUnavailable, "The bucket's encryption changed during the upload. Send it again.");
+        }
+    }
+}
