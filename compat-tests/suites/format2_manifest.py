@@ -143,6 +143,10 @@ def upload(bucket, row):
 
 
 def check_bucket(bucket, recorded):
+    # The release that wrote the manifest listed checksums for uploads without an algorithm.
+    for one in recorded["uploads"]:
+        if "ChecksumAlgorithm" not in one:
+            one["parts"] = [{name: value for name, value in part.items() if not name.startswith("Checksum")} for part in one["parts"]]
     s3 = caller("s3")
     versions = s3.all("list_object_versions", Bucket=bucket)
     listed = {(row["Key"], row["VersionId"]): row for kind in ("Versions", "DeleteMarkers") for row in versions.get(kind, [])}

@@ -65,7 +65,27 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
         return new DataKey(envelope, await UnwrapAsync(call, envelope, headers.Customer, S3Errors.InvalidRequest));
     }
 
-    /// <summary>For completing an upload or listing its parts, where a customer's key is optional.</summary>
+    /// <summary>
+    /// For completing an upload or listing its parts. These need a customer's key if the upload has a checksum
+    /// algorithm, because a checksum confirms a guess of the plaintext.
+    /// </summary>
+    public void DescribeUpload(S3Call call, UploadRecord upload)
+    {
+        DescribeUpload(call, upload.Fields);
+        if (upload.ChecksumAlgorithm is not null && LacksCustomerKey(call, upload.Fields))
+        {
+            throw new S3Exception(
+                S3Errors.InvalidRequest,
+                "The upload has a checksum algorithm and is encrypted with a customer-provided key, which must be "
+                + "sent.");
+        }
+    }
+
+    /// <summary>Whether the request may neither see nor test the checksums of this upload or object.</summary>
+    public bool LacksCustomerKey(S3Call call, IReadOnlyList<VersionField> fields) =>
+        Envelope.Of(fields)?.Kind == EncryptionKind.Customer && EncryptionHeaders.Read(call, options).Customer is null;
+
+    /// <summary>Checks a customer's key only if the request has one.</summary>
     public void DescribeUpload(S3Call call, IReadOnlyList<VersionField> fields)
     {
         var headers = EncryptionHeaders.Read(call, options);

@@ -4,6 +4,7 @@ using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
+using Ambry.S3.Errors;
 using Ambry.S3.Operations;
 using Ambry.S3.Payload;
 using Ambry.S3.Xml;
@@ -34,13 +35,19 @@ internal sealed class CompleteMultipartUploadHandler(
         var listing = found.Error == ObjectError.NoSuchUpload ? null : found.Require(call);
         if (listing is not null)
         {
-            encryption.DescribeUpload(call, listing.Upload!.Fields);
+            encryption.DescribeUpload(call, listing.Upload!);
 
             // Skipped on a retry: the condition held at the first Complete, whose object it would now find.
             await LookAhead.CheckAsync(store, call, conditions);
         }
 
         var body = await RequestBody.ReadDocumentAsync(call, Rules, options.CompleteDocumentBytesMax);
+        if (body.IsEmpty)
+        {
+            found.Require(call);
+            throw new S3Exception(S3Errors.InvalidRequest, "You must specify at least one part");
+        }
+
         var document = CompleteMultipartUploadRequest.Parse(body);
         var work = listing is null
             ? FindEarlierAsync(call, uploadId, document)
@@ -49,18 +56,19 @@ internal sealed class CompleteMultipartUploadHandler(
         await AnswerAsync(call, stored);
     }
 
-    private static Task AnswerAsync(S3Call call, StoredObject stored)
+    private Task AnswerAsync(S3Call call, StoredObject stored)
     {
         var http = call.Http.Request;
         VersionHeaders.ApplyWritten(call, stored);
-        XmlChecksum? checksum = stored.Version.Checksum is { } known ? Checksums.ToXml(known) : null;
+        var shown = encryption.LacksCustomerKey(call, stored.Version.Fields) ? null : stored.Version.Checksum;
+        XmlChecksum? checksum = shown is null ? null : Checksums.ToXml(shown);
         return ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new CompleteMultipartUploadDocument(
             $"{http.Scheme}://{call.Request.Host}{call.Target.RawPath}",
             call.BucketName,
             call.Target.Key,
             stored.Version.ETag,
             checksum,
-            Checksums.TypeName(stored.Version.Checksum)));
+            Checksums.TypeName(shown)));
     }
 
     private async Task<StoredObject> CompleteAsync(
@@ -97,15 +105,17 @@ internal sealed class CompleteMultipartUploadHandler(
         return stored.Version.ETag == request.ETag ? stored : RequireSame(call, uploadId, document, stored);
     }
 
-    private static CompleteUploadRequest ToRequest(
+    private CompleteUploadRequest ToRequest(
         S3Call call, PartListPage listing, CompleteMultipartUploadRequest document, WriteConditions conditions)
     {
-        var parts = PartSelection.Select(call, document, listing).Parts;
+        // Without the key, a comparison of checksums would test a guess. The parts' ETags identify their content.
+        bool compares = !encryption.LacksCustomerKey(call, listing.Upload!.Fields);
+        var parts = PartSelection.Select(call, compares ? document : document.WithoutChecksums(), listing).Parts;
         return new CompleteUploadRequest(
             call.BucketOwner,
             parts,
             MultipartETag.Compute(parts.Select(part => part.ETag).ToList()),
-            UploadChecksum.Of(call, listing.Upload!, parts),
+            UploadChecksum.Of(call, listing.Upload, parts, compares),
             conditions.ToCondition());
     }
 
@@ -120,11 +130,15 @@ internal sealed class CompleteMultipartUploadHandler(
         return RequireSame(call, uploadId, document, stored);
     }
 
-    private static StoredObject RequireSame(
+    private StoredObject RequireSame(
         S3Call call, string uploadId, CompleteMultipartUploadRequest document, StoredObject stored)
     {
         PartSelection.CheckSame(call, document, stored, uploadId);
-        UploadChecksum.CheckSame(call, stored);
+        if (!encryption.LacksCustomerKey(call, stored.Version.Fields))
+        {
+            UploadChecksum.CheckSame(call, stored);
+        }
+
         return stored;
     }
 }

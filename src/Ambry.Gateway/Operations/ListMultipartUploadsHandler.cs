@@ -1,6 +1,7 @@
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 using Ambry.S3.Listing;
 using Ambry.S3.Operations;
 using Ambry.S3.Xml;
@@ -22,9 +23,18 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
             query.KeyMarker,
             UploadIds.ParseMarker(query.UploadIdMarker),
             query.MaxUploads);
-        var listing = (await store.ListUploadsAsync(call.Bucket, request, call.Aborted)).Require(call);
+        var listed = request.UploadIdMarker == Guid.Empty
+            ? ObjectError.NoSuchUpload
+            : await store.ListUploadsAsync(call.Bucket, request, call.Aborted);
+        var listing = listed.Error == ObjectError.NoSuchUpload ? throw InvalidMarker(query) : listed.Require(call);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, Show(call, query, listing));
     }
+
+    private static S3Exception InvalidMarker(ListUploadsQuery query) =>
+        new(S3Errors.InvalidArgument, "Invalid uploadId marker")
+        {
+            Extras = [new("ArgumentName", "upload-id-marker"), new("ArgumentValue", query.UploadIdMarker!)],
+        };
 
     private static ListMultipartUploadsDocument Show(S3Call call, ListUploadsQuery query, UploadListPage listing)
     {
@@ -43,14 +53,17 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
         }
 
         var isTruncated = listing.IsTruncated && listing.Items.Count > 0;
+
+        // The next page begins behind a common prefix too; a last page names its last upload.
+        var last = listing.Items.LastOrDefault(item => isTruncated || item.Upload is not null);
         return new ListMultipartUploadsDocument(
             call.BucketName,
             query.Prefix,
             query.Delimiter,
             query.KeyMarker,
             query.UploadIdMarker,
-            isTruncated ? listing.Items[^1].Key : default(ReadOnlyMemory<byte>?),
-            isTruncated && listing.Items[^1].Upload is { } last ? UploadIds.Format(last.Id) : null,
+            last.Key,
+            last.Upload is { } named ? UploadIds.Format(named.Id) : null,
             query.MaxUploads,
             isTruncated,
             query.IsUrlEncoded,
@@ -62,7 +75,7 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
         upload.Key.Bytes,
         UploadIds.Format(upload.Id),
         call.Owners.Show(upload.Owner),
-        call.Owners.Show(call.BucketOwner),
+        ObjectAcls.ShowOwner(call, upload),
         upload.InitiatedAt,
         upload.ChecksumAlgorithm,
         upload.ChecksumAlgorithm is null ? null : Checksums.TypeName(upload.ChecksumIsComposite))

@@ -23,14 +23,14 @@ internal sealed class ListPartsHandler(IObjectStore store, ObjectEncryption encr
         var listing = listed.Require(call);
         var upload = listing.Upload!;
         LifecycleHeaders.Apply(call, upload);
-        encryption.DescribeUpload(call, upload.Fields);
+        encryption.DescribeUpload(call, upload);
         var isNamed = upload.ChecksumAlgorithm is not null;
         var document = new ListPartsDocument(
             call.BucketName,
             call.Target.Key,
             query.UploadId,
             call.Owners.Show(upload.Owner),
-            call.Owners.Show(call.BucketOwner),
+            ObjectAcls.ShowOwner(call, upload),
             query.PartNumberMarker,
             listing.Parts.Count > 0 ? listing.Parts[^1].Number : null,
             query.MaxParts,
@@ -38,18 +38,18 @@ internal sealed class ListPartsHandler(IObjectStore store, ObjectEncryption encr
             upload.ChecksumAlgorithm,
             isNamed ? Checksums.TypeName(upload.ChecksumIsComposite) : null,
             query.IsUrlEncoded,
-            listing.Parts.Select(Show).ToList())
+            listing.Parts.Select(part => Show(part, isNamed)).ToList())
         {
             StorageClass = StoredClass.Of(upload.Headers),
         };
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, document);
     }
 
-    // The first checksum is the client's; the others are internal.
-    private static XmlPart Show(PartRecord part) => new(
+    // The first checksum is that of the upload's algorithm; the others are internal.
+    private static XmlPart Show(PartRecord part, bool withChecksum) => new(
         part.Number,
         part.LastModified,
         part.ETag,
         part.SizeBytes,
-        part.Checksums.Take(1).Select(Checksums.ToXml).ToList());
+        part.Checksums.Take(withChecksum ? 1 : 0).Select(Checksums.ToXml).ToList());
 }

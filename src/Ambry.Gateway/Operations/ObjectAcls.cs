@@ -28,6 +28,12 @@ internal static class ObjectAcls
     public static XmlOwner ShowOwner(S3Call call, ObjectVersion version, XmlOwner ofBucket) =>
         call.Access.AclOf(version, ofBucket.Id) is { } acl ? call.Owners.Show(acl.Owner) : ofBucket;
 
+    /// <summary>The Owner element of an upload: the account that will own the object.</summary>
+    public static XmlOwner ShowOwner(S3Call call, UploadRecord upload) => call.Owners.Show(
+        call.Access.HasAcls && upload.Fields.Find(VersionFields.Access) is { } field
+            ? call.Owners.Acls.Resolve(AclCodec.Read(field.Span, call.BucketOwner), call.BucketOwner).Owner
+            : call.BucketOwner);
+
     /// <summary>An append keeps the object's ACL, so a request for another one is rejected.</summary>
     public static void CheckAppend(S3Call call, ObjectVersion current)
     {

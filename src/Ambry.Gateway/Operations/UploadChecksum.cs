@@ -16,10 +16,11 @@ internal static class UploadChecksum
         [ChecksumAlgorithm.Crc64Nvme, ChecksumAlgorithm.Crc32C, ChecksumAlgorithm.Crc32];
 
     /// <summary>Null when no checksum was requested and the parts share no algorithm.</summary>
-    public static ObjectChecksum? Of(S3Call call, UploadRecord upload, IReadOnlyList<PartRecord> parts)
+    /// <param name="compares">False ignores the client's value.</param>
+    public static ObjectChecksum? Of(S3Call call, UploadRecord upload, IReadOnlyList<PartRecord> parts, bool compares)
     {
         CheckType(call, upload);
-        var expected = Expected(call);
+        var expected = compares ? Expected(call) : null;
         var checksum = upload.ChecksumAlgorithm is { } name
             ? OfNamed(Checksums.Parse(name), upload.ChecksumIsComposite, expected, parts)
             : Confirmed(expected, parts) ?? (Common(parts) is { } common ? Compute(common, false, parts) : null);

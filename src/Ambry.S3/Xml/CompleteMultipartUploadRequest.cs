@@ -19,6 +19,9 @@ public sealed record CompleteMultipartUploadRequest(IReadOnlyList<CompletedPart>
     public static CompleteMultipartUploadRequest Parse(ReadOnlyMemory<byte> body) =>
         XmlInput.Parse(body, "CompleteMultipartUpload", ReadRoot);
 
+    public CompleteMultipartUploadRequest WithoutChecksums() =>
+        new([.. Parts.Select(part => part with { Checksums = [] })]);
+
     private static CompleteMultipartUploadRequest ReadRoot(XmlReader reader)
     {
         var parts = new List<CompletedPart>();

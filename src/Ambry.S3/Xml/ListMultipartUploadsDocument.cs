@@ -15,7 +15,7 @@ public sealed record XmlUpload(
 }
 
 /// <summary>ListMultipartUploadsResult.</summary>
-/// <param name="NextKeyMarker">Only on a truncated listing.</param>
+/// <param name="NextKeyMarker">Null on a last page without uploads.</param>
 public sealed record ListMultipartUploadsDocument(
     string Bucket,
     ReadOnlyMemory<byte> Prefix,
@@ -36,12 +36,8 @@ public sealed record ListMultipartUploadsDocument(
         output.Element("Bucket", Bucket);
         output.Key("KeyMarker", KeyMarker.Span, UrlEncoded);
         output.Element("UploadIdMarker", UploadIdMarker ?? string.Empty);
-        if (NextKeyMarker is { } next)
-        {
-            output.Key("NextKeyMarker", next.Span, UrlEncoded);
-            output.Element("NextUploadIdMarker", NextUploadIdMarker ?? string.Empty);
-        }
-
+        output.Key("NextKeyMarker", NextKeyMarker.GetValueOrDefault().Span, UrlEncoded);
+        output.Element("NextUploadIdMarker", NextUploadIdMarker ?? string.Empty);
         output.Key("Prefix", Prefix.Span, UrlEncoded);
         if (!Delimiter.IsEmpty)
         {

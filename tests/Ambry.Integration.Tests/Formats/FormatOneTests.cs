@@ -106,6 +106,19 @@ public sealed class FormatOneTests : IDisposable
             _ => expected?.ToString() == actual?.ToString() ? [] : [$"{path}: '{actual}' instead of '{expected}'"],
         };
 
+    /// <summary>The release that wrote the manifest listed checksums for uploads without an algorithm.</summary>
+    private static void ForgetUnnamedChecksums(JsonNode manifest)
+    {
+        var parts = manifest["buckets"]!.AsObject()
+            .SelectMany(bucket => bucket.Value!["uploads"]!.AsArray())
+            .Where(upload => upload!["ChecksumAlgorithm"] is null)
+            .SelectMany(upload => upload!["parts"]!.AsArray());
+        foreach (var part in parts)
+        {
+            Array.ForEach(ManifestFields.Checksums, name => part!.AsObject().Remove(name));
+        }
+    }
+
     private void Unpack(string name)
     {
         using var archive = Open(name + ".tar");
@@ -129,6 +142,7 @@ public sealed class FormatOneTests : IDisposable
     {
         await using var file = Open(manifest + ".json");
         var expected = (await JsonNode.ParseAsync(file))!;
+        ForgetUnnamedChecksums(expected);
         var reader = new ManifestReader(_http, s3);
 
         var actual = await reader.ReadAsync(

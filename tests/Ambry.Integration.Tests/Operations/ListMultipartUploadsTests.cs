@@ -16,7 +16,8 @@ public sealed class ListMultipartUploadsTests(AmbryFixture fixture) : SharedStor
         var listed = await PageAsync();
         listed.Status.ShouldBe(200);
         listed.Xml.Name.LocalName.ShouldBe("ListMultipartUploadsResult");
-        listed.ChildNames.ShouldBe("Bucket KeyMarker UploadIdMarker Prefix MaxUploads IsTruncated Upload");
+        listed.ChildNames.ShouldBe(
+            "Bucket KeyMarker UploadIdMarker NextKeyMarker NextUploadIdMarker Prefix MaxUploads IsTruncated Upload");
         listed.Values("Key").ShouldBe(["a", "b/1", "b/2", "z"]);
         listed.Values("UploadId").ShouldBe([ids["a"], ids["b/1"], ids["b/2"], ids["z"]]);
         listed.Values("Initiated").ShouldAllBe(time => time.Length == 24);

@@ -192,7 +192,7 @@ public sealed class MultipartTests : UploadTest
         var other = (await World.SendAsync("POST", "/bucket/dir/other", [("uploads", "")])).Value("UploadId")!;
         var all = await World.QueryAsync("/bucket", ("uploads", ""));
         all.Values("UploadId").ShouldBe([other, id]);
-        all.Value("NextKeyMarker").ShouldBeNull();
+        all.Value("NextKeyMarker").ShouldBe("key");
         all.Values("Initiated")[0].ShouldBe("2026-11-23T12:00:00.000Z");
         var grouped = await World.QueryAsync("/bucket", ("uploads", ""), ("delimiter", "/"));
         grouped.Values("Prefix").ShouldBe(["", "dir/"]);

@@ -68,12 +68,12 @@ public sealed class XmlOutputTests
     }
 
     [Fact]
-    public void Uploads_show_both_markers_only_when_there_is_more()
+    public void Uploads_always_show_both_markers()
     {
         var more = Document(Uploads("k"u8.ToArray(), "id", isTruncated: true));
         more.Element(Namespace + "NextKeyMarker")!.Value.ShouldBe("k");
         more.Element(Namespace + "NextUploadIdMarker")!.Value.ShouldBe("id");
-        Document(Uploads(null, null, isTruncated: false)).Element(Namespace + "NextKeyMarker").ShouldBeNull();
+        Document(Uploads(null, null, isTruncated: false)).Element(Namespace + "NextKeyMarker")!.Value.ShouldBeEmpty();
     }
 
     private static ListMultipartUploadsDocument Uploads(byte[]? next, string? nextId, bool isTruncated) => new(
