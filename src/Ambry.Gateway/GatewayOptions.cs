@@ -1,6 +1,7 @@
 using System.Net;
 using Ambry.Gateway.Encryption;
 using Ambry.S3.Auth;
+using Ambry.S3.Xml;
 
 namespace Ambry.Gateway;
 
@@ -32,6 +33,9 @@ public sealed record GatewayOptions
 
     /// <summary>The peers whose X-Forwarded-For and X-Forwarded-Proto headers describe the client.</summary>
     public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
+
+    /// <summary>The object ownership of a bucket that is created without one.</summary>
+    public OwnershipControls DefaultOwnership { get; init; } = OwnershipControls.Default;
 
     public CorsOptions Cors { get; init; } = new();
 

@@ -1,6 +1,7 @@
 using Ambry.Access;
 using Ambry.Access.Policies;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Operations;
 using Ambry.Objects;
 
 namespace Ambry.Gateway;
@@ -19,7 +20,10 @@ public sealed class RootBuckets(IObjectStore store, GatewayOptions options, Time
             return null;
         }
 
-        var request = new CreateBucketRequest(name, options.OwnerId, options.Region);
+        var request = new CreateBucketRequest(name, options.OwnerId, options.Region)
+        {
+            Settings = CreateBucketHandler.DefaultSettings(options),
+        };
         if (policy is not null)
         {
             if (!Policy.TryParseForBucket(policy, name, out var parsed, out var fault))
@@ -32,7 +36,10 @@ public sealed class RootBuckets(IObjectStore store, GatewayOptions options, Time
                 return obstacle;
             }
 
-            request = request with { Settings = [new(BucketSettingNames.Policy, PolicyCodec.Write(parsed, []))] };
+            request = request with
+            {
+                Settings = [.. request.Settings, new(BucketSettingNames.Policy, PolicyCodec.Write(parsed, []))],
+            };
         }
 
         var error = (await store.CreateBucketAsync(request, token)).Error;

@@ -48,7 +48,8 @@ internal static class Deviations
         new(
             "Creating a bucket",
             "Repeated in us-east-1: 200. The location is required in other regions and refused in that one",
-            "409 if the repetition has tags or object ownership. The store's own location is always optional",
+            "409 if the repetition has tags, object ownership or another ACL. The store's own location is always "
+            + "optional",
             "The existing bucket would not get the settings; there is only one region"),
         new(
             "Unknown word in the query of a write",
@@ -109,6 +110,12 @@ internal static class Deviations
             + "source keeps changing gets 409.",
         "Signature Version 2 is accepted, as in AWS's older regions, and must cover every sub-resource. "
             + "`s3.oldUrlLifeMax`, if set, limits the life of its URLs; `0s` refuses the version everywhere.",
+        "A write gets the default retention, versioning and object ownership that hold when its body ends, and its ACL "
+            + "must pass the bucket's public access block of that moment. If the bucket began to encrypt meanwhile, a "
+            + "plaintext write answers 503, which SDKs repeat. A multipart upload keeps the owner, ACL and encryption "
+            + "of its creation.",
+        "An `upload-id-marker` may name an upload that has ended. It is refused if it is malformed, or if it belongs "
+            + "to another key among the first 1,000 uploads of the listing.",
         "Unfinished multipart uploads stay unless `s3.abandonedUploadsAfter` is set.",
         "A browser form is refused if a second file follows the first, or if its policy has no condition on "
             + "the bucket.",

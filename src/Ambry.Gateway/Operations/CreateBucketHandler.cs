@@ -29,6 +29,12 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
 
     public S3OperationKind Kind => S3OperationKind.CreateBucket;
 
+    /// <summary>The ownership is stored with the bucket, so a later change of the default does not affect it.</summary>
+    public static List<KeyValuePair<string, ReadOnlyMemory<byte>>> DefaultSettings(GatewayOptions options) =>
+        options.DefaultOwnership == OwnershipControls.Default
+            ? []
+            : [new(BucketSettingNames.Ownership, BucketDocuments.ToBytes(options.DefaultOwnership))];
+
     public async Task HandleAsync(S3Call call)
     {
         BucketName.Validate(call.BucketName);
@@ -56,13 +62,14 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
 
         // Additional requested settings are not applied to an existing bucket.
         var isThereAsAsked = created.Error == ObjectError.BucketExists && options.Region == OldestRegion
-            && settings.Count == 0;
+            && await HasSettingsAsync(call, created.Value, settings);
         if (!isThereAsAsked)
         {
             created.Require(call);
         }
 
         call.Http.Response.Headers.Location = $"/{call.BucketName}";
+        call.Http.Response.Headers[BucketName.ArnHeader] = BucketName.ToArn(call.BucketName);
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
     }
 
@@ -70,11 +77,15 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
     private async Task<List<KeyValuePair<string, ReadOnlyMemory<byte>>>> ReadAccessAsync(
         S3Call call, AccessTarget target)
     {
-        var settings = new List<KeyValuePair<string, ReadOnlyMemory<byte>>>();
+        var (settings, controls) = (DefaultSettings(options), options.DefaultOwnership);
         if (call.Header(OwnershipControls.HeaderName) is { } header)
         {
-            var controls = OwnershipControls.ParseHeader(header);
-            settings.Add(new(BucketSettingNames.Ownership, BucketDocuments.ToBytes(controls)));
+            controls = OwnershipControls.ParseHeader(header);
+            settings = [new(BucketSettingNames.Ownership, BucketDocuments.ToBytes(controls))];
+        }
+
+        if (settings.Count > 0)
+        {
             var ownership = Enum.Parse<ObjectOwnership>(controls.ObjectOwnership);
             var block = await accounts.ReadAsync(call.Owner, call.Aborted) ?? default;
             target = target with { Access = new BucketAccess(Policy: null, ownership, Acl: null, block) };
@@ -87,6 +98,21 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
         }
 
         return settings;
+    }
+
+    /// <summary>Whether a repeated request asks for nothing but the ACL that the bucket already has.</summary>
+    private async Task<bool> HasSettingsAsync(
+        S3Call call, BucketRecord? existing, List<KeyValuePair<string, ReadOnlyMemory<byte>>> settings)
+    {
+        bool isOwnershipAsked = call.Header(OwnershipControls.HeaderName) is not null;
+        return settings.FindAll(setting => isOwnershipAsked || setting.Key != BucketSettingNames.Ownership) switch
+        {
+            [] => true,
+            [{ Key: BucketSettingNames.Acl } acl] when existing is not null =>
+                await store.FindBucketSettingAsync(existing, acl.Key, call.Aborted) is { } stored
+                && stored.Span.SequenceEqual(acl.Value.Span),
+            _ => false,
+        };
     }
 
     private void CheckLocation(string? location)

@@ -1,5 +1,6 @@
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
+using Ambry.S3.Names;
 using Ambry.S3.Operations;
 using Microsoft.AspNetCore.Http;
 
@@ -15,6 +16,7 @@ internal sealed class HeadBucketHandler(IObjectStore store, GatewayOptions optio
         var bucket = (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
         var region = options.AllowsRegionDiscovery ? options.Region : bucket.Region;
         call.Http.Response.Headers["x-amz-bucket-region"] = region;
+        call.Http.Response.Headers[BucketName.ArnHeader] = BucketName.ToArn(bucket.Name);
         call.Http.Response.Headers["x-amz-access-point-alias"] = "false";
         call.Http.Response.ContentType = "application/xml";
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);

@@ -5,11 +5,15 @@ namespace Ambry.S3.Names;
 /// <summary>AWS's rules for the names of new general purpose buckets.</summary>
 public static class BucketName
 {
+    public const string ArnHeader = "x-amz-bucket-arn";
+
     public const int LengthMin = 3;
     public const int LengthMax = 63;
 
     private static readonly string[] ReservedPrefixes = ["xn--", "sthree-", "amzn-s3-demo-"];
     private static readonly string[] ReservedSuffixes = ["-s3alias", "--ol-s3", ".mrap", "--x-s3", "--table-s3"];
+
+    public static string ToArn(string name) => $"arn:aws:s3:::{name}";
 
     public static bool IsValid(string name) =>
         name.Length is >= LengthMin and <= LengthMax

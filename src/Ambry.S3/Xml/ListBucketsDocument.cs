@@ -1,3 +1,5 @@
+using Ambry.S3.Names;
+
 namespace Ambry.S3.Xml;
 
 public sealed record XmlBucket(string Name, DateTimeOffset CreatedAt, string Region);
@@ -19,6 +21,7 @@ public sealed record ListBucketsDocument(
             output.Element("Name", bucket.Name);
             output.Element("CreationDate", bucket.CreatedAt);
             output.Element("BucketRegion", bucket.Region);
+            output.Element("BucketArn", BucketName.ToArn(bucket.Name));
             output.Close("Bucket");
         }
 
