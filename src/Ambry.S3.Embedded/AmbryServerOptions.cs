@@ -32,6 +32,12 @@ public sealed class AmbryServerOptions
     /// <summary>The buckets that exist once the server has started. Existing buckets stay as they are.</summary>
     public IList<string> Buckets { get; } = [];
 
+    /// <summary>
+    /// The object ownership of buckets that are created without one: BucketOwnerEnforced, the default, or
+    /// BucketOwnerPreferred or ObjectWriter, which enable ACLs.
+    /// </summary>
+    public string DefaultObjectOwnership { get; set; } = "BucketOwnerEnforced";
+
     /// <summary>Receives the server's log, with every request at Debug. Null, the default, logs nothing.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 }

@@ -6,6 +6,7 @@ using Ambry.Host.Fences;
 using Ambry.Host.MetadataStore;
 using Ambry.Log;
 using Ambry.S3.Names;
+using Ambry.S3.Xml;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -20,6 +21,7 @@ internal sealed class EmbeddedSettings
     private readonly int _port;
     private readonly AcceptedLoss _acceptedLoss;
     private readonly StartupBucket[] _buckets;
+    private readonly OwnershipControls _ownership;
 
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     public EmbeddedSettings(AmbryServerOptions options)
@@ -32,6 +34,7 @@ internal sealed class EmbeddedSettings
         _port = options.Port;
         _acceptedLoss = (AcceptedLoss)options.AcceptLoss;
         _buckets = [.. options.Buckets.Select(name => new StartupBucket(name, Policy: null))];
+        _ownership = OwnershipSetting.Find(options.DefaultObjectOwnership)!;
         Folder = options.DataFolder is { } folder ? Path.GetFullPath(folder) : null;
         Region = options.Region;
         AccessKey = options.AccessKey ?? $"AMBRY{RandomNumberGenerator.GetHexString(15)}";
@@ -55,7 +58,13 @@ internal sealed class EmbeddedSettings
         ServerOptions dev = DevDefaults.For(folder);
         return dev with
         {
-            S3 = dev.S3! with { Listen = dev.S3.Listen with { Port = _port }, Region = Region, Buckets = _buckets },
+            S3 = dev.S3! with
+            {
+                Listen = dev.S3.Listen with { Port = _port },
+                Region = Region,
+                Buckets = _buckets,
+                DefaultOwnership = _ownership,
+            },
             AcceptedLoss = _acceptedLoss,
             SegmentBytes = DevLayout.SegmentBytesMin,
             MetadataStore = dev.MetadataStore with { SegmentBytes = MetadataSegmentBytes },
@@ -80,6 +89,8 @@ internal sealed class EmbeddedSettings
         { Port: < 0 or > ushort.MaxValue } => "Port must be from 0 to 65535.",
         { DataFolder: { } folder } when string.IsNullOrWhiteSpace(folder) => "DataFolder must be a path, or null.",
         _ when !IsWord(options.Region, 1) || options.Region.Contains('/') => "Region must be a name like us-east-1.",
+        _ when OwnershipSetting.Find(options.DefaultObjectOwnership) is null =>
+            $"DefaultObjectOwnership must be one of {OwnershipSetting.Choices}.",
         { AccessKey: { } key } when !IsWord(key, RootCredentials.AccessKeyLengthMin) =>
             $"AccessKey needs at least {RootCredentials.AccessKeyLengthMin} characters and no white space.",
         { SecretKey: { } key } when !IsWord(key, RootCredentials.SecretKeyLengthMin) =>

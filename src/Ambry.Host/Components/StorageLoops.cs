@@ -47,6 +47,9 @@ internal sealed class StorageLoops(
         // index.
         NodeWorkerKind.Compaction => LoopInterval.AfterEveryRun(TimeSpan.FromMinutes(10)),
 
+        // A check costs nothing while the disk has room.
+        NodeWorkerKind.Space => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10)),
+
         // The worker schedules its peers itself; this bounds the scheduling delay.
         NodeWorkerKind.Replication => LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(50)),
 

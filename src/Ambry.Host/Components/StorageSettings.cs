@@ -1,3 +1,5 @@
+using Ambry.Host.Configuration;
+using Ambry.Objects;
 using Ambry.Server;
 using Ambry.Store.Compaction;
 
@@ -9,12 +11,16 @@ namespace Ambry.Host.Components;
 internal readonly record struct StorageSettings(
     TimeSpan DeletedRetention, long CompactionBytesPerSecond, long ScrubBytesPerSecond, bool HardDelete)
 {
+    public TimeSpan DeletedRetentionMin { get; init; } = ServerSettings.DeletedRetentionMin.Absent;
+
     public MaintenanceOptions ToMaintenance()
     {
         ThrottleOptions defaults = ThrottleOptions.Compaction;
         return new MaintenanceOptions
         {
             DeletedRetention = DeletedRetention,
+            DeletedRetentionMin = DeletedRetentionMin,
+            ObjectAccount = ObjectStore.Account,
             CompactionRate = defaults with
             {
                 BytesPerSecondMax = CompactionBytesPerSecond,

@@ -12,6 +12,7 @@ using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
 using Ambry.Replication;
+using Ambry.S3.Xml;
 
 namespace Ambry.Host.Configuration;
 
@@ -121,6 +122,8 @@ internal sealed record S3Options(
     IReadOnlyList<string> CorsOrigins,
     bool LogsRequests)
 {
+    public OwnershipControls DefaultOwnership { get; init; } = OwnershipControls.Default;
+
     /// <summary>Zero for never.</summary>
     public TimeSpan AbandonedUploadsAfter { get; init; }
 

@@ -79,7 +79,10 @@ internal sealed class ServerOptionsReader
                 _file.Get(ServerSettings.DeletedRetention),
                 _file.Get(ServerSettings.CompactionRate),
                 _file.Get(ServerSettings.ScrubRate),
-                _file.Get(ServerSettings.HardDelete)),
+                _file.Get(ServerSettings.HardDelete))
+            {
+                DeletedRetentionMin = _file.Get(ServerSettings.DeletedRetentionMin),
+            },
             Replication = ReadReplication(),
             Maintenance = MaintenanceSettings.Read(_file),
             MetadataStore = metadataStore,
@@ -173,6 +176,7 @@ internal sealed class ServerOptionsReader
             _file.Get(ServerSettings.S3RequestLog))
         {
             AbandonedUploadsAfter = _file.Get(ServerSettings.S3AbandonedUploadsAfter),
+            DefaultOwnership = _file.Get(OwnershipSetting.Key)!,
             LifecycleRate = _file.Get(ServerSettings.S3LifecycleRate),
             LifecycleDay = _file.Get(ServerSettings.S3LifecycleDay),
             TrustedProxies = _file.Get(ServerSettings.S3TrustedProxies)!,

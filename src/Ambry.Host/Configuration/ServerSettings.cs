@@ -284,6 +284,14 @@ internal static class ServerSettings
     public static readonly SettingsKey<TimeSpan> DeletedRetention = SettingsKeys.Duration(
         "deletedRetention", "7d", "0s", "3650d", "How long the space of deleted blobs is kept.");
 
+    public static readonly SettingsKey<TimeSpan> DeletedRetentionMin = SettingsKeys.Duration(
+        "deletedRetentionMin",
+        "1m",
+        "0s",
+        "3650d",
+        "The least that the retention of deleted S3 objects shrinks to as a disk fills. With the value of "
+        + "`deletedRetention` it never shrinks.");
+
     public static readonly SettingsKey<long> CompactionRate = SettingsKeys.Bytes(
         "compactionRate", "10MiB", "0", null, "Bytes a second that compaction copies at most; 0 for no limit.");
 
@@ -393,14 +401,15 @@ internal static class ServerSettings
         Roles, NodeHost, NodePort, NodeListen, DataCenter, DataDir, ClusterMap, Admin, AdminToken, AdminTokens,
         AdminCertificate, AdminKey,
         S3Listen, S3Region, S3Domains, S3TrustedProxies,
-        S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog,
+        S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog, OwnershipSetting.Key,
         S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key,
         .. IdentitySettings.Keys, KeyRing, .. EncryptionSettings.Keys,
         HandleListen, HandleKey, HandleKeys, HandleKeyFile, HandleCertificate, HandleCertificateKey, HandleAccounts,
         HandlePublicUrl, HandleCorsOrigins, HandleCacheTtl, HandleSignedUrlTtl, HandleChunkTtl,
         ClusterSecretFile, ClusterSecretRequired, PeerCertificate, PeerKey, PeerAuthority, PeerRefused, Routes,
         .. PeerTimeouts.Keys,
-        Durability, SegmentSize, ReserveSpace, CacheUploads, DeletedRetention, CompactionRate, ScrubRate, HardDelete,
+        Durability, SegmentSize, ReserveSpace, CacheUploads, DeletedRetention, DeletedRetentionMin, CompactionRate,
+        ScrubRate, HardDelete,
         ReplicationMode, WorkersWithin, WorkersBetween, RateWithin, RateBetween,
         MetadataShards, MetadataBucketShards, MetadataBucketsPerOwner, MetadataDocumentsPerOwner, MetadataCache,
         MetadataElectionTimeout, MetadataMembers, .. MaintenanceSettings.Keys, RouterMemory, DrainLimit, LogLevel,

@@ -117,6 +117,16 @@ internal static class DevCommand
         ServerSettings.DeletedRetention,
         "How long the space of deleted objects is kept before it may be given back, such as 0s or 7d.");
 
+    private static readonly Option<string> DeletedRetentionMin = Quantified(
+        ServerSettings.DeletedRetentionMin, "The least that this retention shrinks to as the disk fills.");
+
+    private static readonly Option<string> DefaultOwnership = new(DevFlags.NameOf(OwnershipSetting.Key))
+    {
+        Description = "The object ownership of a bucket that is created without one; ObjectWriter enables ACLs.",
+        HelpName = "NAME",
+        DefaultValueFactory = _ => OwnershipSetting.Key.Absent!.ObjectOwnership,
+    };
+
     private static readonly Option<string> CompactionRate = Quantified(
         ServerSettings.CompactionRate, "Bytes a second that compaction copies at most; 0 for no limit.");
 
@@ -202,7 +212,8 @@ internal static class DevCommand
             TrustedProxy, IdentityFlags.Listen, IdentityFlags.PrivateOrigin, IdentityFlags.AccessFile,
             MaintenanceFlags.BackupInterval, MaintenanceFlags.BackupsKept, MaintenanceFlags.ScanInterval,
             MaintenanceFlags.ScanRate,
-            CorsOrigin, Durability, SegmentSize, DeletedRetention, CompactionRate, ScrubRate, MetadataCache, NameCache,
+            CorsOrigin, Durability, SegmentSize, DeletedRetention, DeletedRetentionMin, CompactionRate, ScrubRate,
+            MetadataCache, NameCache, DefaultOwnership,
             AbandonedUploadsAfter, LifecycleFlags.Rate, LifecycleFlags.Day, HardDelete, CacheUploads, RouterMemory,
             KeysWithoutTls, Vault, VaultToken, OldUrlLifeMax, AcceptLossFlag.Option, Verbose,
         };
@@ -219,7 +230,9 @@ internal static class DevCommand
         AddBytesCheck(MetadataCache, 0, long.MaxValue);
         AddBytesCheck(RouterMemory, 16 << 20, long.MaxValue);
         AddBytesCheck(NameCache, 0, long.MaxValue);
+        AddOwnershipCheck();
         AddDurationCheck(DeletedRetention);
+        AddDurationCheck(DeletedRetentionMin);
         AddDurationCheck(OldUrlLifeMax);
         AddDurationCheck(AbandonedUploadsAfter);
         command.SetAction((parsed, token) => RunAsync(Read(parsed, parsed.GetValue(Data)!), token));
@@ -273,6 +286,14 @@ internal static class DevCommand
         if (EncryptionSettings.ParseEngine(result.GetValueOrDefault<string>()) is null)
         {
             result.AddError($"{Vault.Name}: must be {EncryptionSettings.VaultKey.Range}.");
+        }
+    });
+
+    private static void AddOwnershipCheck() => DefaultOwnership.Validators.Add(result =>
+    {
+        if (OwnershipSetting.Find(result.GetValueOrDefault<string>()) is null)
+        {
+            result.AddError($"{DefaultOwnership.Name}: must be one of {OwnershipSetting.Choices}.");
         }
     });
 
@@ -336,6 +357,7 @@ internal static class DevCommand
         ServerOptions defaults = DevDefaults.For(Path.GetFullPath(folder));
         ListenAddress.TryParse(parsed.GetValue(Admin) ?? "", out var admin, out _);
         Quantity.TryParseDuration(parsed.GetValue(DeletedRetention)!, out TimeSpan retention);
+        Quantity.TryParseDuration(parsed.GetValue(DeletedRetentionMin)!, out TimeSpan retentionMin);
         TlsFiles? adminTls = ReadTls(parsed, AdminTlsCertificate, AdminTlsKey);
         string? token = AdminToken.Read(Environment.GetEnvironmentVariable);
         Option<string> cache = parsed.GetResult(NameCache) is null ? MetadataCache : NameCache;
@@ -354,7 +376,10 @@ internal static class DevCommand
                 retention,
                 ReadBytes(parsed, CompactionRate),
                 ReadBytes(parsed, ScrubRate),
-                parsed.GetValue(HardDelete)),
+                parsed.GetValue(HardDelete))
+            {
+                DeletedRetentionMin = retentionMin,
+            },
             RouterMemoryBytes = ReadBytes(parsed, RouterMemory),
             MetadataStore = defaults.MetadataStore with { CacheBytes = ReadBytes(parsed, cache) },
             Maintenance = MaintenanceFlags.Read(parsed, defaults.Maintenance),
@@ -382,6 +407,7 @@ internal static class DevCommand
             TrustedProxies = parsed.GetValue(TrustedProxy) ?? [],
             CorsOrigins = parsed.GetValue(CorsOrigin) ?? [],
             AbandonedUploadsAfter = abandoned,
+            DefaultOwnership = OwnershipSetting.Find(parsed.GetValue(DefaultOwnership)) ?? defaults.DefaultOwnership,
             OldUrlLifeMax = Quantity.TryParseDuration(parsed.GetValue(OldUrlLifeMax) ?? "", out TimeSpan life)
                 ? life
                 : defaults.OldUrlLifeMax,

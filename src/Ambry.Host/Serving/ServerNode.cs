@@ -266,6 +266,7 @@ internal sealed class ServerNode : IAsyncDisposable
         {
             Region = s3.Region,
             Domains = s3.Domains,
+            DefaultOwnership = s3.DefaultOwnership,
             TrustedProxies = s3.TrustedProxies,
             Cors = new CorsOptions { AllowedOrigins = s3.CorsOrigins },
             LogsRequests = s3.LogsRequests,

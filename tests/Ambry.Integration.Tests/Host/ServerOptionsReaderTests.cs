@@ -46,6 +46,7 @@ public sealed class ServerOptionsReaderTests
             {{Data}}, "clusterMap": "../map.json", "adminToken": "0123456789abcdef", "durability": "each",
             "segmentSize": "64MiB", "reserveSpace": true, "deletedRetention": "12h", "compactionRate": "1MiB",
             "scrubRate": "0", "hardDelete": true, "drainLimit": "5s", "logLevel": "debug",
+            "deletedRetentionMin": "2h",
             "routes": [{"to": "a:1", "via": "127.0.0.1:2"}],
             "peerTls": {"certificate": "c.pem", "key": "/k.pem", "authority": "a.pem"},
             "replication": {"between": "leaderBased", "workersWithin": 3, "workersBetween": 1, "rateWithin": "1MiB",
@@ -60,6 +61,8 @@ public sealed class ServerOptionsReaderTests
         (options.Storage.DeletedRetention, options.Storage.CompactionBytesPerSecond).ShouldBe((
             TimeSpan.FromHours(12), 1L << 20));
         (options.Storage.ScrubBytesPerSecond, options.Storage.HardDelete).ShouldBe((0, true));
+        var maintenance = options.Storage.ToMaintenance();
+        (maintenance.DeletedRetentionMin, maintenance.ObjectAccount).ShouldBe((TimeSpan.FromHours(2), (ushort)1));
         options.DrainLimit.ShouldBe(TimeSpan.FromSeconds(5));
         options.LogLevel.ShouldBe(LogVerbosity.Debug);
         options.Routes.ShouldBe([new PeerRoute(new DataNodeId("a", 1), new DataNodeId("127.0.0.1", 2))]);
