@@ -10,7 +10,7 @@ public sealed class CreateBucketTests(AmbryFixture fixture) : SharedStoreTest(fi
         var name = Bucket + "-new";
         var created = await Client.SendAsync("PUT", $"/{name}");
         created.Status.ShouldBe(200, created.Text);
-        created.HeaderNames.ShouldBe("content-length date location vary x-amz-id-2 x-amz-request-id");
+        created.HeaderNames.ShouldBe("content-length date location vary x-amz-bucket-arn x-amz-id-2 x-amz-request-id");
         created["Location"].ShouldBe($"/{name}");
         created.Body.ShouldBeEmpty();
         (await Client.SendAsync("HEAD", $"/{name}")).Status.ShouldBe(200);
