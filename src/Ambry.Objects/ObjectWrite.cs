@@ -5,8 +5,8 @@ using Ambry.Router;
 namespace Ambry.Objects;
 
 /// <summary>
-/// An object being written. Its blob metadata and its version derive from one description, and agree unless the bucket's
-/// settings change during the write. Used by one put.
+/// An object being written. Its blob metadata and its version derive from one description, and agree unless the
+/// bucket's settings change during the write. Used by one put.
 /// </summary>
 internal sealed class ObjectWrite(
     ObjectBlobMetadata begun, PutObjectRequest request, BucketRecord bucket, ObjectClock clock, LockClock locks)

@@ -21,18 +21,15 @@ internal sealed class OperationHandlers
         Cors cors,
         TimeProvider time)
     {
-        var changes = new SettingChanges(store, buckets);
         var encryption = new ObjectEncryption(store, options);
         var veeam = new VeeamObjects(store, time);
         IOperationHandler[] handlers =
         [
             .. OfAccess(store, accounts, options),
+            .. OfWrites(store, options, time, encryption, new SettingChanges(store, buckets)),
             new AbortMultipartUploadHandler(store),
-            new CompleteMultipartUploadHandler(store, options, time, encryption),
-            new CopyObjectHandler(store, options, time, encryption, changes),
             new CorsPreflightHandler(cors),
             new CreateBucketHandler(store, accounts, options),
-            new CreateMultipartUploadHandler(store, options, time, encryption),
             new DeleteBucketHandler(store),
             new DeleteBucketCorsHandler(store),
             new DeleteBucketLifecycleHandler(store),
@@ -61,20 +58,16 @@ internal sealed class OperationHandlers
             new ListObjectsHandler(store),
             new ListObjectsV2Handler(store),
             new ListPartsHandler(store, encryption),
-            new PostObjectHandler(store, options, time, encryption, changes),
             new PutBucketCorsHandler(store, options),
             new PutBucketEncryptionHandler(store, options, encryption),
             new PutBucketLifecycleConfigurationHandler(store),
             new PutBucketTaggingHandler(store, options),
             new PutBucketVersioningHandler(store, options),
-            new PutObjectHandler(store, options, time, encryption, changes),
             new PutObjectLockConfigurationHandler(store, options),
             new PutObjectRetentionHandler(store, options, time),
             new PutObjectLegalHoldHandler(store, options),
             new PutObjectTaggingHandler(store, options),
             new RenameObjectHandler(store),
-            new UploadPartHandler(store, encryption),
-            new UploadPartCopyHandler(store, time, encryption),
         ];
         _handlers = handlers.ToFrozenDictionary(handler => handler.Kind);
         _unbuilt = new UnbuiltOperation(store);
@@ -86,6 +79,22 @@ internal sealed class OperationHandlers
     public Task HandleAsync(S3Call call) => _handlers.TryGetValue(call.Operation.Kind, out var handler)
         ? handler.HandleAsync(call)
         : _unbuilt.HandleAsync(call);
+
+    private static IOperationHandler[] OfWrites(
+        IObjectStore store,
+        GatewayOptions options,
+        TimeProvider time,
+        ObjectEncryption encryption,
+        SettingChanges changes) =>
+    [
+        new CompleteMultipartUploadHandler(store, options, time, encryption),
+        new CopyObjectHandler(store, options, time, encryption, changes),
+        new CreateMultipartUploadHandler(store, options, time, encryption),
+        new PostObjectHandler(store, options, time, encryption, changes),
+        new PutObjectHandler(store, options, time, encryption, changes),
+        new UploadPartHandler(store, encryption),
+        new UploadPartCopyHandler(store, time, encryption),
+    ];
 
     private static IOperationHandler[] OfAccess(IObjectStore store, AccountBlocks accounts, GatewayOptions options) =>
     [

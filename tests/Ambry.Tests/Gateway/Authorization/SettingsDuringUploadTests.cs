@@ -1,3 +1,6 @@
+using Ambry.Access;
+using Ambry.Gateway.Authorization;
+using Ambry.Objects;
 using Shouldly;
 using Xunit;
 
@@ -31,6 +34,24 @@ public sealed class SettingsDuringUploadTests : AccessTest
 
         await ExpectAsync("404 NoSuchKey", Owner, "GET /bucket/new");
         World.Store.Router.Live.Count.ShouldBe(blobs);
+    }
+
+    [Fact]
+    public async Task A_copy_that_reads_its_source_for_a_checksum_meets_the_block_too()
+    {
+        await SetOwnershipAsync();
+        var store = World.Store.Objects;
+        Task blocked = Task.CompletedTask;
+        ((FaultyObjectStore)store).AfterFindObject = () => blocked = store.SetBucketSettingAsync(
+            "bucket",
+            BucketSettingNames.PublicAccessBlock,
+            BlockCodec.Write(PublicAccessBlock.BlockPublicAcls),
+            default).AsTask();
+
+        await ExpectAsync(
+            Denied, Owner, $"PUT /bucket/new|{PublicRead}|x-amz-copy-source: bucket/x|x-amz-checksum-algorithm: SHA1");
+
+        await blocked;
     }
 
     [Fact]
