@@ -81,7 +81,7 @@ internal sealed class MultipartUploads(
         var part = write.ToRecord(put);
         var error = await metadata.PutPartAsync(
             located.Bucket, located.Upload.Key, located.Upload.Id, part, CancellationToken.None);
-        await pending.RescueAsync(write.BlobMetadata, put.Id, error);
+        error = await pending.RescueAsync(write.BlobMetadata, put.Id, error);
         if (error.HadNoEffect())
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Unused);
@@ -228,7 +228,7 @@ internal sealed class MultipartUploads(
             version,
             request.Condition,
             CancellationToken.None);
-        await pending.RescueAsync(blobMetadata, stitched.Id, result.Error);
+        result = await pending.RescueAsync(blobMetadata, stitched.Id, result);
 
         // If the commit was refused or another Complete of this upload won, delete our list but not the parts.
         bool lostRace = result.Error == MetadataError.None && result.Version?.Blob.Id != stitched.Id;

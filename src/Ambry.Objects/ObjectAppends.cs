@@ -120,9 +120,10 @@ internal sealed class ObjectAppends(
         {
             await sharedParts.UndoAsync(share);
         }
-        else if (share.Group is { } group)
+        else if (share.Group is { } group
+            && await pending.RescueAsync(appending.Begun, group, MetadataError.None) != MetadataError.None)
         {
-            await pending.RescueAsync(appending.Begun, group, MetadataError.None);
+            return new Appended(ObjectError.Unavailable, IsOpen: true);
         }
 
         return result;
@@ -163,7 +164,7 @@ internal sealed class ObjectAppends(
             absorbs,
             keepsTags: true,
             CancellationToken.None);
-        await pending.RescueAsync(blobMetadata, stitched.Id, result.Error);
+        result = await pending.RescueAsync(blobMetadata, stitched.Id, result);
         if (result.Error.HadNoEffect())
         {
             await pending.DiscardAsync(stitched.Id, DeleteScope.MetadataBlobOnly);

@@ -51,7 +51,7 @@ internal sealed class ObjectWrites(
 
         // Not cancellable: a client that disconnects now must not leave the outcome unknown.
         var result = await metadata.CommitObjectAsync(bucket, key, version, request.Condition, CancellationToken.None);
-        await pending.RescueAsync(write.BlobMetadata, put.Id, result.Error);
+        result = await pending.RescueAsync(write.BlobMetadata, put.Id, result);
         if (result.Error.HadNoEffect())
         {
             await pending.DiscardAsync(put.Id, DeleteScope.Unused);

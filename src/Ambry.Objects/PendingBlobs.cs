@@ -54,21 +54,33 @@ internal sealed class PendingBlobs(
 
     /// <summary>
     /// If the process paused between the deadline check and the commit, the garbage scan may have deleted the blob.
-    /// Deleted bytes are retained for a while, so this undeletes it.
+    /// Deleted bytes are retained for a while, so this undeletes it. On a filling disk that may be only a minute.
     /// </summary>
-    public async ValueTask RescueAsync(ObjectBlobMetadata blobMetadata, BlobId blob, MetadataError outcome)
+    /// <returns>The outcome of the commit, or Unavailable if the content may be lost: the client must write again.
+    /// </returns>
+    public async ValueTask<MetadataError> RescueAsync(
+        ObjectBlobMetadata blobMetadata, BlobId blob, MetadataError outcome)
     {
-        if (outcome is not (MetadataError.None or MetadataError.Unavailable)
-            || clock.Now() < blobMetadata.CommitDeadline)
+        if (outcome.HadNoEffect() || clock.Now() < blobMetadata.CommitDeadline)
         {
-            return;
+            return outcome;
         }
 
         var error = await router.UndeleteAsync(blob, CancellationToken.None);
-        if (error is not (RouterError.None or RouterError.NotDeleted))
+        if (error is RouterError.None or RouterError.NotDeleted)
         {
-            Log.LateNameUnsafe(logger, blob, error);
+            return outcome;
         }
+
+        Log.LateNameUnsafe(logger, blob, error);
+        return MetadataError.Unavailable;
+    }
+
+    /// <inheritdoc cref="RescueAsync(ObjectBlobMetadata, BlobId, MetadataError)"/>
+    public async ValueTask<ObjectResult> RescueAsync(ObjectBlobMetadata blobMetadata, BlobId blob, ObjectResult result)
+    {
+        var outcome = await RescueAsync(blobMetadata, blob, result.Error);
+        return outcome == result.Error ? result : new ObjectResult(outcome, Version: null);
     }
 
     /// <summary>Deletes a blob that was never committed. A failure leaks it and is logged.</summary>
