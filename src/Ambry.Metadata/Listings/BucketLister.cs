@@ -79,14 +79,17 @@ internal static class BucketLister
         return new RowMerge(shards, query);
     }
 
-    /// <summary>The start position after a marker; null if nothing can follow it.</summary>
+    /// <summary>
+    /// The start position after a marker; null if nothing can follow it. A common prefix sorts before every marker
+    /// inside it, so such a marker passes the whole prefix.
+    /// </summary>
     private static ReadOnlyMemory<byte>? Behind(ListRange range)
     {
         var after = range.After.Span;
         if (after.StartsWith(range.Prefix.Span)
-            && CommonPrefix.Length(after, range.Prefix.Length, range.Delimiter.Span) == after.Length)
+            && CommonPrefix.Length(after, range.Prefix.Length, range.Delimiter.Span) is var length and > 0)
         {
-            return StateKeys.Successor(after) is { } successor
+            return StateKeys.Successor(after[..length]) is { } successor
                 ? StateKeys.Name(range.Table, range.Bucket, successor)
                 : (ReadOnlyMemory<byte>?)null;
         }

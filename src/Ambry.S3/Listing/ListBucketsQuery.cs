@@ -24,7 +24,7 @@ public sealed record ListBucketsQuery(string Prefix, string? After, int MaxBucke
                 maxBuckets.ToString());
         }
 
-        var after = query["continuation-token"] is { } token
+        var after = ListParameters.Text(query, "continuation-token") is { } token
             ? Encoding.UTF8.GetString(ContinuationToken.Decode(token))
             : null;
         var region = ListParameters.Text(query, "bucket-region");

@@ -96,7 +96,7 @@ internal sealed class ModelListings(ModelState state)
         }
     }
 
-    /// <summary>Groups rows in order; those of a common prefix that is the marker itself are left out.</summary>
+    /// <summary>Groups rows in order; a common prefix is left out unless it sorts after the marker.</summary>
     private static (List<(ReadOnlyMemory<byte> Name, T? Value)> Items, bool IsTruncated) Page<T>(
         IEnumerable<(ObjectKey Key, T Value)> rows,
         ReadOnlyMemory<byte> prefix,
@@ -106,15 +106,14 @@ internal sealed class ModelListings(ModelState state)
         where T : class
     {
         var items = new List<(ReadOnlyMemory<byte> Name, T? Value)>();
-        bool isMarkerCommon = !marker.IsEmpty && CommonLength(marker) == marker.Length;
         foreach (var (key, value) in rows.Where(row => row.Key.Span.StartsWith(prefix.Span)))
         {
-            if (isMarkerCommon && key.Span.StartsWith(marker.Span))
+            int common = CommonLength(key.Bytes);
+            if (common > 0 && key.Span[..common].SequenceCompareTo(marker.Span) <= 0)
             {
                 continue;
             }
 
-            int common = CommonLength(key.Bytes);
             var item = (Name: common > 0 ? key.Bytes[..common] : key.Bytes, Value: common > 0 ? null : value);
             bool isSameGroup = common > 0
                 && items.Count > 0

@@ -275,12 +275,11 @@ public abstract class ObjectBehaviour(StoreSource source) : MetadataStoreBehavio
     {
         var items = new List<string>();
         string marker = Convert.ToHexString(after);
-        bool isMarkerCommon = after.Length > 0 && Item(after, prefix, delimiter) == marker + "+";
         foreach (string name in names)
         {
-            bool isBehind = string.CompareOrdinal(name, marker) > 0
-                && !(isMarkerCommon && name.StartsWith(marker, StringComparison.Ordinal));
-            if (isBehind && Item(Convert.FromHexString(name), prefix, delimiter) is { } item && !items.Contains(item))
+            if (Item(Convert.FromHexString(name), prefix, delimiter) is { } item
+                && string.CompareOrdinal(item.TrimEnd('+'), marker) > 0
+                && !items.Contains(item))
             {
                 items.Add(item);
             }

@@ -70,12 +70,9 @@ internal sealed class ListingModel
     {
         var listed = new List<(string, bool)>();
         byte[] after = range.After.ToArray();
-        bool isAfterPrefix = after.Length > 0 && after.AsSpan().StartsWith(range.Prefix.Span)
-            && RolledUp(after, range) is { } whole && whole.Length == after.Length;
         foreach (var (bytes, name) in _names)
         {
-            bool isBehind = bytes.AsSpan().SequenceCompareTo(after) > 0
-                && !(isAfterPrefix && bytes.AsSpan().StartsWith(after));
+            bool isBehind = (RolledUp(bytes, range) ?? bytes).AsSpan().SequenceCompareTo(after) > 0;
             int shown = range.WithVersions ? 1 + name.Older : name.IsHidden ? 0 : 1;
             if (!isBehind || shown == 0 || !bytes.AsSpan().StartsWith(range.Prefix.Span))
             {
