@@ -44,14 +44,11 @@ internal static class CopySources
 
     public static void CheckConditions(S3Call call, StoredObject source)
     {
-        var outcome = ReadConditions.EvaluateCopySource(
+        var failed = ReadConditions.FindFailedOfCopySource(
             call.Request.Headers, source.Version.ETag, source.Version.LastModified);
-        if (outcome != ConditionOutcome.Proceed)
+        if (failed is not null)
         {
-            throw new S3Exception(S3Errors.PreconditionFailed)
-            {
-                Extras = [new("Condition", "x-amz-copy-source-If-*")],
-            };
+            throw new S3Exception(S3Errors.PreconditionFailed) { Extras = [new("Condition", failed)] };
         }
     }
 

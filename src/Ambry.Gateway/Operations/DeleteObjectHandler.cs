@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>
-/// DELETE on an object or one of its versions. Deleting a missing object succeeds, so that retries do. With a condition
+/// DELETE on an object or one of its versions. Deleting a missing object succeeds, so that retries do. With If-Match
 /// it fails, because the client expects a specific object.
 /// </summary>
 internal sealed class DeleteObjectHandler(IObjectStore store) : IOperationHandler
@@ -17,7 +17,7 @@ internal sealed class DeleteObjectHandler(IObjectStore store) : IOperationHandle
 
     public async Task HandleAsync(S3Call call)
     {
-        // If-None-Match has no meaning for a delete and was already rejected as an unsupported header.
+        // If-None-Match has no meaning for a delete and was already rejected as a condition that is not evaluated.
         var conditions = DeleteConditions.Parse(call.Request.Headers);
         var condition = new WriteCondition(
             conditions.IfMatch, IfNoneMatch: null, conditions.IfLastModified, conditions.IfSizeBytes);

@@ -8,9 +8,9 @@ namespace Ambry.Gateway.Operations;
 /// <summary>Code shared by single and bulk deletes.</summary>
 internal static class Deletions
 {
-    /// <summary>Whether the object was absent and no condition required it to exist.</summary>
+    /// <summary>Whether the object was absent. As at AWS, only a condition on the ETag requires it to exist.</summary>
     public static bool WasAbsent(this Outcome<StoredObject> deleted, WriteCondition condition) =>
-        deleted.Error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion && !condition.RequiresOne;
+        deleted.Error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion && condition.IfMatch is null;
 
     /// <summary>The caller must be authorized for all permissions of the operation, which include the bypass.</summary>
     public static DeleteObjectRequest RequestOf(S3Call call, string? versionId, WriteCondition condition) =>

@@ -12,7 +12,8 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>GET ?attributes: the HEAD attributes and the parts, as a document.</summary>
-internal sealed class GetObjectAttributesHandler(IObjectStore store, ObjectEncryption encryption) : IOperationHandler
+internal sealed class GetObjectAttributesHandler(IObjectStore store, TimeProvider time, ObjectEncryption encryption)
+    : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObjectAttributes;
 
@@ -21,6 +22,7 @@ internal sealed class GetObjectAttributesHandler(IObjectStore store, ObjectEncry
         var query = ObjectAttributesQuery.Parse(call.Request.Headers);
         var found = (await store.FindTargetAsync(call)).Require(call);
         encryption.Describe(call, found);
+        ObjectSelection.CheckConditions(call, found, time);
         VersionHeaders.Apply(call, found);
         call.Http.Response.Headers.LastModified = S3Dates.FormatHttp(found.Version.LastModified);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, Show(found, query));

@@ -9,8 +9,8 @@ namespace Ambry.Gateway.Operations;
 /// <summary>
 /// GET on an object. The first block is read before 200 is sent; a later failure can only abort the connection.
 /// </summary>
-internal sealed class GetObjectHandler(IObjectStore store, ObjectEncryption encryption, VeeamObjects veeam)
-    : IOperationHandler
+internal sealed class GetObjectHandler(
+    IObjectStore store, TimeProvider time, ObjectEncryption encryption, VeeamObjects veeam) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObject;
 
@@ -25,7 +25,7 @@ internal sealed class GetObjectHandler(IObjectStore store, ObjectEncryption encr
 
         var source = found.Require(call);
         source = source.WithDataKey(await encryption.UnlockAsync(call, source));
-        var selection = ObjectSelection.Of(call, source);
+        var selection = ObjectSelection.Of(call, source, time);
         if (selection.Length == 0)
         {
             ObjectHeaders.Apply(call, source, selection);

@@ -7,8 +7,8 @@ using Ambry.S3.Operations;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>HEAD on an object: the GET response without a body, also for ranges and parts.</summary>
-internal sealed class HeadObjectHandler(IObjectStore store, ObjectEncryption encryption, VeeamObjects veeam)
-    : IOperationHandler
+internal sealed class HeadObjectHandler(
+    IObjectStore store, TimeProvider time, ObjectEncryption encryption, VeeamObjects veeam) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.HeadObject;
 
@@ -23,6 +23,6 @@ internal sealed class HeadObjectHandler(IObjectStore store, ObjectEncryption enc
 
         var source = found.Require(call);
         encryption.Describe(call, source);
-        ObjectHeaders.Apply(call, source, ObjectSelection.Of(call, source));
+        ObjectHeaders.Apply(call, source, ObjectSelection.Of(call, source, time));
     }
 }

@@ -15,9 +15,9 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
     private static readonly string[] Refreshed = ["Cache-Control", "Expires"];
 
     /// <summary>Evaluates conditions, part number and range, in this order.</summary>
-    public static ObjectSelection Of(S3Call call, StoredObject source)
+    public static ObjectSelection Of(S3Call call, StoredObject source, TimeProvider time)
     {
-        CheckConditions(call, source);
+        CheckConditions(call, source, time);
         var range = call.Header("Range");
         if (call.Parameter("partNumber") is not { } partNumber)
         {
@@ -30,9 +30,11 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
                 S3Errors.InvalidRequest, "Cannot specify both Range header and partNumber query parameter");
     }
 
-    private static void CheckConditions(S3Call call, StoredObject source)
+    /// <exception cref="S3Exception">NotModified or PreconditionFailed.</exception>
+    public static void CheckConditions(S3Call call, StoredObject source, TimeProvider time)
     {
-        switch (ReadConditions.Evaluate(call.Request.Headers, source.Version.ETag, source.Version.LastModified))
+        var version = source.Version;
+        switch (ReadConditions.Evaluate(call.Request.Headers, version.ETag, version.LastModified, time.GetUtcNow()))
         {
             case ConditionOutcome.NotModified:
                 throw new S3Exception(S3Errors.NotModified) { Headers = [.. Validators(call, source)] };

@@ -19,6 +19,11 @@ internal sealed class PutObjectRetentionHandler(IObjectStore store, GatewayOptio
     {
         var body = await BucketDocuments.ReadAsync(store, call, BodyRules.Document, options.SmallDocumentBytesMax);
         var fields = FlatDocument.Parse(body, "Retention");
+        if (fields.GetValueOrDefault("EventHold") is not (null or "" or "OFF"))
+        {
+            throw new S3Exception(S3Errors.NotImplemented, "Event holds are not supported.");
+        }
+
         var mode = LockValues.ParseMode(fields.GetValueOrDefault("Mode"));
         Retention? retention = (mode, LockValues.ParseDate(fields.GetValueOrDefault("RetainUntilDate"))) switch
         {

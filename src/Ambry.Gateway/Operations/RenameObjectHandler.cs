@@ -50,18 +50,12 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
     {
         ObjectPermissions.RequireRename(call, source.Path.Key, source.Version);
         var headers = call.Request.Headers;
-        if (!RenameConditions.HoldOfSource(headers, source.Version.ETag, source.Version.LastModified))
+        var failed = RenameConditions.FindFailedOfSource(headers, source.Version.ETag, source.Version.LastModified)
+            ?? RenameConditions.FindFailedOfTarget(
+                headers, displaced?.Version.ETag, displaced?.Version.LastModified ?? default);
+        if (failed is not null)
         {
-            throw new S3Exception(S3Errors.PreconditionFailed)
-            {
-                Extras = [new("Condition", RenameSource.HeaderName + "-If-*")],
-            };
-        }
-
-        if (!RenameConditions.HoldOfTarget(
-            headers, displaced?.Version.ETag, displaced?.Version.LastModified ?? default))
-        {
-            throw new S3Exception(S3Errors.PreconditionFailed) { Extras = [new("Condition", "If-*")] };
+            throw new S3Exception(S3Errors.PreconditionFailed) { Extras = [new("Condition", failed)] };
         }
     }
 

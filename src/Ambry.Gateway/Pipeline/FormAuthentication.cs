@@ -1,4 +1,5 @@
 using Ambry.S3.Auth;
+using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
 using Ambry.S3.Forms;
 using Ambry.S3.Requests;
@@ -11,11 +12,6 @@ namespace Ambry.Gateway.Pipeline;
 /// </summary>
 internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProofs refusals, TimeProvider time)
 {
-    /// <summary>
-    /// The only unsigned headers that apply. A page can set them only as headers, and they only restrict the request.
-    /// </summary>
-    private static readonly string[] Guards = ["If-Match", "If-None-Match", "x-amz-expected-bucket-owner"];
-
     /// <summary>Reads and verifies the fields, and leaves the file unread.</summary>
     /// <exception cref="S3Exception">The form is malformed, or its policy does not allow it.</exception>
     public async Task AuthenticateAsync(S3Call call)
@@ -42,12 +38,13 @@ internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProo
         call.Upload = new FormUpload(form, file, sizes);
     }
 
+    /// <summary>Conditions are the only unsigned headers that apply, because they only restrict the request.</summary>
     private static S3Headers Headers(PostForm form, S3Headers sent)
     {
         var headers = form.ToHeaders();
-        foreach (var name in Guards)
+        foreach (var (name, value) in sent.AsSpan())
         {
-            if (sent[name] is { } value)
+            if (ChangeConditions.IsOne(name) && headers[name] != value)
             {
                 headers.Add(name, value);
             }

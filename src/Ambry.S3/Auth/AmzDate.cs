@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.S3.Names;
 
 namespace Ambry.S3.Auth;
 
@@ -6,11 +7,6 @@ namespace Ambry.S3.Auth;
 internal static class AmzDate
 {
     private const string Basic = "yyyyMMdd'T'HHmmss'Z'";
-
-    private const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-
-    private static readonly string[] MailFormats =
-        ["r", "ddd, dd MMM yyyy HH:mm:ss '+0000'", "ddd, dd MMM yyyy HH:mm:ss '-0000'"];
 
     /// <summary>Parses yyyyMMdd'T'HHmmss'Z' by hand: every request has one, and a format string is slow.</summary>
     public static bool TryParseBasic(ReadOnlySpan<char> text, out DateTimeOffset time)
@@ -44,10 +40,9 @@ internal static class AmzDate
         return true;
     }
 
-    /// <summary>Parses the Date header: RFC 1123, also with an email-style zone, or the X-Amz-Date format.</summary>
+    /// <summary>Parses the Date header: an HTTP date or the X-Amz-Date format.</summary>
     public static bool TryParseDateHeader(string? text, out DateTimeOffset time) =>
-        DateTimeOffset.TryParseExact(text, MailFormats, CultureInfo.InvariantCulture, Utc, out time)
-        || TryParseBasic(text, out time);
+        S3Dates.TryParseHttp(text ?? "", out time) || TryParseBasic(text, out time);
 
     public static string ToBasic(DateTimeOffset time) =>
         time.UtcDateTime.ToString(Basic, CultureInfo.InvariantCulture);

@@ -13,8 +13,8 @@ namespace Ambry.S3.Conditions;
 /// <param name="IfLastModified">In whole seconds.</param>
 public readonly record struct DeleteConditions(string? IfMatch, DateTimeOffset? IfLastModified, long? IfSizeBytes)
 {
-    private const string TimeHeader = "x-amz-if-match-last-modified-time";
-    private const string SizeHeader = "x-amz-if-match-size";
+    internal const string TimeHeader = "x-amz-if-match-last-modified-time";
+    internal const string SizeHeader = "x-amz-if-match-size";
 
     /// <exception cref="S3Exception">NotImplemented for a list or a weak ETag. InvalidArgument for a malformed time or
     /// size: ignoring the condition would delete the object that it protects.</exception>

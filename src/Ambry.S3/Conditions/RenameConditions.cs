@@ -15,12 +15,16 @@ public static class RenameConditions
         header.Equals(name, StringComparison.OrdinalIgnoreCase)
         || header.Equals(SourcePrefix + name, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>The header that fails for the object that is renamed; null if all hold.</summary>
     /// <param name="etag">Without quotes.</param>
-    public static bool HoldOfSource(S3Headers headers, string etag, DateTimeOffset lastModified) =>
-        ReadConditions.Decide(headers, SourcePrefix, etag, lastModified) == ConditionOutcome.Proceed;
+    public static string? FindFailedOfSource(S3Headers headers, string etag, DateTimeOffset lastModified) =>
+        ReadConditions.FindFailed(headers, SourcePrefix, etag, lastModified);
 
+    /// <summary>The header that fails for the new key; null if all hold.</summary>
     /// <param name="etag">Null when the new key is unused: only conditions that require an object fail.</param>
-    public static bool HoldOfTarget(S3Headers headers, string? etag, DateTimeOffset lastModified) => etag is null
-        ? string.IsNullOrWhiteSpace(headers["If-Match"]) && string.IsNullOrWhiteSpace(headers["If-Modified-Since"])
-        : ReadConditions.Decide(headers, "", etag, lastModified) == ConditionOutcome.Proceed;
+    public static string? FindFailedOfTarget(S3Headers headers, string? etag, DateTimeOffset lastModified) =>
+        etag is not null ? ReadConditions.FindFailed(headers, "", etag, lastModified)
+        : !string.IsNullOrWhiteSpace(headers["If-Match"]) ? "If-Match"
+        : !string.IsNullOrWhiteSpace(headers["If-Modified-Since"]) ? "If-Modified-Since"
+        : null;
 }

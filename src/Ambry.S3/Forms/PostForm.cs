@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.S3.Auth;
+using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
 using Ambry.S3.Requests;
 
@@ -103,14 +104,15 @@ public sealed class PostForm
             : Encoding.UTF8.GetBytes(key);
     }
 
-    /// <summary>Converts the fields that describe the object to PUT headers.</summary>
+    /// <summary>Converts the conditions and the fields that describe the object to PUT headers.</summary>
     public S3Headers ToHeaders()
     {
         var headers = new S3Headers();
         foreach (var field in _fields)
         {
             // A browser also sends the fields that were left empty.
-            if ((LikeHeaders.Contains(field.Key) && !string.IsNullOrWhiteSpace(field.Value))
+            var isHeader = LikeHeaders.Contains(field.Key) || ChangeConditions.IsOne(field.Key);
+            if ((isHeader && !string.IsNullOrWhiteSpace(field.Value))
                 || (field.Key.StartsWith(AmzPrefix, StringComparison.OrdinalIgnoreCase)
                     && !OfSignature.Contains(field.Key)))
             {

@@ -12,14 +12,22 @@ public static class S3Dates
     private const string IsoSecondsFormat = "yyyy-MM-dd'T'HH:mm:ss'Z'";
     private const string BasicFormat = "yyyyMMdd'T'HHmmss'Z'";
 
-    /// <summary>The three formats that RFC 9110 requires a recipient to accept, the preferred one first.</summary>
+    private static readonly string[] Zones = ["GMT", "UTC", "+0000", "-0000"];
+
+    /// <summary>
+    /// The three formats that RFC 9110 requires a recipient to accept, the preferred one first, without the name of the
+    /// day. Clients that use a mail library spell the zone differently.
+    /// </summary>
     private static readonly string[] HttpFormats =
     [
-        "ddd, dd MMM yyyy HH:mm:ss 'GMT'",
-        "dddd, dd-MMM-yy HH:mm:ss 'GMT'",
-        "ddd MMM d HH:mm:ss yyyy",
-        "ddd MMM dd HH:mm:ss yyyy",
+        .. Zones.Select(zone => $"d MMM yyyy HH:mm:ss '{zone}'"),
+        "dd-MMM-yy HH:mm:ss 'GMT'",
+        "MMM d HH:mm:ss yyyy",
     ];
+
+    private static readonly HashSet<string> DayNames = new(
+        [.. DateTimeFormatInfo.InvariantInfo.DayNames, .. DateTimeFormatInfo.InvariantInfo.AbbreviatedDayNames],
+        StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
     /// Writes a time for XML and returns the length. Uses whole seconds, because clients compare it with headers, and
@@ -47,14 +55,20 @@ public static class S3Dates
     public static string FormatBasic(DateTimeOffset time) =>
         time.UtcDateTime.ToString(BasicFormat, CultureInfo.InvariantCulture);
 
-    /// <summary>Parses any of the three HTTP date formats. On false, the caller must ignore the header.</summary>
-    public static bool TryParseHttp(string value, out DateTimeOffset time) =>
-        DateTimeOffset.TryParseExact(
-            value.Trim(),
-            HttpFormats,
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowInnerWhite,
-            out time);
+    /// <summary>Parses any of the three HTTP date formats. As at AWS, the day's name need not fit the date.</summary>
+    public static bool TryParseHttp(string value, out DateTimeOffset time)
+    {
+        time = default;
+        var text = value.AsSpan().Trim();
+        var end = text.IndexOfAny(',', ' ');
+        return end > 0 && DayNames.GetAlternateLookup<ReadOnlySpan<char>>().Contains(text[..end])
+            && DateTimeOffset.TryParseExact(
+                text[(end + 1)..].TrimStart(),
+                HttpFormats,
+                CultureInfo.InvariantCulture,
+                DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowInnerWhite,
+                out time);
+    }
 
     /// <summary>Parses an HTTP date or an XML timestamp: SDKs differ in which they send.</summary>
     public static bool TryParseAny(string value, out DateTimeOffset time) =>

@@ -14,6 +14,9 @@ public sealed record UnsupportedHeader(string Name, IReadOnlyList<S3OperationKin
     /// <summary>Overrides the error's default message.</summary>
     public string? Message { get; init; }
 
+    /// <summary>The element of the error that holds the value, in place of ArgumentName and ArgumentValue.</summary>
+    public string? ValueElement { get; init; }
+
     /// <summary>Passes for other headers and for accepted values.</summary>
     internal void Check(string name, string value)
     {
@@ -24,7 +27,9 @@ public sealed record UnsupportedHeader(string Name, IReadOnlyList<S3OperationKin
 
         throw new S3Exception(Error, Message)
         {
-            Extras = [new("ArgumentName", name.ToLowerInvariant()), new("ArgumentValue", value)],
+            Extras = ValueElement is null
+                ? [new("ArgumentName", name.ToLowerInvariant()), new("ArgumentValue", value)]
+                : [new(ValueElement, value)],
         };
     }
 

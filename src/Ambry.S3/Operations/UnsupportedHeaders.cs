@@ -1,3 +1,4 @@
+using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
 using Ambry.S3.Names;
 using Ambry.S3.Requests;
@@ -42,17 +43,20 @@ public static class UnsupportedHeaders
             Message = "RANGE is not supported in Copy!",
         },
         new("x-amz-object-lock-*", [S3OperationKind.RenameObject], S3Errors.NotImplemented),
-        new("x-amz-storage-class", Writes, S3Errors.InvalidStorageClass) { Accepted = StorageClasses.Immediate },
+        new("x-amz-object-lock-event-hold*", Writes, S3Errors.NotImplemented) { Accepted = ["OFF"] },
+        new("x-amz-storage-class", Writes, S3Errors.InvalidStorageClass)
+        {
+            Accepted = StorageClasses.Immediate,
+            ValueElement = "StorageClassRequested",
+        },
         new("x-amz-bucket-object-lock-enabled", [S3OperationKind.CreateBucket], S3Errors.InvalidArgument)
         {
-            Accepted = ["true", "True", "false", "False"],
+            Accepted = ["true", "True", "TRUE", "false", "False", "FALSE"],
         },
         new("x-amz-bucket-namespace", [S3OperationKind.CreateBucket], S3Errors.NotImplemented)
         {
             Accepted = ["global"],
         },
-        new("if-none-match", [S3OperationKind.DeleteObject], S3Errors.NotImplemented),
-        new("x-amz-if-match-initiated-time", [S3OperationKind.AbortMultipartUpload], S3Errors.NotImplemented),
     ];
 
     private static readonly UnsupportedHeader[][] ByOperation =
@@ -81,6 +85,8 @@ public static class UnsupportedHeaders
                 rule.Check(parameter.Name, parameter.Value);
             }
         }
+
+        ChangeConditions.Check(operation, request.Headers, target.Query);
     }
 
     /// <summary>

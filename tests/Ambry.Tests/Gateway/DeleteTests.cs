@@ -66,7 +66,7 @@ public sealed class DeleteTests : GatewayTest
             [("x-amz-if-match-size", "1"), ("x-amz-if-match-last-modified-time", "Mon, 23 Nov 2026 12:00:00 GMT")];
 
         (await World.SendAsync("DELETE", "/bucket/a", headers: headers)).Status.ShouldBe(204);
-        (await World.SendAsync("DELETE", "/bucket/a", headers: headers)).Status.ShouldBe(404);
+        (await World.SendAsync("DELETE", "/bucket/a", headers: headers)).Status.ShouldBe(204, "it is gone already");
         (await World.SendAsync("DELETE", "/bucket/b", headers: [("x-amz-if-match-size", "2")])).Status.ShouldBe(412);
         var answer = await BulkAsync(
             "<Delete><Object><Key>b</Key><Size>1</Size>"

@@ -59,8 +59,11 @@ public sealed class StorageClassTests : GatewayTest
     [InlineData("GLACIER")]
     [InlineData("DEEP_ARCHIVE")]
     [InlineData("standard_ia")]
-    public async Task What_needs_a_restore_or_is_unknown_is_refused(string name) =>
-        (await World.PutAsync("/bucket/a", "x", (Header, name))).Code.ShouldBe("InvalidStorageClass");
+    public async Task What_needs_a_restore_or_is_unknown_is_refused(string name)
+    {
+        var answer = await World.PutAsync("/bucket/a", "x", (Header, name));
+        (answer.Code, answer.Value("StorageClassRequested")).ShouldBe(("InvalidStorageClass", name));
+    }
 
     private Task<Answer> CopyAsync(string path, params (string, string)[] headers) =>
         World.SendAsync("PUT", path, headers: [("x-amz-copy-source", "/bucket/a"), .. headers]);

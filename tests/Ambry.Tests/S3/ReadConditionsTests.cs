@@ -75,15 +75,20 @@ public sealed class ReadConditionsTests
         Evaluate(("If-Match", "\"x\""), ("If-Match", "\"abc\"")).ShouldBe(ConditionOutcome.Proceed);
 
     [Theory]
-    [InlineData("x-amz-copy-source-if-match", "\"abc\"", ConditionOutcome.Proceed)]
-    [InlineData("x-amz-copy-source-if-match", "\"x\"", ConditionOutcome.PreconditionFailed)]
-    [InlineData("x-amz-copy-source-if-none-match", "\"abc\"", ConditionOutcome.PreconditionFailed)]
-    [InlineData("x-amz-copy-source-if-modified-since", Same, ConditionOutcome.PreconditionFailed)]
-    [InlineData("x-amz-copy-source-if-unmodified-since", Earlier, ConditionOutcome.PreconditionFailed)]
-    [InlineData("If-Match", "\"x\"", ConditionOutcome.Proceed)]
-    public void A_copy_source_only_proceeds_or_fails(string name, string value, ConditionOutcome outcome) =>
-        ReadConditions.EvaluateCopySource(S3Requests.Headers((name, value)), "abc", Modified).ShouldBe(outcome);
+    [InlineData("x-amz-copy-source-if-match", "\"abc\"", null)]
+    [InlineData("x-amz-copy-source-if-match", "\"x\"", "x-amz-copy-source-If-Match")]
+    [InlineData("x-amz-copy-source-if-none-match", "\"abc\"", "x-amz-copy-source-If-None-Match")]
+    [InlineData("x-amz-copy-source-if-modified-since", Same, "x-amz-copy-source-If-Modified-Since")]
+    [InlineData("x-amz-copy-source-if-unmodified-since", Earlier, "x-amz-copy-source-If-Unmodified-Since")]
+    [InlineData("If-Match", "\"x\"", null)]
+    public void A_copy_source_only_proceeds_or_fails(string name, string value, string? failed) =>
+        ReadConditions.FindFailedOfCopySource(S3Requests.Headers((name, value)), "abc", Modified).ShouldBe(failed);
+
+    [Fact]
+    public void An_objects_own_date_counts_on_a_gateway_whose_clock_is_behind() =>
+        ReadConditions.Evaluate(S3Requests.Headers(("If-Modified-Since", Same)), "abc", Modified, Modified.AddDays(-1))
+            .ShouldBe(ConditionOutcome.NotModified);
 
     private static ConditionOutcome Evaluate(params (string Name, string Value)[] headers) =>
-        ReadConditions.Evaluate(S3Requests.Headers(headers), "abc", Modified);
+        ReadConditions.Evaluate(S3Requests.Headers(headers), "abc", Modified, Modified.AddDays(1));
 }

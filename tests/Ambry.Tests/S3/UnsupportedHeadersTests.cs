@@ -10,7 +10,6 @@ public sealed class UnsupportedHeadersTests
 {
     [Theory]
     [InlineData("PUT", "/b/k", "x-amz-rename-source", "k", "InvalidRequest")]
-    [InlineData("PUT", "/b/k", "x-amz-storage-class", "GLACIER", "InvalidStorageClass")]
     [InlineData("PUT", "/b/k", "Range", "bytes=0-2", "InvalidArgument", "x-amz-copy-source")]
     [InlineData("PUT", "/b", "x-amz-bucket-object-lock-enabled", "yes", "InvalidArgument")]
     [InlineData("PUT", "/b", "x-amz-bucket-namespace", "account-regional", "NotImplemented")]
