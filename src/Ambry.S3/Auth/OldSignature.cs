@@ -69,8 +69,8 @@ internal static class OldSignature
     /// valid.</param>
     /// <param name="virtualHostBucket">The bucket that the Host header names; null in path style.</param>
     /// <param name="closesBucket">Whether the path gets a trailing slash; see <see cref="IsBareBucket"/>.</param>
-    /// <exception cref="S3Exception">A signed value contains a line break, which could forge a field, or a header
-    /// contradicts a parameter.</exception>
+    /// <exception cref="S3Exception">A signed value contains a line break, which could forge a field, or another
+    /// signed parameter, or a header contradicts a parameter.</exception>
     public static string StringToSign(
         S3Request request, string time, string? virtualHostBucket, bool closesBucket = false)
     {
@@ -98,6 +98,7 @@ internal static class OldSignature
         var signed = query.Where(p => IsSigned(p.Name, hasSelector)).OrderBy(p => p.Name, StringComparer.Ordinal);
         foreach (var (name, value) in signed)
         {
+            CheckUnambiguous(name, value ?? "", hasSelector);
             text.Append(separator).Append(name).Append(value is null ? "" : $"={Plain(value)}");
             separator = '&';
         }
@@ -128,6 +129,26 @@ internal static class OldSignature
         SignedParameters.Contains(parameter)
         || S3OperationTable.IsSelector(parameter)
         || (hasSelector && S3OperationTable.IsIdentifier(parameter));
+
+    /// <summary>
+    /// The string to sign holds decoded values, so "a=1&amp;b=2" may be two parameters or one. Read as one, it would
+    /// remove a signed parameter, such as the version id. The parameters are sorted, so an earlier name is harmless.
+    /// </summary>
+    private static void CheckUnambiguous(string name, string value, bool hasSelector)
+    {
+        foreach (string inner in value.Split('&').Skip(1).Select(piece => piece.Split('=', 2)[0]))
+        {
+            if (IsSigned(inner, hasSelector) && string.CompareOrdinal(inner, name) >= 0)
+            {
+                throw new S3Exception(
+                    S3Errors.InvalidArgument,
+                    $"Signature Version 2 cannot sign a value that contains &{inner}. Use Signature Version 4.")
+                {
+                    Extras = [new("ArgumentName", name), new("ArgumentValue", value)],
+                };
+            }
+        }
+    }
 
     /// <summary>The signed fields by lower-case name, from headers or the equivalent query parameters.</summary>
     private static SortedDictionary<string, string> Fields(

@@ -53,14 +53,14 @@ public sealed partial class SignatureVerifier
         {
             var signed = AuthorizationHeader.Read(request, authorization);
             CheckSkew(signed.Time, signed.Timestamp);
-            return VerifyAsync(request, signed, token);
+            return VerifyAsync(request, query, signed, token);
         }
 
         if (parameters.IsPresigned)
         {
             var (signed, life) = PresignedQuery.Read(request, parameters, _options.PresignedLifeMax);
             CheckLife(signed, life);
-            return VerifyAsync(request, signed, token);
+            return VerifyAsync(request, query, signed, token);
         }
 
         return parameters.IsOldSigned
@@ -105,7 +105,7 @@ public sealed partial class SignatureVerifier
     };
 
     private async ValueTask<S3Authentication> VerifyAsync(
-        S3Request request, SignedRequest signed, CancellationToken token)
+        S3Request request, S3Query query, SignedRequest signed, CancellationToken token)
     {
         CheckScope(signed);
         if (!signed.HasWellFormedHeaderList)
@@ -117,7 +117,11 @@ public sealed partial class SignatureVerifier
         CheckSignedHeaders(request, signed);
         var credential = await FindAsync(signed.Scope.AccessKey, signed.SessionToken, token);
         var key = _keys.Get(credential, signed.Scope);
-        CheckSignature(request, signed, key);
+
+        // The AWS SDK for JavaScript 2 lists a header as signed and puts its value into the query. Only a value that
+        // operations will see may stand in for the header.
+        var listsHeaders = signed.IsPresigned && signed.SignedHeaders.Length > 1;
+        CheckSignature(listsHeaders ? EffectiveHeaders.Apply(request, query) : request, signed, key);
         CheckSession(signed.SessionToken, credential);
         return new S3Authentication(credential, signed, kind, key);
     }
@@ -202,7 +206,7 @@ public sealed partial class SignatureVerifier
     }
 
     // An unsigned x-amz header would let the bearer of a URL add an ACL, tags or different encryption. The CDN's
-    // request id is added after signing and is ignored.
+    // request id is added after signing and is ignored. The payload hash is the last line of the canonical request.
     private static void CheckSignedHeaders(S3Request request, SignedRequest signed)
     {
         List<string>? missing = null;
@@ -214,7 +218,8 @@ public sealed partial class SignatureVerifier
         foreach (var field in request.Headers.AsSpan())
         {
             if (field.Key.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase) && !IsSigned(signed, field.Key)
-                && !string.Equals(field.Key, "x-amz-cf-id", StringComparison.OrdinalIgnoreCase))
+                && !string.Equals(field.Key, "x-amz-cf-id", StringComparison.OrdinalIgnoreCase)
+                && !string.Equals(field.Key, ContentHash, StringComparison.OrdinalIgnoreCase))
             {
                 (missing ??= []).Add(field.Key.ToLowerInvariant());
             }

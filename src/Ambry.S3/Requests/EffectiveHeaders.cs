@@ -1,13 +1,14 @@
 using Ambry.S3.Auth;
 using Ambry.S3.Checksums;
+using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
 
 namespace Ambry.S3.Requests;
 
 /// <summary>
-/// The headers as operations see them. Presigning clients move x-amz-* headers into the signed query. This class
-/// restores them as headers, so that no operation has to check both places: an overlooked copy source would write an
-/// empty object. Stateless.
+/// The headers as operations see them. Presigning clients move headers into the query. This class restores them before
+/// authorization, so that policies and operations see one value and never check both places: an overlooked copy source
+/// would write an empty object, and an overlooked condition would overwrite one. Stateless.
 /// </summary>
 public static class EffectiveHeaders
 {
@@ -20,16 +21,26 @@ public static class EffectiveHeaders
         "x-amz-signature", "x-amz-signedheaders",
     };
 
-    // Signers of version 2 move these as well.
-    private static readonly HashSet<string> OfOldSignature = new(StringComparer.OrdinalIgnoreCase)
+    // Version 2 does not sign these, so its URLs do not carry them. In version 4 a header of the same name wins:
+    // browsers send their own Content-Type and Range, and a signer that objects lists the name as a signed header.
+    private static readonly HashSet<string> Defaults = new(StringComparer.OrdinalIgnoreCase)
     {
-        "content-md5", "content-type",
+        "cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires",
+        "range",
     };
 
-    /// <summary>
-    /// Returns the request as operations see it; the signature covers the original. Checksum values stay in the query,
-    /// because SDKs compute them over an empty body when they presign.
-    /// </summary>
+    private enum Effect
+    {
+        None,
+
+        /// <summary>The parameter counts if there is no such header.</summary>
+        Default,
+
+        /// <summary>The parameter counts, and a header must not differ from it.</summary>
+        Binding,
+    }
+
+    /// <summary>Returns the request as operations see it.</summary>
     /// <exception cref="S3Exception">InvalidArgument when a header and a parameter of the same name differ, or the name
     /// is not a valid header name.</exception>
     public static S3Request Apply(S3Request request, S3Query query)
@@ -45,9 +56,10 @@ public static class EffectiveHeaders
         S3Headers? headers = null;
         foreach (var parameter in query.AsSpan())
         {
-            if (parameter.PresignedIndex < 0 && IsMoved(parameter.Name, isOldSigned))
+            var effect = parameter.PresignedIndex < 0 ? EffectOf(parameter, query, isOld: !isPresigned) : Effect.None;
+            if (effect != Effect.None)
             {
-                Add(headers ??= Copy(request.Headers), parameter.Name, parameter.Value);
+                Add(headers ??= Copy(request.Headers), parameter.Name, parameter.Value.Trim(' ', '\t'), effect);
             }
         }
 
@@ -59,9 +71,45 @@ public static class EffectiveHeaders
     internal static S3Exception Contradiction(string name, string value) =>
         Invalid("A header and a query parameter of the same name differ.", name, value);
 
-    private static bool IsMoved(string name, bool isOldSigned) => IsAmz(name)
-        ? !OfSignature.Contains(name) && !ChecksumAlgorithms.IsValueHeader(name)
-        : isOldSigned && OfOldSignature.Contains(name);
+    private static Effect EffectOf(S3QueryParameter parameter, S3Query query, bool isOld)
+    {
+        var name = parameter.Name;
+        if (IsAmz(name))
+        {
+            var isPlaceholder = !isOld && ChecksumAlgorithms.IsValueHeader(name) && IsPlaceholder(parameter, query);
+            return isPlaceholder || OfSignature.Contains(name) ? Effect.None : Effect.Binding;
+        }
+
+        // A condition only restricts the request, so it counts although version 2 does not sign it.
+        return ChangeConditions.IsOne(name) || Is(name, "content-md5") || (isOld && Is(name, "content-type"))
+            ? Effect.Binding
+            : Is(name, "if-range") || (!isOld && Defaults.Contains(name)) ? Effect.Default : Effect.None;
+    }
+
+    /// <summary>
+    /// Whether a checksum is one that an SDK computed before it knew the body. Such a checksum is not listed as a
+    /// signed header, and it is that of an empty body or comes with the SDK's own algorithm parameter.
+    /// </summary>
+    private static bool IsPlaceholder(S3QueryParameter checksum, S3Query query)
+    {
+        if (query.Parameters.Any(parameter => parameter.PresignedIndex == PresignedNames.SignedHeaders
+            && parameter.Value.Split(';').Contains(checksum.Name, StringComparer.OrdinalIgnoreCase)))
+        {
+            return false;
+        }
+
+        return query.Parameters.Any(parameter => Is(parameter.Name, "x-amz-sdk-checksum-algorithm"))
+            || (ChecksumAlgorithms.TryParseHeader(checksum.Name, out var algorithm)
+                && checksum.Value == OfEmptyBody(algorithm));
+    }
+
+    private static string OfEmptyBody(ChecksumAlgorithm algorithm)
+    {
+        using var hasher = new ChecksumHasher(algorithm);
+        return hasher.GetCurrentValue().Base64;
+    }
+
+    private static bool Is(string name, string header) => name.Equals(header, StringComparison.OrdinalIgnoreCase);
 
     private static S3Headers Copy(S3Headers headers)
     {
@@ -74,7 +122,7 @@ public static class EffectiveHeaders
         return copy;
     }
 
-    private static void Add(S3Headers headers, string name, string value)
+    private static void Add(S3Headers headers, string name, string value, Effect effect)
     {
         if (!HeaderNames.IsToken(name))
         {
@@ -85,7 +133,7 @@ public static class EffectiveHeaders
         {
             headers.Add(name, value);
         }
-        else if (known.Trim() != value.Trim())
+        else if (effect == Effect.Binding && known.Trim() != value.Trim())
         {
             throw Contradiction(name, value);
         }
