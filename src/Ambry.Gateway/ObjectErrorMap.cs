@@ -63,6 +63,12 @@ internal static class ObjectErrorMap
         return outcome.Value ?? throw new InvalidOperationException("An outcome has neither an error nor a value.");
     }
 
+    /// <summary>For sub-resources that a delete marker refuses with 405, also as the newest version.</summary>
+    public static StoredObject RequireNoMarker(this Outcome<StoredObject> found, S3Call call) =>
+        found is { Error: ObjectError.NoSuchKey, Value: { Version.IsDeleteMarker: true } marker }
+            ? throw ToException(ObjectError.DeleteMarker, call, marker)
+            : found.Require(call);
+
     public static void Require(this ObjectError error, S3Call call)
     {
         if (error != ObjectError.None)

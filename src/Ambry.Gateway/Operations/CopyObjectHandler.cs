@@ -163,7 +163,9 @@ internal sealed class CopyObjectHandler(
 
     private static Task AnswerAsync(S3Call call, StoredObject copy)
     {
+        // Unlike other writes, a copy names a null version.
         VersionHeaders.ApplyWritten(call, copy);
+        VersionHeaders.Apply(call, copy);
         return ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new CopyResultDocument(
             copy.Version.ETag,
             copy.Version.LastModified,

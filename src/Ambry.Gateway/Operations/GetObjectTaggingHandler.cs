@@ -14,7 +14,7 @@ internal sealed class GetObjectTaggingHandler(IObjectStore store) : IOperationHa
 
     public async Task HandleAsync(S3Call call)
     {
-        var found = (await store.FindTargetAsync(call)).Require(call);
+        var found = (await store.FindTargetAsync(call)).RequireNoMarker(call);
         VersionHeaders.Apply(call, found);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new Tagging(found.Version.Tags));
     }

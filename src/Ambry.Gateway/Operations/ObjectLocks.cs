@@ -54,9 +54,7 @@ internal static class ObjectLocks
             RequireEnabled(call);
         }
 
-        return found is { Error: ObjectError.NoSuchKey, Value: { } marker }
-            ? throw ObjectErrorMap.ToException(ObjectError.DeleteMarker, call, marker)
-            : found.Require(call);
+        return found.RequireNoMarker(call);
     }
 
     public static async Task ChangeAsync(IObjectStore store, S3Call call, ObjectLock change, bool bypasses)

@@ -40,9 +40,7 @@ internal static class ObjectTags
         IObjectStore store, S3Call call, IReadOnlyList<KeyValuePair<string, string>> tags)
     {
         var tagged = await store.SetTagsAsync(call.Path, call.VersionId, tags, call.Aborted);
-        return tagged is { Error: ObjectError.NoSuchKey, Value: { Version.IsDeleteMarker: true } marker }
-            ? throw ObjectErrorMap.ToException(ObjectError.DeleteMarker, call, marker)
-            : tagged.Require(call);
+        return tagged.RequireNoMarker(call);
     }
 
     /// <summary>The tags that a copy gets in place of its source's; null when it keeps those.</summary>

@@ -14,7 +14,7 @@ internal sealed class PutObjectAclHandler(IObjectStore store, GatewayOptions opt
 
     public async Task HandleAsync(S3Call call)
     {
-        var found = (await store.FindTargetAsync(call)).Require(call);
+        var found = (await store.FindTargetAsync(call)).RequireNoMarker(call);
         var acl = await RequestedAcls.ReadAsync(call, ObjectAcls.Of(call, found.Version).Owner, options);
         var value = call.Owners.Acls.Write(acl, call.BucketOwner);
 

@@ -35,7 +35,10 @@ public static class RangeHeader
 
         if (!hasFirst)
         {
-            return Clip(Math.Max(0, sizeBytes - last), Math.Min(last, sizeBytes), sizeBytes);
+            // An empty object has a tail (RFC 9110, section 14.1.2), but Content-Range cannot describe it.
+            return sizeBytes == 0 && last > 0
+                ? whole
+                : Clip(Math.Max(0, sizeBytes - last), Math.Min(last, sizeBytes), sizeBytes);
         }
 
         if (hasLast && last < first)

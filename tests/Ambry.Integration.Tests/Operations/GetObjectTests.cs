@@ -78,7 +78,7 @@ public sealed class GetObjectTests(AmbryFixture fixture) : SharedStoreTest(fixtu
 
     [Theory]
     [InlineData(0, "bytes=0-0")]
-    [InlineData(0, "bytes=-5")]
+    [InlineData(0, "bytes=0-")]
     [InlineData(10, "bytes=10-")]
     [InlineData(10, "bytes=-0")]
     public async Task A_range_behind_the_end_is_416_with_the_size(int size, string range)

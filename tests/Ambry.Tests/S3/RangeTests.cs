@@ -32,7 +32,7 @@ public sealed class RangeTests
     [InlineData("bytes=-0", 10)]
     [InlineData("bytes=0-", 0)]
     [InlineData("bytes=0-0", 0)]
-    [InlineData("bytes=-1", 0)]
+    [InlineData("bytes=-0", 0)]
     public void A_range_of_nothing_cannot_be_satisfied(string value, long size) =>
         RangeHeader.Parse(value, size).Kind.ShouldBe(ByteRangeKind.Unsatisfiable);
 
