@@ -59,7 +59,7 @@ internal sealed record ObjectMetadata(
             if (field.Key.StartsWith(UserPrefix, StringComparison.OrdinalIgnoreCase))
             {
                 var name = CheckedName(field.Key[UserPrefix.Length..]).ToLowerInvariant();
-                var value = Checked(field.Key, field.Value);
+                var value = EncodedWords.Decode(Checked(field.Key, field.Value));
                 metadata ??= new(StringComparer.Ordinal);
                 metadata[name] = metadata.TryGetValue(name, out var before) ? $"{before},{value}" : value;
             }
