@@ -50,7 +50,7 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
         XmlTree[] rules = [.. xml.Children.Select((rule, index) => WithId(rule, $"{uniqueText}-{index + 1}"))];
         if (rules.Select(LifecycleRuleReader.Read).DistinctBy(rule => rule.Id).Count() < rules.Length)
         {
-            throw new S3Exception(S3Errors.InvalidRequest, "Each rule needs an ID of its own.");
+            throw new S3Exception(S3Errors.InvalidArgument, "Each rule needs an ID of its own.");
         }
 
         return rules.DistinctBy(rule => rule["Filter"] is null).Count() == 1

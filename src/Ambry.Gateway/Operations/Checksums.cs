@@ -40,7 +40,7 @@ internal static class Checksums
         upload.ChecksumAlgorithm is { } name ? Parse(name) : ChecksumAlgorithm.Crc64Nvme;
 
     /// <summary>Whether COMPOSITE is requested instead of FULL_OBJECT; null when the header is absent.</summary>
-    public static bool? IsCompositeAskedFor(S3Call call) => call.Header(TypeHeader) switch
+    public static bool? IsCompositeAskedFor(S3Call call) => call.Header(TypeHeader)?.ToUpperInvariant() switch
     {
         null => null,
         FullObject => false,

@@ -34,18 +34,18 @@ internal static class RequestedAcls
         }
 
         var acl = fromHeaders is null
-            ? Check(call, target, Parse(call, body, owner))
+            ? Check(call, target, Parse(call, body))
             : throw new S3Exception(S3Errors.UnexpectedContent);
         return acl.Owner == owner
             ? acl
             : throw new S3Exception(S3Errors.AccessDenied, "An ACL cannot change the owner.");
     }
 
-    private static Acl Parse(S3Call call, ReadOnlyMemory<byte> body, string owner)
+    private static Acl Parse(S3Call call, ReadOnlyMemory<byte> body)
     {
         try
         {
-            return AclDocument.Parse(body, owner);
+            return AclDocument.Parse(body);
         }
         catch (S3Exception fault) when (fault.Error == S3Errors.MalformedXML && call.Access.HasAcls)
         {

@@ -12,10 +12,11 @@ public sealed record AclDocument(Acl Acl, Func<string, XmlOwner> Show) : IXmlDoc
     private const string Root = "AccessControlPolicy";
     private const string List = "AccessControlList";
 
-    /// <param name="owner">The owner, if the document names none.</param>
-    /// <exception cref="S3Exception">MalformedXML, or InvalidArgument for an unknown group.</exception>
-    public static Acl Parse(ReadOnlyMemory<byte> body, string owner) => XmlInput.Parse(body, Root, reader =>
+    /// <exception cref="S3Exception">MalformedXML, MalformedACLError without an owner, or InvalidArgument for an
+    /// unknown group.</exception>
+    public static Acl Parse(ReadOnlyMemory<byte> body) => XmlInput.Parse(body, Root, reader =>
     {
+        string? owner = null;
         List<AclGrant>? grants = null;
         XmlInput.ForEachChild(reader, name =>
         {
@@ -30,7 +31,9 @@ public sealed record AclDocument(Acl Acl, Func<string, XmlOwner> Show) : IXmlDoc
 
             return name is "Owner" or List;
         });
-        return new Acl(owner, grants ?? throw XmlInput.Malformed());
+        return grants is null
+            ? throw XmlInput.Malformed()
+            : new Acl(owner ?? throw new S3Exception(S3Errors.MalformedACLError), grants);
     });
 
     public void WriteTo(XmlOutput output)

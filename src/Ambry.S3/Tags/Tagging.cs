@@ -15,17 +15,21 @@ public sealed record Tagging(IReadOnlyList<KeyValuePair<string, string>> Tags) :
     public static Tagging Parse(ReadOnlyMemory<byte> body) => XmlInput.Parse(body, Root, reader =>
     {
         List<KeyValuePair<string, string>>? tags = null;
+        var hasOthers = false;
         XmlInput.ForEachChild(reader, name =>
         {
             if (name != "TagSet")
             {
+                hasOthers = true;
                 return false;
             }
 
             tags = tags is null ? ReadSet(reader) : throw XmlInput.Malformed();
             return true;
         });
-        return new Tagging(tags ?? throw XmlInput.Malformed());
+
+        // An empty document means no tags. Tags outside a TagSet must not pass for that.
+        return new Tagging(tags ?? (hasOthers ? throw XmlInput.Malformed() : []));
     });
 
     public void WriteTo(XmlOutput output)

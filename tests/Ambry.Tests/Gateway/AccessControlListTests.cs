@@ -49,11 +49,26 @@ public sealed class AccessControlListTests : GatewayTest
     {
         var answer = await WriteAsync(
             "/bucket",
-            "<AccessControlPolicy><AccessControlList><Grant>"
+            $"<AccessControlPolicy><Owner><ID>{World.Options.OwnerId}</ID></Owner><AccessControlList><Grant>"
             + $"<Grantee>{grantee}</Grantee><Permission>{permission}</Permission>"
             + "</Grant></AccessControlList></AccessControlPolicy>");
         answer.Status.ShouldBe(400);
         answer.Code.ShouldBe(code);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("<Owner><DisplayName>root</DisplayName></Owner>")]
+    public async Task A_document_must_name_the_owner(string owner)
+    {
+        await World.SendAsync("PUT", "/shared", headers: [("x-amz-object-ownership", "ObjectWriter")]);
+        await World.PutAsync("/shared/key", "content");
+        var document = $"<AccessControlPolicy>{owner}<AccessControlList><Grant><Grantee><ID>{World.Options.OwnerId}"
+            + "</ID></Grantee><Permission>FULL_CONTROL</Permission></Grant></AccessControlList></AccessControlPolicy>";
+        foreach (var path in (string[])["/bucket", "/shared", "/shared/key"])
+        {
+            (await WriteAsync(path, document)).Code.ShouldBe("MalformedACLError", path);
+        }
     }
 
     [Fact]

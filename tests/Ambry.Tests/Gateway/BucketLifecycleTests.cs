@@ -47,14 +47,14 @@ public sealed class BucketLifecycleTests : GatewayTest
             ],
             ["InvalidRequest"] =
             [
-                Rule(""), Rule(Days(1)) + OldRule(Days(1)), Rule(Days(1), id: "a") + Rule(Days(2), id: "a"),
+                Rule(""), Rule(Days(1)) + OldRule(Days(1)),
                 Rule(Markers, TempTag), Rule(Uploads(1), TempTag), OldRule(Noncurrent(1, kept: 1)),
                 Rule(Days(1), Element("And", SizeBetween(5, 5))), Rule(Days(1), Prefix(new string('a', 1025))),
             ],
             ["InvalidArgument"] =
             [
                 Rule(Days(0)), Rule(Date("2030-01-01T10:00:00Z")), Rule(Noncurrent(1, kept: 101)),
-                Rule(Days(1), id: new string('a', 256)),
+                Rule(Days(1), id: new string('a', 256)), Rule(Days(1), id: "a") + Rule(Days(2), id: "a"),
             ],
             ["InvalidTag"] = [Rule(Days(1), Element("And", TempTag + TempTag))],
             ["NotImplemented"] = [Rule("<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>")],

@@ -59,8 +59,8 @@ internal static class ErrorTable
 {
     private const string NoSuchUpload = "404 NoSuchUpload";
 
-    private const string PrivateAcl = "<AccessControlPolicy><AccessControlList><Grant><Grantee><ID>"
-        + GatewayOptions.DefaultOwnerId
+    private const string PrivateAcl = "<AccessControlPolicy><Owner><ID>" + GatewayOptions.DefaultOwnerId
+        + "</ID></Owner><AccessControlList><Grant><Grantee><ID>" + GatewayOptions.DefaultOwnerId
         + "</ID></Grantee><Permission>FULL_CONTROL</Permission></Grant></AccessControlList></AccessControlPolicy>";
 
     private const string NoBlock = "404 NoSuchPublicAccessBlockConfiguration";

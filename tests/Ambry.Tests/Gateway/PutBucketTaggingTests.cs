@@ -44,12 +44,25 @@ public sealed class PutBucketTaggingTests : GatewayTest
     }
 
     [Theory]
-    [InlineData("<Tagging></Tagging>")]
     [InlineData("<Tagging><TagSet><Tag><Key>a</Key></Tag></TagSet></Tagging>")]
     [InlineData("<Tagging><TagSet><Tag><Value>a</Value></Tag></TagSet></Tagging>")]
+    [InlineData("<Tagging><Tag><Key>a</Key><Value>b</Value></Tag></Tagging>")]
     [InlineData("<Tags><TagSet></TagSet></Tags>")]
     public async Task Half_a_tag_is_malformed(string document) =>
         (await World.PutDocumentAsync("/bucket", "tagging", document)).Code.ShouldBe("MalformedXML");
+
+    [Theory]
+    [InlineData("/bucket", 204)]
+    [InlineData("/bucket/key", 200)]
+    public async Task A_document_without_a_tag_set_removes_the_tags(string path, int status)
+    {
+        await World.PutAsync("/bucket/key", "content");
+        await World.PutDocumentAsync(path, "tagging", TagDocuments.Write(("a", "b")));
+
+        (await World.PutDocumentAsync(path, "tagging", "<Tagging/>")).Status.ShouldBe(status);
+
+        (await World.QueryAsync(path, ("tagging", ""))).Values("Tag").ShouldBeEmpty();
+    }
 
     [Fact]
     public async Task A_bucket_that_is_not_there_gets_none() =>
