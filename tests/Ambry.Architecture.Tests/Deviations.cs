@@ -71,9 +71,35 @@ internal static class Deviations
         new(
             "Checksum in the query of a presigned URL",
             "`x-amz-*` parameters count as headers",
-            "The checksum is not compared. Other parameters count, and a header that contradicts one answers "
-            + "InvalidArgument",
-            "SDKs compute that checksum over an empty body, so every upload would fail"),
+            "In version 4 it is not compared if it is that of an empty body or comes with "
+            + "`x-amz-sdk-checksum-algorithm`, unless it is a signed header",
+            "SDKs compute that checksum before they know the body, so every upload would fail"),
+        new(
+            "`Content-Type`, `Cache-Control` and the like in the query of a version 4 URL",
+            "Ignored",
+            "They count unless the request has the header",
+            "The signer asked for them"),
+        new(
+            "Dates in the conditions of a copy",
+            "A malformed date and `x-amz-copy-source-if-modified-since` in the future are ignored",
+            "A malformed date answers InvalidArgument, and a future one 412",
+            "An ignored condition would overwrite the target"),
+        new(
+            "A private ACL where ACLs are off",
+            "PutBucketAcl answers AccessControlListNotSupported",
+            "PutBucketAcl and PutObjectAcl answer 200",
+            "The bucket or object is private, as the client asked"),
+        new(
+            "`x-amz-bypass-governance-retention` in a bucket without object lock",
+            "400",
+            "Ignored",
+            "Clean-up code written for other stores always sends it"),
+        new(
+            "Encoded words (RFC 2047) in metadata",
+            "Decoded before they are stored",
+            "The same for UTF-8, ISO-8859-1 and US-ASCII. The value stays as sent if it is malformed, or if its text "
+            + "has control characters or outer spaces",
+            "A response header could not return that text"),
         new(
             "Cache headers",
             "`Vary` only on allowed CORS requests; errors have no `Cache-Control`",
@@ -116,6 +142,13 @@ internal static class Deviations
             + "of its creation.",
         "An `upload-id-marker` may name an upload that has ended. It is refused if it is malformed, or if it belongs "
             + "to another key among the first 1,000 uploads of the listing.",
+        "The query of a presigned URL may carry any header that an operation reads. A header that contradicts a "
+            + "condition, `Content-MD5` or an `x-amz-*` parameter answers InvalidArgument. Version 2 ignores `Range`, "
+            + "`Cache-Control`, `Content-Disposition`, `-Encoding` and `-Language` there, because it does not sign "
+            + "them.",
+        "Version 2 refuses a signed value that could be read as two parameters, such as `a&versionId=b`.",
+        "Checksum algorithms, types and modes may have any letter case. Storage classes, canned ACLs, directives, "
+            + "lock modes and encryption algorithms in another case are refused.",
         "Unfinished multipart uploads stay unless `s3.abandonedUploadsAfter` is set.",
         "A browser form is refused if a second file follows the first, or if its policy has no condition on "
             + "the bucket.",

@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.S3.Conditions;
 using Ambry.S3.Operations;
 
 namespace Ambry.Architecture.Tests;
@@ -22,6 +23,7 @@ internal static class S3CompatibilityPage
         }
 
         Headers(page);
+        Conditions(page);
         Differences(page);
         return page.ToString();
     }
@@ -90,6 +92,21 @@ internal static class S3CompatibilityPage
                 string.Join(", ", rule.Operations),
                 rule.Accepted.Count == 0 ? "—" : string.Join(", ", rule.Accepted.Select(value => $"`{value}`")),
                 rule.Error.Code);
+        }
+
+        page.Append('\n');
+    }
+
+    private static void Conditions(StringBuilder page)
+    {
+        page.Append("## Conditions of changes\n\n");
+        page.Append("Every operation on an existing bucket evaluates `x-amz-expected-bucket-owner`. A PUT, POST or\n");
+        page.Append("DELETE with another condition that is not in its row answers NotImplemented. A condition in\n");
+        page.Append("the query of a change that is not presigned answers InvalidArgument.\n\n");
+        page.Append("| Operation | Conditions |\n|---|---|\n");
+        foreach (var (kind, names) in ChangeConditions.Evaluated.OrderBy(row => $"{row.Key}", StringComparer.Ordinal))
+        {
+            Row(page, $"`{kind}`", string.Join(", ", names.Select(name => $"`{name}`")));
         }
 
         page.Append('\n');
