@@ -103,7 +103,7 @@ public sealed partial class SimDisk
                 long grows = disk.CopiesOnWrite || node.Current.Length < disk.InPlaceBytesMin
                     ? bytes.Length
                     : Math.Max(0, offset + bytes.Length - node.TakenBytes);
-                long free = disk.CapacityBytes - TakenBytesBeside(null);
+                long free = disk.CapacityBytes - disk._tree.TakenBytesOf(disk.CapacityBytes, excluded: null);
                 if (grows > free)
                 {
                     if (disk.CopiesOnWrite)
@@ -168,7 +168,7 @@ public sealed partial class SimDisk
             {
                 ThrowIfUnusable();
                 disk.ThrowIfReadOnly();
-                long others = TakenBytesBeside(node);
+                long others = disk._tree.TakenBytesOf(disk.CapacityBytes, excluded: node);
                 if (disk.KeepsReservations)
                 {
                     // Like ext4, it keeps what it could take before it found that to be too little.
@@ -194,11 +194,6 @@ public sealed partial class SimDisk
         }
 
         public void Dispose() => _closed = true;
-
-        /// <summary>A disk without a capacity skips the sum, which would make each write visit every file.</summary>
-        private long TakenBytesBeside(SimNode? excluded) => disk.CapacityBytes == long.MaxValue
-            ? 0
-            : disk._tree.Files.Values.Where(file => file != excluded).Sum(file => file.TakenBytes);
 
         private void ThrowIfUnusable()
         {

@@ -275,8 +275,7 @@ public sealed partial class SimDisk : IDisk
         {
             ThrowIfDead();
             return [.. paths
-                .Where(path => path.Length > directory.Length && path.StartsWith(directory, StringComparison.Ordinal)
-                    && SimTree.Parent(path) == directory)
+                .Where(path => SimTree.IsChild(path, directory))
                 .Select(path => path[(path.LastIndexOf('/') + 1)..])
                 .Order(StringComparer.Ordinal)];
         }

@@ -17,6 +17,14 @@ internal sealed class SimTree
     public static string Parent(string path) =>
         path.LastIndexOf('/') is var slash and >= 0 ? path[..slash] : "";
 
+    public static bool IsChild(string path, string directory) =>
+        path.Length > directory.Length && path.StartsWith(directory, StringComparison.Ordinal)
+        && Parent(path) == directory;
+
+    /// <summary>Skips the sum for a disk without a capacity, or each write would visit every file.</summary>
+    public long TakenBytesOf(long capacity, SimNode? excluded) =>
+        capacity == long.MaxValue ? 0 : Files.Values.Where(file => file != excluded).Sum(file => file.TakenBytes);
+
     public bool HasDirectory(string path) => Directories.Contains(path);
 
     public void CreateDirectory(string path)
