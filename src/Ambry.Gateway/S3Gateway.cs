@@ -69,7 +69,7 @@ public sealed class S3Gateway : IDisposable
         var buckets = new BucketAccessCache(store, blocks, _owners.Acls, _logger, options.AccessCacheBytes);
         Explainer = new AccessExplainer(store, credentials, buckets, options, time);
         _authorizer = new Authorizer(store, buckets, _refusals, options);
-        _handlers = new OperationHandlers(store, blocks, buckets, options, _cors, time);
+        _handlers = new OperationHandlers(store, blocks, buckets, options, time);
         _errors = new ErrorResponses(options, call =>
         {
             ApplyStandardHeaders(call);

@@ -5,13 +5,13 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>OPTIONS: a CORS preflight request.</summary>
-internal sealed class CorsPreflightHandler(Cors cors) : IOperationHandler
+internal sealed class CorsPreflightHandler : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.CorsPreflight;
 
-    public async Task HandleAsync(S3Call call)
+    public Task HandleAsync(S3Call call)
     {
-        await cors.CheckPreflightAsync(call);
-        await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
+        Cors.CheckPreflight(call);
+        return ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
     }
 }

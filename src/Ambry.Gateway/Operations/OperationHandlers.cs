@@ -18,7 +18,6 @@ internal sealed class OperationHandlers
         AccountBlocks accounts,
         BucketAccessCache buckets,
         GatewayOptions options,
-        Cors cors,
         TimeProvider time)
     {
         var encryption = new ObjectEncryption(store, options);
@@ -28,7 +27,7 @@ internal sealed class OperationHandlers
             .. OfAccess(store, accounts, options),
             .. OfWrites(store, options, time, encryption, new SettingChanges(store, buckets)),
             new AbortMultipartUploadHandler(store),
-            new CorsPreflightHandler(cors),
+            new CorsPreflightHandler(),
             new CreateBucketHandler(store, accounts, options),
             new DeleteBucketHandler(store),
             new DeleteBucketCorsHandler(store),

@@ -65,7 +65,7 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
 
     /// <summary>Rejects a preflight that no rule allows; <see cref="Apply"/> has handled the others.</summary>
     /// <exception cref="S3Exception">BadRequest or AccessForbidden, with AWS's messages.</exception>
-    public async ValueTask CheckPreflightAsync(S3Call call)
+    public static void CheckPreflight(S3Call call)
     {
         var headers = call.Http.Request.Headers;
         if (Read(call.Http.Request) is not { } request)
@@ -75,12 +75,8 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
 
         if (call.CorsRules is not { } rules)
         {
-            var isThere = call.Target.Bucket is { } name
-                && (await store.FindBucketAsync(name, call.Aborted)).Error == ObjectError.None;
-            throw Forbidden(
-                isThere ? "CORSResponse: CORS is not enabled for this bucket." : "CORSResponse: Bucket not found",
-                request,
-                isObject: false);
+            // Also for a missing bucket: anonymous callers do not learn which buckets exist.
+            throw Forbidden("CORSResponse: CORS is not enabled for this bucket.", request, isObject: false);
         }
 
         if (headers.AccessControlRequestMethod.Count == 0)

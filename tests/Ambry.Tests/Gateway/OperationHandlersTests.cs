@@ -1,7 +1,6 @@
 using Ambry.Gateway;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Operations;
-using Ambry.Gateway.Pipeline;
 using Ambry.S3.Operations;
 using Ambry.Tests.S3.Auth;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -20,8 +19,7 @@ public sealed class OperationHandlersTests
         var (store, blocks) = (world.Objects, new AccountBlocks(world.Objects, TimeProvider.System));
         var generations = new AclGenerations(new AuthWorld());
         var buckets = new BucketAccessCache(store, blocks, generations, NullLogger.Instance, options.AccessCacheBytes);
-        var handlers = new OperationHandlers(
-            store, blocks, buckets, options, new Cors(store, options.Cors), TimeProvider.System);
+        var handlers = new OperationHandlers(store, blocks, buckets, options, TimeProvider.System);
         var implemented = S3OperationTable.All
             .Where(row => row.State == S3OperationState.Implemented)
             .Select(row => row.Kind)
