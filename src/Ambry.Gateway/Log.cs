@@ -52,9 +52,22 @@ internal static partial class Log
         7007, LogLevel.Warning, "Refused {Count} more requests without a valid proof, of other keys or clients")]
     public static partial void OtherProofsRefused(ILogger logger, long count);
 
-    [LoggerMessage(7100, LogLevel.Information, "{RequestId} {AccessKey} at {Address} changed access with {Operation}")]
+    [LoggerMessage(
+        7100, LogLevel.Information, "{RequestId} {AccessKey} at {Address} changed access with {Operation} on {Target}")]
     public static partial void AccessChanged(
-        ILogger logger, string requestId, string accessKey, string address, string operation);
+        ILogger logger, string requestId, string accessKey, string address, string operation, PlainText target);
+
+    [LoggerMessage(
+        7102,
+        LogLevel.Information,
+        "{RequestId} {AccessKey} at {Address} bypassed governance retention with {Operation} on {Target}")]
+    public static partial void RetentionBypassed(
+        ILogger logger, string requestId, string accessKey, string address, string operation, PlainText target);
+
+    [LoggerMessage(
+        7103, LogLevel.Information, "{RequestId} {AccessKey} at {Address} lifted the legal hold on {Target}")]
+    public static partial void HoldLifted(
+        ILogger logger, string requestId, string accessKey, string address, PlainText target);
 
     [LoggerMessage(
         7101,

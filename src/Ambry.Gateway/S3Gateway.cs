@@ -36,6 +36,7 @@ public sealed class S3Gateway : IDisposable
     private readonly RefusedProofs _refusals;
     private readonly Owners _owners;
     private readonly Permissions _permissions;
+    private readonly AccessAudit _audit;
     private readonly FormAuthentication _forms;
     private readonly Authorizer _authorizer;
     private readonly OperationHandlers _handlers;
@@ -65,6 +66,7 @@ public sealed class S3Gateway : IDisposable
         _forms = new FormAuthentication(_verifier, _refusals, time);
         _owners = new Owners(options, credentials);
         _permissions = new Permissions(options, time);
+        _audit = new AccessAudit(loggers, options, time);
         var blocks = new AccountBlocks(store, time);
         var buckets = new BucketAccessCache(store, blocks, _owners.Acls, _logger, options.AccessCacheBytes);
         Explainer = new AccessExplainer(store, credentials, buckets, options, time);
@@ -97,7 +99,11 @@ public sealed class S3Gateway : IDisposable
     {
         var started = _time.GetTimestamp();
         using var span = RequestSpans.TryStart(context.Request);
-        var call = new S3Call(context, RequestIds.Next(_ids), _owners, _permissions) { CorsRules = _cors.Default };
+        var call = new S3Call(context, RequestIds.Next(_ids), _owners, _permissions)
+        {
+            CorsRules = _cors.Default,
+            Audit = _audit,
+        };
         ApplyStandardHeaders(call);
         ServerTiming.Promise(call, _time, started);
         try
@@ -190,8 +196,7 @@ public sealed class S3Gateway : IDisposable
 
         if (call.Operation.ChangesAccess)
         {
-            var origin = ClientOrigin.Of(call.Http, _options.TrustedProxies);
-            Log.AccessChanged(_logger, call.Ids.RequestId, call.AccessKey, $"{origin.Address}", call.OperationName);
+            _audit.NoteAccessChanged(call);
         }
     }
 

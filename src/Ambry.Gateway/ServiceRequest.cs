@@ -81,7 +81,8 @@ public sealed class ServiceRequest
         }
     }
 
-    public void LogAccessChange() => Log.AccessChanged(_logger, Id, _accessKey, $"{Origin.Address}", Operation);
+    public void LogAccessChange() =>
+        Log.AccessChanged(_logger, Id, _accessKey, $"{Origin.Address}", Operation, "its account");
 
     /// <summary>Logs an exception that the service did not expect.</summary>
     /// <returns>The error for the client; null if the client has disconnected.</returns>

@@ -23,6 +23,7 @@ internal sealed class DeleteObjectHandler(IObjectStore store) : IOperationHandle
             conditions.IfMatch, IfNoneMatch: null, conditions.IfLastModified, conditions.IfSizeBytes);
         var deleted = await store.DeleteObjectAsync(
             call.Path, Deletions.RequestOf(call, call.VersionId, condition), call.Aborted);
+        call.Audit?.NoteDeleted(call, deleted);
         if (deleted.WasAbsent(condition))
         {
             if (call.VersionId is { } versionId)

@@ -70,6 +70,7 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
             ObjectPath.Of(decision.Grant, call.Approved),
             Deletions.RequestOf(call, item.VersionId, condition),
             token);
+        call.Audit?.NoteDeleted(call, deleted);
         if (deleted.Error == ObjectError.NoSuchBucket)
         {
             // Fail the whole request: this applies to all keys, and clients do not retry single keys.

@@ -59,8 +59,9 @@ internal static class ObjectLocks
 
     public static async Task ChangeAsync(IObjectStore store, S3Call call, ObjectLock change, bool bypasses)
     {
-        var changed = await store.SetLockAsync(await FindAsync(store, call), change, bypasses, call.Aborted);
-        VersionHeaders.Apply(call, changed.Require(call));
+        var found = await FindAsync(store, call);
+        VersionHeaders.Apply(call, (await store.SetLockAsync(found, change, bypasses, call.Aborted)).Require(call));
+        call.Audit?.NoteLockChanged(call, found, change);
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
     }
 

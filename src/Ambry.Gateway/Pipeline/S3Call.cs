@@ -40,6 +40,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
 
     public Prefetched? Prefetched { get; set; }
 
+    /// <summary>Null for a request of IAM or STS.</summary>
+    public AccessAudit? Audit { get; init; }
+
     public Principal Caller => Authentication.Principal;
 
     /// <summary>Whether the request is known to belong to the S3 Control API.</summary>

@@ -47,7 +47,7 @@ public sealed record S3Operation(S3OperationKind Kind, string Method, S3Level Le
     public string? ControlPath { get; init; }
 
     /// <summary>Whether the operation changes the access settings of a bucket or an account.</summary>
-    public bool ChangesAccess => Level != S3Level.Object && Method != "GET"
+    public bool ChangesAccess => (Level != S3Level.Object || Selector == "acl") && Method != "GET"
         && (ControlPath is not null || Selector is "policy" or "acl" or "publicAccessBlock" or "ownershipControls");
 
     public S3OperationState State { get; init; }
