@@ -11,14 +11,21 @@ namespace Ambry.Access;
 public static class AccessRules
 {
     /// <param name="trace">Receives the result of every statement that was evaluated.</param>
+    /// <param name="isTraceBrief">Whether the trace receives only the statements that apply.</param>
     public static Decision Decide(
-        Principal who, in Ask ask, in Facts facts, AccessState state, List<StatementResult>? trace = null)
+        Principal who,
+        in Ask ask,
+        in Facts facts,
+        AccessState state,
+        List<StatementResult>? trace = null,
+        bool isTraceBrief = false)
     {
         ArgumentNullException.ThrowIfNull(who);
         ArgumentNullException.ThrowIfNull(state);
         return Find(who, ask, facts, state) is { } reason
             ? new Decision(reason == AccessReason.None ? null : new Grant(ask), reason)
-            : PolicyRules.Decide(who, ask, IsRoot(who, state) ? facts with { ObjectAcl = null } : facts, trace);
+            : PolicyRules.Decide(
+                who, ask, IsRoot(who, state) ? facts with { ObjectAcl = null } : facts, trace, isTraceBrief);
     }
 
     /// <summary>Whether the principal is the store's root, which no ACL keeps from an object.</summary>

@@ -27,6 +27,9 @@ public sealed class ConditionKey
     /// <summary>The S3 actions whose requests have this key; null for all.</summary>
     internal ActionSet? Actions { get; }
 
+    /// <summary>Whether the resources of one request may have different values.</summary>
+    internal bool MayVaryByResource => Name.StartsWith("s3:", StringComparison.Ordinal);
+
     /// <summary>Finds the value of <see cref="Tag"/>. Case is ignored, but an exact match wins.</summary>
     public string? FindTag(IEnumerable<KeyValuePair<string, string>>? tags)
     {

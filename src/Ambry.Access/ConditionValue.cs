@@ -4,10 +4,10 @@ namespace Ambry.Access;
 public readonly struct ConditionValue
 {
     /// <summary>
-    /// For an attribute that an earlier, authorized request has fixed, as CreateMultipartUpload does for its parts.
+    /// For an attribute that another decision judges, as that of CreateMultipartUpload does for its parts.
     /// A condition on it neither keeps an Allow from applying nor makes a Deny apply.
     /// </summary>
-    public static readonly ConditionValue CheckedEarlier = new(new object());
+    public static readonly ConditionValue CheckedElsewhere = new(new object());
 
     private readonly object? _value;
 
@@ -16,11 +16,13 @@ public readonly struct ConditionValue
         _value = value;
     }
 
-    public int Count => _value is string ? 1 : (_value as string[])?.Length ?? 0;
+    public int Count => _value is string ? 1 : (_value as string[])?.Length ?? Attribute?.Named.Length ?? 0;
 
-    internal bool IsCheckedEarlier => ReferenceEquals(_value, CheckedEarlier._value);
+    internal bool IsCheckedElsewhere => ReferenceEquals(_value, CheckedElsewhere._value);
 
-    public string this[int index] => _value as string ?? ((string[])_value!)[index];
+    internal AttributeValue? Attribute => _value as AttributeValue;
+
+    public string this[int index] => _value as string ?? Attribute?.Named[index][0] ?? ((string[])_value!)[index];
 
     public static implicit operator ConditionValue(string? value) => new(value);
 
@@ -30,6 +32,8 @@ public readonly struct ConditionValue
 
     public static implicit operator ConditionValue(DateTimeOffset? time) =>
         new(time is { UtcDateTime: var utc } ? $"{utc:s}Z" : null);
+
+    public static ConditionValue Of(AttributeValue attribute) => new(attribute);
 
     public override string ToString() => _value is string[] values ? string.Join(", ", values) : $"{_value}";
 }

@@ -18,4 +18,7 @@ public enum Denial
     IgnorePublicAcls,
     BlockPublicAcls,
     BlockPublicPolicy,
+
+    /// <summary>The request has used up its <see cref="MatchBudget"/>.</summary>
+    BudgetExceeded,
 }

@@ -24,4 +24,13 @@ public readonly record struct Facts(string? Owner)
 
     /// <summary>Whether the request creates an object, so that WRITE on the bucket covers its ACL and tags.</summary>
     public bool IsUpload { get; init; }
+
+    /// <summary>The account that began the multipart upload that the request names; null without one.</summary>
+    public string? Initiator { get; init; }
+
+    /// <summary>Shared by the decisions of one request; null gives this decision its own.</summary>
+    public MatchBudget? Budget { get; init; }
+
+    /// <summary>All resources of a request that names many. It saves work and changes no decision.</summary>
+    public ResourceBatch? Batch { get; init; }
 }

@@ -11,12 +11,34 @@ internal static class PolicyRules
 
     private static readonly PolicyResult Unlimited = new(IsDenied: false, PrincipalMatch.Direct);
 
-    public static Decision Decide(Principal who, in Ask ask, in Facts facts, List<StatementResult>? trace)
+    public static Decision Decide(
+        Principal who, in Ask ask, in Facts facts, List<StatementResult>? trace, bool isTraceBrief)
     {
         var length = ask.Resource.ArnLengthMax;
         var buffer = length <= StackLengthMax ? stackalloc char[length] : new char[length];
-        var evaluation = new Evaluation(who, ask.Action, ask.Resource.WriteArn(buffer), facts.Context, trace);
-        var (reason, denial) = Combine(who, evaluation.Action, facts, Evaluate(evaluation, facts.Policy));
+        var evaluation = new Evaluation(who, ask.Action, ask.Resource.WriteArn(buffer), facts.Context)
+        {
+            Budget = facts.Budget ?? new MatchBudget(),
+            Trace = trace,
+            IsTraceBrief = isTraceBrief,
+        };
+
+        // A bucket policy cannot lock the owner out of repairing it.
+        var isRepair = who.Kind == PrincipalKind.Account && who.Account == facts.Owner
+            && evaluation.Action is "s3:getbucketpolicy" or "s3:putbucketpolicy" or "s3:deletebucketpolicy";
+        var (subject, ofResource) = (who, isRepair ? null : facts.Policy);
+        if (facts.Batch is { } batch && !evaluation.Budget.IsExceeded)
+        {
+            (subject, ofResource) = batch.Narrow(evaluation, ofResource);
+        }
+
+        var results = evaluation.Budget.IsExceeded ? default : Evaluate(evaluation, subject, ofResource);
+        if (evaluation.Budget.IsExceeded)
+        {
+            return new(null, AccessReason.None, Denial.BudgetExceeded);
+        }
+
+        var (reason, denial) = Combine(who, evaluation.Action, facts, results);
         return denial == Denial.None ? new(new Grant(ask), reason) : new(null, AccessReason.None, denial);
     }
 
@@ -25,9 +47,8 @@ internal static class PolicyRules
         facts.Policy?.Kind == PolicyKind.Trust
         || action.StartsWith("sts:AssumeRole", StringComparison.OrdinalIgnoreCase);
 
-    private static Results Evaluate(in Evaluation evaluation, Policy? ofResource)
+    private static Results Evaluate(in Evaluation evaluation, Principal who, Policy? ofResource)
     {
-        var who = evaluation.Who;
         var identity = Evaluate(evaluation, who.Policies, "identity-based policy");
         return new Results(
             who.Kind == PrincipalKind.Account || !who.IsOfAccount ? identity.Add(Unlimited) : identity,
@@ -51,13 +72,6 @@ internal static class PolicyRules
 
     private static (AccessReason, Denial) Combine(Principal who, string action, in Facts facts, Results results)
     {
-        // A bucket policy cannot lock the owner out of repairing it.
-        if (who.Kind == PrincipalKind.Account && who.Account == facts.Owner
-            && action is "s3:getbucketpolicy" or "s3:putbucketpolicy" or "s3:deletebucketpolicy")
-        {
-            results = results with { Resource = default };
-        }
-
         if (results.ExplicitDeny != Denial.None)
         {
             return (default, results.ExplicitDeny);
@@ -77,6 +91,14 @@ internal static class PolicyRules
         // A bucket policy can deny access to another account's object, but cannot allow it.
         var owner = AclRules.OwnerFor(action, facts);
         var byPolicy = owner == facts.Owner ? results.Resource.Allowed : PrincipalMatch.None;
+
+        // An upload records no generation, so an account with a reused id may not be the one that began it.
+        if (byPolicy == PrincipalMatch.None && facts.Initiator == who.CanonicalId && who.AccountGeneration == 0
+            && action is "s3:abortmultipartupload" or "s3:listmultipartuploadparts")
+        {
+            byPolicy = PrincipalMatch.Account;
+        }
+
         var byAcl = AclRules.Match(who, action, facts, facts.Block.HasFlag(PublicAccessBlock.IgnorePublicAcls));
         var (match, reason) = byAcl > byPolicy ? (byAcl, AccessReason.Acl) : (byPolicy, AccessReason.ResourcePolicy);
         if (IsWithin(who, owner))

@@ -10,6 +10,7 @@ internal sealed class GatewayMetrics
     private readonly Histogram<double> _duration;
     private readonly Counter<long> _aborts;
     private readonly Counter<long> _refusals;
+    private readonly Counter<long> _overBudget;
 
     public GatewayMetrics(Meter meter)
     {
@@ -19,6 +20,8 @@ internal sealed class GatewayMetrics
             "ambry.gateway.response.aborts", "{response}", "Answers that had begun and could not be finished");
         _refusals = meter.CreateCounter<long>(
             "ambry.gateway.proofs.refused", "{request}", "Requests that could not prove whose they are");
+        _overBudget = meter.CreateCounter<long>(
+            "ambry.gateway.policy.budget_exceeded", "{request}", "Requests whose policies took too much work to match");
     }
 
     public void Finished(string operation, int status, TimeSpan duration) => _duration.Record(
@@ -29,6 +32,8 @@ internal sealed class GatewayMetrics
     /// <summary>Counts a response aborted after it started: the client sees a broken connection.</summary>
     public void Aborted(string operation) =>
         _aborts.Add(1, new KeyValuePair<string, object?>("operation", operation));
+
+    public void BudgetExceeded() => _overBudget.Add(1);
 
     /// <param name="reason">The returned error code, or Anonymous for a request without credentials.</param>
     public void Refused(string reason) => _refusals.Add(1, new KeyValuePair<string, object?>("reason", reason));

@@ -65,7 +65,7 @@ public sealed class S3Gateway : IDisposable
         _refusals = new RefusedProofs(time, _metrics, _logger);
         _forms = new FormAuthentication(_verifier, _refusals, time);
         _owners = new Owners(options, credentials);
-        _permissions = new Permissions(options, time);
+        _permissions = new Permissions(options, time, _metrics);
         _audit = new AccessAudit(loggers, options, time);
         var blocks = new AccountBlocks(store, time);
         var buckets = new BucketAccessCache(store, blocks, _owners.Acls, _logger, options.AccessCacheBytes);

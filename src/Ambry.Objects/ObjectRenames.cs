@@ -37,7 +37,7 @@ internal sealed class ObjectRenames(
             if (FindEarlier(renaming, request) is { } earlier)
             {
                 return earlier.Error == ObjectError.None
-                    ? await FinishAsync(renaming, earlier.Source, isInstalledNow: false)
+                    ? await FinishAsync(renaming, earlier.Source, mayKeep: null)
                     : earlier.Error;
             }
 
@@ -53,7 +53,7 @@ internal sealed class ObjectRenames(
             if (installed.Error == MetadataError.None)
             {
                 return await FinishAsync(
-                    renaming with { Target = installed.Version }, found.Version.ReferenceId, isInstalledNow: true);
+                    renaming with { Target = installed.Version }, found.Version.ReferenceId, request.MayKeep);
             }
 
             if (installed.Error is not (MetadataError.PreconditionFailed or MetadataError.NoSuchKey))
@@ -127,7 +127,9 @@ internal sealed class ObjectRenames(
     }
 
     /// <summary>Removes the old key, unless it has been overwritten since.</summary>
-    private async ValueTask<Outcome<StoredObject>> FinishAsync(Renaming renaming, Guid source, bool isInstalledNow)
+    /// <param name="mayKeep">Null if an earlier request installed the new key.</param>
+    private async ValueTask<Outcome<StoredObject>> FinishAsync(
+        Renaming renaming, Guid source, Func<ObjectVersion, bool>? mayKeep)
     {
         var target = renaming.Target!;
         var gone = await metadata.ExchangeObjectAsync(
@@ -138,7 +140,8 @@ internal sealed class ObjectRenames(
             absorbs: false,
             keepsTags: false,
             CancellationToken.None);
-        if (gone is { Error: MetadataError.None, Version: { } last } && isInstalledNow)
+        if (gone is { Error: MetadataError.None, Version: { } last } && mayKeep is not null
+            && !(last.Tags.SequenceEqual(target.Tags) && HasSameAccess(last, target)) && mayKeep(last))
         {
             target = await KeepTagsAsync(renaming, target, last);
             target = await KeepAccessAsync(renaming, target, last);
@@ -169,16 +172,20 @@ internal sealed class ObjectRenames(
     /// <summary>The ACL changes in place too.</summary>
     private async ValueTask<ObjectVersion> KeepAccessAsync(Renaming renaming, ObjectVersion target, ObjectVersion last)
     {
-        var access = new VersionField(VersionFields.Access, last.Fields.Find(VersionFields.Access) ?? default);
-        if (access.Value.Span.SequenceEqual(target.Fields.Find(VersionFields.Access).GetValueOrDefault().Span))
+        if (HasSameAccess(last, target))
         {
             return target;
         }
 
+        var access = new VersionField(VersionFields.Access, last.Fields.Find(VersionFields.Access) ?? default);
         var set = await metadata.SetFieldAsync(
             renaming.Bucket, new ObjectKey(renaming.TargetPath.Key), target, access, CancellationToken.None);
         return set.Version ?? target;
     }
+
+    private static bool HasSameAccess(ObjectVersion one, ObjectVersion other) =>
+        one.Fields.Find(VersionFields.Access).GetValueOrDefault().Span
+            .SequenceEqual(other.Fields.Find(VersionFields.Access).GetValueOrDefault().Span);
 
     private sealed record Renaming(
         BucketRecord Bucket,

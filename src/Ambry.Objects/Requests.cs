@@ -82,7 +82,14 @@ public sealed record AppendObjectRequest(ObjectContent Content, Func<PartRecord,
 /// <param name="Check">Receives the source and the destination (null if absent) as of the rename; its exceptions
 /// propagate. It runs again if either changed meanwhile.</param>
 public sealed record RenameObjectRequest(
-    string? ClientToken, string Parameters, Action<StoredObject, StoredObject?> Check);
+    string? ClientToken, string Parameters, Action<StoredObject, StoredObject?> Check)
+{
+    /// <summary>
+    /// Receives the source with the tags or the ACL that it got after the check, and decides whether the destination
+    /// gets them too.
+    /// </summary>
+    public Func<ObjectVersion, bool> MayKeep { get; init; } = _ => true;
+}
 
 public sealed record CreateUploadRequest(
     string Owner,

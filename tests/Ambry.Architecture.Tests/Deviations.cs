@@ -23,6 +23,11 @@ internal static class Deviations
             "Rewritten to ARNs, or to unique ids after a deletion",
             "The text stays as sent; a deleted principal's grant still ends",
             "Tools compare the text"),
+        new(
+            "Conditions on ACLs, encryption and storage class",
+            "Compare the text of a header",
+            "Judge [the stored version](access.md#conditions-on-new-attributes), also for defaults and parts",
+            "Another spelling must not pass a Deny"),
         new("The canned ACL aws-exec-read", "Grants READ to EC2", "400", "There is no such grantee"),
         new(
             "Encryption of a new bucket",

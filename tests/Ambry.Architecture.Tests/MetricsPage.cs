@@ -168,6 +168,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Finished("GetObject", 200, TimeSpan.Zero);
         metrics.Aborted("GetObject");
         metrics.Refused("SignatureDoesNotMatch");
+        metrics.BudgetExceeded();
     }
 
     private static void Measure(NetworkMetrics metrics)

@@ -27,7 +27,8 @@ internal static class AclRules
     private static AclPermission OnBucket(Principal who, string action, in Facts facts) => action switch
     {
         "s3:listbucket" or "s3:listbucketversions" or "s3:listbucketmultipartuploads" => AclPermission.Read,
-        "s3:putobject" or "s3:abortmultipartupload" or "s3:listmultipartuploadparts" => AclPermission.Write,
+        "s3:putobject" or "s3:abortmultipartupload" or "s3:listmultipartuploadparts"
+            when facts.Initiator is null || facts.Initiator == who.CanonicalId => AclPermission.Write,
         "s3:putobjectacl" or "s3:putobjecttagging" when facts.IsUpload => AclPermission.Write,
         "s3:deleteobject" when facts.ObjectAcl?.Owner == who.CanonicalId => AclPermission.Write,
         "s3:getbucketacl" => AclPermission.ReadAcp,

@@ -18,24 +18,24 @@ internal sealed class ActionSet
 
         _isNegated = isNegated;
         _patterns = Array.ConvertAll(names, name => new Wildcard(name.ToLowerInvariant()));
-        _s3 = new BitArray(S3Actions.All.Select(action => Matches(action.Name)).ToArray());
+        _s3 = new BitArray(S3Actions.All.Select(action => Matches(action.Name, budget: null)).ToArray());
     }
 
     public bool Contains(S3Action action) => _s3[action.Index];
 
     public bool Matches(in Evaluation evaluation) =>
-        evaluation.S3Action is { } known ? Contains(known) : Matches(evaluation.Action);
+        evaluation.S3Action is { } known ? Contains(known) : Matches(evaluation.Action, evaluation.Budget);
 
     private static bool IsWellFormed(string name) =>
         name == "*"
         || (name.Split(':') is [not "", not ""]
             && name.All(character => char.IsAsciiLetterOrDigit(character) || character is ':' or '-' or '*' or '?'));
 
-    private bool Matches(string action)
+    private bool Matches(string action, MatchBudget? budget)
     {
         foreach (var pattern in _patterns)
         {
-            if (pattern.Matches(action))
+            if (pattern.Matches(action, budget))
             {
                 return !_isNegated;
             }

@@ -8,6 +8,8 @@ internal sealed class ArnPattern : IValuePattern
 {
     public const int FieldCount = 6;
 
+    private const int FieldSteps = 25;
+
     private readonly TextPattern[] _fields;
 
     public ArnPattern(string text, PolicySyntax syntax)
@@ -21,6 +23,11 @@ internal sealed class ArnPattern : IValuePattern
         }
 
         _fields = [.. fields.Select(field => new TextPattern(field, TextComparison.Like, syntax))];
+    }
+
+    private ArnPattern(string prefix, TextPattern[] fields)
+    {
+        (Prefix, _fields) = (prefix, fields);
     }
 
     /// <summary>Every matching ARN begins with this text.</summary>
@@ -43,6 +50,12 @@ internal sealed class ArnPattern : IValuePattern
         return [.. fields, text[start..]];
     }
 
+    /// <summary>Returns null if no resource of the batch matches. Only its last field can have variables.</summary>
+    public ArnPattern? Narrow(in Evaluation evaluation, ResourceBatch batch) =>
+        !batch.HasPrefix(Prefix, evaluation.Budget) || _fields[^1].Narrow(batch.ArnLengthMax, evaluation) is not { } end
+            ? null
+            : end == _fields[^1] ? this : new ArnPattern(Prefix, [.. _fields[..^1], end]);
+
     public bool Matches(string value, in Evaluation evaluation) => Matches(value.AsSpan(), evaluation);
 
     public bool Matches(ReadOnlySpan<char> arn, in Evaluation evaluation)
@@ -50,7 +63,8 @@ internal sealed class ArnPattern : IValuePattern
         for (var i = 0; i < _fields.Length - 1; i++)
         {
             var colon = arn.IndexOf(':');
-            if (colon < 0 || !_fields[i].Matches(arn[..colon], evaluation))
+            var steps = FieldSteps + ((colon < 0 ? arn.Length : colon) / MatchBudget.CharactersPerStep);
+            if (!evaluation.Budget.TrySpend(steps) || colon < 0 || !_fields[i].Matches(arn[..colon], evaluation))
             {
                 return false;
             }

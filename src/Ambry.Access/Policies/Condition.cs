@@ -5,7 +5,11 @@ internal sealed class Condition
 {
     private const string IfExists = "IfExists";
 
+    /// <summary>The patterns of large policies do not fit into the processor's caches.</summary>
+    private const int PatternSteps = 40;
+
     private readonly IValuePattern[] _patterns;
+    private readonly AttributePatterns? _ofAttribute;
     private readonly bool _isNegated;
     private readonly bool _isNullTest;
     private readonly bool _needsAllValues;
@@ -30,6 +34,10 @@ internal sealed class Condition
         _holdsWhenAbsent = isOptional || _needsAllValues;
         _patterns = Array.ConvertAll(
             values, value => compile(value) ?? throw new MalformedPolicyException($"Invalid value for {name}", value));
+        _ofAttribute = key.Name.StartsWith("s3:x-amz-", StringComparison.Ordinal) ? new(key, values, compile) : null;
+        MayVaryByResource = key.MayVaryByResource || Array.Exists(values, value =>
+            value.Contains("${", StringComparison.Ordinal)
+            && value.Contains("s3:", StringComparison.OrdinalIgnoreCase));
         PinsValue = !_holdsWhenAbsent
             && test is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike"
                 or "IpAddress";
@@ -44,36 +52,14 @@ internal sealed class Condition
     /// <summary>Whether the condition holds only for requests that have one of the listed values.</summary>
     public bool PinsValue { get; }
 
-    public bool Holds(in Evaluation evaluation, bool isInDeny)
+    /// <summary>Whether the key or a variable may have different values for the resources of one request.</summary>
+    public bool MayVaryByResource { get; }
+
+    public static bool Lists(IValuePattern[] patterns, string value, in Evaluation evaluation)
     {
-        var actual = evaluation.Find(Key);
-        if (actual.IsCheckedEarlier)
+        for (var i = 0; evaluation.Budget.TrySpend(PatternSteps) && i < patterns.Length; i++)
         {
-            return !isInDeny;
-        }
-
-        if (_isNullTest)
-        {
-            return IsListed(actual.Count == 0 ? "true" : "false", evaluation);
-        }
-
-        for (var i = 0; i < actual.Count; i++)
-        {
-            var holds = IsListed(actual[i], evaluation) != _isNegated;
-            if (holds != _needsAllValues)
-            {
-                return holds;
-            }
-        }
-
-        return actual.Count == 0 ? _holdsWhenAbsent : _needsAllValues;
-    }
-
-    private bool IsListed(string value, in Evaluation evaluation)
-    {
-        foreach (var pattern in _patterns)
-        {
-            if (pattern.Matches(value, evaluation))
+            if (patterns[i].Matches(value, evaluation))
             {
                 return true;
             }
@@ -81,4 +67,53 @@ internal sealed class Condition
 
         return false;
     }
+
+    public bool Holds(in Evaluation evaluation, bool isInDeny)
+    {
+        var actual = evaluation.Find(Key);
+        if (actual.IsCheckedElsewhere)
+        {
+            return !isInDeny;
+        }
+
+        if (actual.Attribute is { } attribute && _ofAttribute is { } patterns)
+        {
+            return Holds(attribute, patterns, evaluation, isInDeny);
+        }
+
+        if (_isNullTest || actual.Count == 0)
+        {
+            return HoldsByPresence(actual.Count > 0, evaluation);
+        }
+
+        for (var i = 0; i < actual.Count; i++)
+        {
+            var holds = Lists(_patterns, actual[i], evaluation) != _isNegated;
+            if (holds != _needsAllValues)
+            {
+                return holds;
+            }
+        }
+
+        return _needsAllValues;
+    }
+
+    private bool Holds(AttributeValue actual, AttributePatterns patterns, in Evaluation evaluation, bool isInDeny)
+    {
+        // Deny with Equals and Allow with NotEquals exclude their values. The other two admit them.
+        var excludes = isInDeny != _isNegated;
+        if (excludes && !_isNullTest && patterns.ListsAnyImplied(actual, evaluation))
+        {
+            return isInDeny;
+        }
+
+        var holds = _isNullTest || actual.Named.Length == 0
+            ? HoldsByPresence(actual.Named.Length > 0, evaluation)
+            : patterns.ListsNamed(actual, needsAll: !excludes, evaluation) != _isNegated;
+        return actual.MayBeAbsent && holds == isInDeny ? HoldsByPresence(isPresent: false, evaluation) : holds;
+    }
+
+    /// <summary>For the operator Null, and for any operator on an absent key.</summary>
+    private bool HoldsByPresence(bool isPresent, in Evaluation evaluation) =>
+        _isNullTest ? Lists(_patterns, isPresent ? "false" : "true", evaluation) : _holdsWhenAbsent;
 }

@@ -3,15 +3,19 @@ namespace Ambry.Access.Policies;
 /// <summary>One access request in the form that statements are matched against.</summary>
 internal readonly ref struct Evaluation
 {
+    private const int LookUpSteps = 400;
+    private const int StepsPerCharacter = 4;
+
+    /// <summary>The name of a tag is compared with up to 50 others, ignoring case.</summary>
+    private const int StepsPerTagCharacter = 50 * 6;
+
     private readonly IRequestContext? _context;
 
-    public Evaluation(
-        Principal who, string action, ReadOnlySpan<char> arn, IRequestContext? context, List<StatementResult>? trace)
+    public Evaluation(Principal who, string action, ReadOnlySpan<char> arn, IRequestContext? context)
     {
         _context = context;
         Who = who;
         Arn = arn;
-        Trace = trace;
         S3Action = S3Actions.Find(action);
         Action = S3Action?.Name ?? action.ToLowerInvariant();
     }
@@ -27,10 +31,20 @@ internal readonly ref struct Evaluation
     public ReadOnlySpan<char> Arn { get; }
 
     /// <summary>Receives the result of every statement, if the decision is being explained.</summary>
-    public List<StatementResult>? Trace { get; }
+    public List<StatementResult>? Trace { get; init; }
+
+    /// <summary>Whether the trace receives only the statements that apply, without details.</summary>
+    public bool IsTraceBrief { get; init; }
+
+    public required MatchBudget Budget { get; init; }
+
+    public ConditionValue Find(ConditionKey key) =>
+        Budget.TrySpend(LookUpSteps + (StepsPerCharacter * key.Name.Length) + (StepsPerTagCharacter * key.Tag.Length))
+            ? LookUp(key)
+            : default;
 
     /// <summary>Neither a request nor a token's claim can override the keys that describe the principal.</summary>
-    public ConditionValue Find(ConditionKey key) => key.Name switch
+    private ConditionValue LookUp(ConditionKey key) => key.Name switch
     {
         "aws:username" => Who.Kind == PrincipalKind.User ? Who.Name : null,
         "aws:userid" => Who.UniqueId,
@@ -43,7 +57,8 @@ internal readonly ref struct Evaluation
 
         // A client must not satisfy a condition with a header or parameter that its operation ignores.
         _ when S3Action is not null && key.Actions?.Contains(S3Action) == false => default(ConditionValue),
-        _ => _context?.Find(key) is ({ Count: > 0 } or { IsCheckedEarlier: true }) and { } value
+        _ => _context?.Find(key) is ({ Count: > 0 } or { IsCheckedElsewhere: true } or { Attribute: not null })
+            and { } value
             ? value
             : Who.Keys.Find(key),
     };

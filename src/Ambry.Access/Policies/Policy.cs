@@ -8,6 +8,10 @@ public sealed class Policy
     /// <summary>IAM's limit for a document with its white space. Each kind has a smaller quota besides.</summary>
     public const int TextLengthMax = 128 * 1024;
 
+    private const int PolicySteps = 30;
+    private const int PrefixSteps = 5;
+    private const int TraceSteps = 200;
+
     public static readonly Policy AllowAll = OfEverything("Allow");
 
     /// <summary>Takes the place of a stored document that does not compile, of any kind.</summary>
@@ -18,6 +22,7 @@ public sealed class Policy
 
     // By statement. Most statements are about other resources, and this array rules them out without reading them.
     private readonly string[] _resourcePrefixes;
+    private readonly int _scanSteps;
 
     internal Policy(
         string text,
@@ -29,6 +34,8 @@ public sealed class Policy
         (Text, Kind, ReadsObjectTags) = (text, kind, readsObjectTags);
         (_statements, _ids) = (statements, ids);
         _resourcePrefixes = Array.ConvertAll(statements, statement => statement.FindResourcePrefix());
+        _scanSteps = PolicySteps
+            + _resourcePrefixes.Sum(prefix => PrefixSteps + (prefix.Length / MatchBudget.CharactersPerStep));
         IsPublic = statements.Any(PublicStatements.IsPublic);
     }
 
@@ -50,6 +57,8 @@ public sealed class Policy
     /// <summary>The ids that the statements name as CanonicalUser.</summary>
     public IReadOnlyList<string> NamedOwners =>
         [.. _statements.SelectMany(statement => statement.Principals?.CanonicalIds ?? []).Distinct()];
+
+    internal bool IsEmpty => _statements.Length == 0;
 
     /// <param name="error">A sentence for the client that names the first fault.</param>
     public static bool TryParse(
@@ -81,26 +90,46 @@ public sealed class Policy
     internal PolicyResult Evaluate(in Evaluation evaluation, string source, string name)
     {
         var result = default(PolicyResult);
-        for (var i = 0; i < _statements.Length; i++)
+        var explains = evaluation.Trace is not null && !evaluation.IsTraceBrief;
+        evaluation.Budget.TrySpend(_scanSteps);
+        for (var i = 0; i < _statements.Length && !evaluation.Budget.IsExceeded; i++)
         {
-            if (evaluation.Trace is null && !evaluation.Arn.StartsWith(_resourcePrefixes[i]))
-            {
-                continue;
-            }
-
             var statement = _statements[i];
-            var match = statement.Match(evaluation, _ids);
+            var match = evaluation.Arn.StartsWith(_resourcePrefixes[i])
+                ? statement.Match(evaluation, _ids)
+                : PrincipalMatch.None;
             var applies = match != PrincipalMatch.None;
             if (applies)
             {
                 result = result.Add(new PolicyResult(statement.IsDeny, statement.IsDeny ? PrincipalMatch.None : match));
             }
 
-            evaluation.Trace?.Add(new StatementResult(
-                source, name, i + 1, statement.Sid, statement.IsDeny, applies, statement.Explain(evaluation, _ids)));
+            if (explains || (applies && evaluation.Trace is not null && evaluation.Budget.TrySpend(TraceSteps)))
+            {
+                // An explanation must not change the decision, so it has a budget of its own.
+                var detail = evaluation.Budget.IsExceeded ? "the budget for matching ends here"
+                    : explains ? statement.Explain(evaluation with { Budget = new() }, _ids)
+                    : "applies";
+                evaluation.Trace!.Add(new(source, name, i + 1, statement.Sid, statement.IsDeny, applies, detail));
+            }
         }
 
         return result;
+    }
+
+    /// <summary>A policy that decides the same for this caller and action on the resources of the batch.</summary>
+    internal Policy Narrow(in Evaluation evaluation, ResourceBatch batch)
+    {
+        List<Statement> statements = [];
+        for (var i = 0; i < _statements.Length && !evaluation.Budget.IsExceeded; i++)
+        {
+            if (_statements[i].Narrow(evaluation, batch, _ids) is { } narrowed)
+            {
+                statements.Add(narrowed);
+            }
+        }
+
+        return new Policy(Text, Kind, [.. statements], ReadsObjectTags);
     }
 
     private static Policy OfEverything(string effect) => PolicyReader.Read(

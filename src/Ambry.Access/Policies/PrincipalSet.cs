@@ -39,6 +39,10 @@ internal sealed class PrincipalSet
     public IEnumerable<string> Accounts =>
         _accountNumbers.Concat(_canonicalIds).Concat(_identities.Except(Names).Select(arn => arn.Split(':')[4]));
 
+    /// <summary>The cost of one test: it hashes the caller's ARNs, and a denial looks up every identity.</summary>
+    public int StepsFor(Principal who) => 200 + (4 * (who.Arn?.Length ?? 0)) + (4 * (who.IssuerArn?.Length ?? 0))
+        + (100 * _identities.Count);
+
     /// <param name="ids">The unique ids of ARNs and the generations of accounts; null to compare names only.</param>
     public PrincipalMatch Match(Principal who, IReadOnlyDictionary<string, string>? ids) => who.Kind switch
     {

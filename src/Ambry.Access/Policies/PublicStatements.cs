@@ -11,13 +11,13 @@ internal static class PublicStatements
     public static bool IsPublic(Statement statement) =>
         statement is { IsDeny: false, Principals.IsOpen: true } && !statement.Conditions.Any(Confines);
 
+    /// <summary>AWS also counts a KMS key, whose policy confines the callers. Keys have no policies here.</summary>
     private static bool Confines(Condition condition) => condition.PinsValue && condition.Key.Name switch
     {
         "aws:sourceip" => condition.Values.All(IsNarrow),
         "aws:sourcearn" or "aws:sourcevpc" or "aws:sourcevpce" or "aws:sourceowner" or "aws:sourceaccount"
             or "aws:principalorgid" or "aws:principalarn" or "aws:principalaccount" or "aws:userid"
-            or "s3:x-amz-server-side-encryption-aws-kms-key-id" or "s3:dataaccesspointarn"
-            or "s3:dataaccesspointaccount" => condition.Values.All(IsFixed),
+            or "s3:dataaccesspointarn" or "s3:dataaccesspointaccount" => condition.Values.All(IsFixed),
         _ => false,
     };
 

@@ -3,6 +3,11 @@ namespace Ambry.Access.Policies;
 /// <summary>One compiled statement. Immutable.</summary>
 internal sealed class Statement
 {
+    private const int MatchSteps = 25;
+    private const int PrefixSteps = 6;
+    private const int CacheMissSteps = 40;
+    private const int NarrowSteps = 250;
+
     public required string? Sid { get; init; }
 
     public required bool IsDeny { get; init; }
@@ -11,6 +16,9 @@ internal sealed class Statement
     public required PrincipalSet? Principals { get; init; }
 
     public required bool IsNotPrincipal { get; init; }
+
+    /// <summary>How the statement names the caller if it has no <see cref="Principals"/>.</summary>
+    public PrincipalMatch KnownMatch { get; init; } = PrincipalMatch.Direct;
 
     public required ActionSet Actions { get; init; }
 
@@ -21,6 +29,9 @@ internal sealed class Statement
 
     public required Condition[] Conditions { get; init; }
 
+    /// <summary>Whether the resources are among so few of a request that the processor's caches hold them.</summary>
+    public bool IsCached { get; init; }
+
     /// <summary>The text that begins the ARN of every resource to which the statement applies.</summary>
     public string FindResourcePrefix() => IsNotResource || Resources is null or []
         ? ""
@@ -28,16 +39,67 @@ internal sealed class Statement
 
     /// <summary>Returns None if the statement does not apply to the request.</summary>
     public PrincipalMatch Match(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids) =>
-        Actions.Matches(evaluation) && MatchesResource(evaluation)
-        && MatchPrincipal(evaluation.Who, ids) is not PrincipalMatch.None and var match
+        evaluation.Budget.TrySpend(MatchSteps) && Actions.Matches(evaluation) && MatchesResource(evaluation)
+        && MatchPrincipal(evaluation, ids) is not PrincipalMatch.None and var match
         && FindFailed(evaluation) is null
             ? match
             : PrincipalMatch.None;
 
+    /// <summary>
+    /// Evaluates the elements that are the same for all resources of a batch, and returns a statement of the others.
+    /// Returns null if it applies to none of the resources.
+    /// </summary>
+    public Statement? Narrow(in Evaluation evaluation, ResourceBatch batch, IReadOnlyDictionary<string, string>? ids)
+    {
+        if (!evaluation.Budget.TrySpend(2 * MatchSteps) || !Actions.Matches(evaluation))
+        {
+            return null;
+        }
+
+        List<ArnPattern> resources = [];
+        foreach (var resource in Resources.AsSpan())
+        {
+            if (resource.Narrow(evaluation, batch) is { } narrowed)
+            {
+                resources.Add(narrowed);
+            }
+        }
+
+        var mayApply = resources.Count > 0 || IsNotResource || Resources is null;
+        var match = mayApply ? MatchPrincipal(evaluation, ids) : PrincipalMatch.None;
+        if (match == PrincipalMatch.None || !evaluation.Budget.TrySpend(NarrowSteps * (2 + resources.Count)))
+        {
+            return null;
+        }
+
+        foreach (var condition in Conditions)
+        {
+            if (!evaluation.Budget.TrySpend(MatchSteps)
+                || !(condition.MayVaryByResource || condition.Holds(evaluation, IsDeny)))
+            {
+                return null;
+            }
+        }
+
+        return new Statement
+        {
+            Sid = Sid,
+            IsDeny = IsDeny,
+            Principals = null,
+            IsNotPrincipal = false,
+            KnownMatch = match,
+            Actions = Actions,
+            Resources = Resources is null ? null : [.. resources],
+            IsNotResource = IsNotResource,
+            IsCached = batch.FitsInCache(resources.Count + 1),
+            Conditions = Array.FindAll(Conditions, condition => condition.MayVaryByResource),
+        };
+    }
+
     /// <summary>Names the first element that keeps the statement from applying.</summary>
     public string Explain(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids)
     {
-        var match = MatchPrincipal(evaluation.Who, ids);
+        var match = MatchPrincipal(evaluation, ids);
         var mismatch = !Actions.Matches(evaluation) ? "action"
             : !MatchesResource(evaluation) ? "resource"
             : match == PrincipalMatch.None ? "principal"
@@ -57,17 +119,28 @@ internal sealed class Statement
         return match == PrincipalMatch.Account ? "applies to the caller's account" : "applies";
     }
 
-    private PrincipalMatch MatchPrincipal(Principal who, IReadOnlyDictionary<string, string>? ids) =>
-        Principals is null ? PrincipalMatch.Direct
-        : !IsDeny ? Principals.Match(who, ids)
-        : (IsNotPrincipal ? !Principals.Exempts(who, ids) : Principals.Covers(who, ids)) ? PrincipalMatch.Direct
-        : PrincipalMatch.None;
+    private PrincipalMatch MatchPrincipal(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids)
+    {
+        var who = evaluation.Who;
+        return Principals is null ? KnownMatch
+            : !evaluation.Budget.TrySpend(Principals.StepsFor(who)) ? PrincipalMatch.None
+            : !IsDeny ? Principals.Match(who, ids)
+            : (IsNotPrincipal ? !Principals.Exempts(who, ids) : Principals.Covers(who, ids)) ? PrincipalMatch.Direct
+            : PrincipalMatch.None;
+    }
 
     private bool MatchesResource(in Evaluation evaluation)
     {
+        var (budget, missSteps) = (evaluation.Budget, IsCached ? 0 : CacheMissSteps);
         foreach (var resource in Resources.AsSpan())
         {
-            if (resource.Matches(evaluation.Arn, evaluation))
+            if (!budget.TrySpend(PrefixSteps + missSteps + (resource.Prefix.Length / MatchBudget.CharactersPerStep)))
+            {
+                return false;
+            }
+
+            if (evaluation.Arn.StartsWith(resource.Prefix) && budget.TrySpend(missSteps)
+                && resource.Matches(evaluation.Arn, evaluation))
             {
                 return !IsNotResource;
             }
@@ -80,7 +153,7 @@ internal sealed class Statement
     {
         foreach (var condition in Conditions)
         {
-            if (!condition.Holds(evaluation, IsDeny))
+            if (!condition.Holds(evaluation, IsDeny) || evaluation.Budget.IsExceeded)
             {
                 return condition;
             }

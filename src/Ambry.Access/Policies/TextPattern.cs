@@ -13,6 +13,11 @@ internal enum TextComparison
 /// </summary>
 internal sealed class TextPattern : IValuePattern
 {
+    private const int FoldStepsPerCharacter = 10;
+    private const int CompileSteps = 300;
+    private const int CompileStepsPerPatternCharacter = 50;
+    private const int CompileStepsPerValueCharacter = 20;
+
     private readonly Piece[] _pieces;
     private readonly TextComparison _comparison;
 
@@ -32,10 +37,24 @@ internal sealed class TextPattern : IValuePattern
         ]);
     }
 
-    public bool Matches(string value, in Evaluation evaluation) => Matches(Fold(value).AsSpan(), evaluation);
+    private TextPattern(Wildcard whole, TextComparison comparison)
+    {
+        (_pieces, _head, _comparison) = ([], whole, comparison);
+    }
+
+    public bool Matches(string value, in Evaluation evaluation) =>
+        (_comparison != TextComparison.IgnoreCase || evaluation.Budget.TrySpend(FoldStepsPerCharacter * value.Length))
+        && Matches(Fold(value).AsSpan(), evaluation);
 
     public bool Matches(ReadOnlySpan<char> text, in Evaluation evaluation) =>
-        _head.Matches(text) && (!_hasVariables || MatchesSubstituted(text, evaluation));
+        _head.Matches(text, evaluation.Budget)
+        && (!_hasVariables || Substitute(text.Length, evaluation)?.Matches(text, evaluation.Budget) == true);
+
+    /// <summary>Substitutes variables that are the same for all resources. Returns null if nothing can match.</summary>
+    public TextPattern? Narrow(int textLengthMax, in Evaluation evaluation) =>
+        !_hasVariables || Array.Exists(_pieces, piece => piece.Variable is { MayVaryByResource: true }) ? this
+        : Substitute(textLengthMax, evaluation) is { } whole ? new TextPattern(whole, _comparison)
+        : null;
 
     private static IEnumerable<Piece> Split(string text, bool isPattern, PolicySyntax syntax)
     {
@@ -65,10 +84,15 @@ internal sealed class TextPattern : IValuePattern
             _ => throw new MalformedPolicyException("Policy has an invalid variable", text),
         };
 
-    private bool MatchesSubstituted(ReadOnlySpan<char> text, in Evaluation evaluation)
+    /// <summary>Returns null if the pattern matches no text of up to this length.</summary>
+    private Wildcard? Substitute(int room, in Evaluation evaluation)
     {
+        if (!evaluation.Budget.TrySpend(CompileSteps + (CompileStepsPerPatternCharacter * _pieces.Length)))
+        {
+            return null;
+        }
+
         var pieces = new (string, bool)[_pieces.Length];
-        var room = text.Length;
         for (var i = 0; i < pieces.Length; i++)
         {
             var (value, isPattern, variable) = _pieces[i];
@@ -79,15 +103,16 @@ internal sealed class TextPattern : IValuePattern
             }
 
             // The length check bounds a pattern that repeats a long header many times.
-            if (value is null || room < 0)
+            var steps = isPattern ? CompileStepsPerPatternCharacter : CompileStepsPerValueCharacter;
+            if (value is null || room < 0 || !evaluation.Budget.TrySpend(steps * value.Length))
             {
-                return false;
+                return null;
             }
 
             pieces[i] = (Fold(value), isPattern);
         }
 
-        return new Wildcard(pieces).Matches(text);
+        return new Wildcard(pieces);
     }
 
     private string Fold(string text) => _comparison == TextComparison.IgnoreCase ? text.ToUpperInvariant() : text;

@@ -7,6 +7,10 @@ namespace Ambry.Access.Policies;
 /// <summary>Compiles the values of conditions, by operator.</summary>
 internal static class ValuePatterns
 {
+    private const int ParseSteps = 150;
+    private const int DateSteps = 2000;
+    private const int StepsPerCharacter = 10;
+
     private static readonly string[] DateFormats =
         ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd", "yyyy-MM"];
 
@@ -27,12 +31,14 @@ internal static class ValuePatterns
         "IpAddress" => text => AddressRanges.TryParse(text, out var range)
             ? new Test(value => IPAddress.TryParse(value, out var address) && AddressRanges.Contains(range, address))
             : null,
-        _ when name.StartsWith("Numeric", StringComparison.Ordinal) => Ordered(name["Numeric".Length..], ReadNumber),
-        _ when name.StartsWith("Date", StringComparison.Ordinal) => Ordered(name["Date".Length..], ReadSeconds),
+        _ when name.StartsWith("Numeric", StringComparison.Ordinal) =>
+            Ordered(name["Numeric".Length..], ReadNumber, ParseSteps),
+        _ when name.StartsWith("Date", StringComparison.Ordinal) =>
+            Ordered(name["Date".Length..], ReadSeconds, DateSteps),
         _ => null,
     };
 
-    private static Func<string, IValuePattern?>? Ordered(string relation, Func<string, decimal?> read)
+    private static Func<string, IValuePattern?>? Ordered(string relation, Func<string, decimal?> read, int steps)
     {
         Func<decimal?, decimal, bool>? holds = relation switch
         {
@@ -45,7 +51,7 @@ internal static class ValuePatterns
         };
         return holds is null
             ? null
-            : text => read(text) is { } wanted ? new Test(value => holds(read(value), wanted)) : null;
+            : text => read(text) is { } wanted ? new Test(value => holds(read(value), wanted), steps) : null;
     }
 
     private static byte[]? ReadBinary(string text) => Base64.IsValid(text) ? Convert.FromBase64String(text) : null;
@@ -59,8 +65,9 @@ internal static class ValuePatterns
             ? time.ToUnixTimeMilliseconds() / 1000m
             : null);
 
-    private sealed class Test(Func<string, bool> matches) : IValuePattern
+    private sealed class Test(Func<string, bool> matches, int steps = ParseSteps) : IValuePattern
     {
-        public bool Matches(string value, in Evaluation evaluation) => matches(value);
+        public bool Matches(string value, in Evaluation evaluation) =>
+            evaluation.Budget.TrySpend(steps + (StepsPerCharacter * value.Length)) && matches(value);
     }
 }

@@ -4,10 +4,12 @@ namespace Ambry.Access.Policies;
 
 /// <summary>
 /// A pattern in which * matches any text and ? one UTF-16 character. Each segment takes its leftmost occurrence, so
-/// matching never backtracks and is linear in the text. Immutable.
+/// matching never backtracks. Immutable.
 /// </summary>
 internal sealed class Wildcard
 {
+    private const int MatchSteps = 25;
+
     private readonly WildcardSegment[] _segments;
     private readonly int _lengthMin;
 
@@ -48,9 +50,10 @@ internal sealed class Wildcard
 
     public static bool IsIn(ReadOnlySpan<char> text) => text.ContainsAny('*', '?');
 
-    public bool Matches(ReadOnlySpan<char> text)
+    /// <param name="budget">Null while a policy is compiled.</param>
+    public bool Matches(ReadOnlySpan<char> text, MatchBudget? budget = null)
     {
-        if (text.Length < _lengthMin || !_segments[0].IsPrefixOf(text))
+        if (budget?.TrySpend(MatchSteps) == false || text.Length < _lengthMin || !_segments[0].IsPrefixOf(text, budget))
         {
             return false;
         }
@@ -61,7 +64,7 @@ internal sealed class Wildcard
         }
 
         var last = _segments[^1];
-        if (!last.IsPrefixOf(text[^last.Length..]))
+        if (!last.IsPrefixOf(text[^last.Length..], budget))
         {
             return false;
         }
@@ -69,7 +72,7 @@ internal sealed class Wildcard
         text = text[_segments[0].Length..^last.Length];
         foreach (var segment in _segments.AsSpan(1, _segments.Length - 2))
         {
-            var found = segment.FindIn(text);
+            var found = segment.FindIn(text, budget);
             if (found < 0)
             {
                 return false;

@@ -16,8 +16,11 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
     /// <summary>Condition keys that belong to this resource instead of to the whole request.</summary>
     public ConditionValues? Keys { get; init; }
 
-    /// <summary>The tags that a write takes from an existing version instead of from the request.</summary>
+    /// <summary>The tags that a copy takes from its source instead of from the request.</summary>
     public IReadOnlyList<KeyValuePair<string, string>>? InheritedTags { get; init; }
+
+    /// <summary>Set for a rename, an append, and an operation on a multipart upload.</summary>
+    public StoredAttributes? Stored { get; init; }
 
     public static AccessTarget Unowned(Resource resource) => new(null, BucketAccess.Default, resource);
 
@@ -32,6 +35,7 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
             BucketAcl = Access.Acl,
             ObjectAcl = owner is null ? null : Access.AclOf(Version, owner),
             IsUpload = isUpload,
+            Initiator = Stored?.Initiator,
         };
     }
 
@@ -42,13 +46,31 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
     /// <exception cref="IOException">The look-up failed, which must not pass for an untagged object.</exception>
     public async ValueTask<Outcome<StoredObject>> InspectAsync(IObjectStore store, CancellationToken token)
     {
-        var owner = new Principal(PrincipalKind.Account, Bucket!.Owner, "bucket owner");
-        var ask = new Ask("s3:GetObjectAcl", Resource);
-        var grant = AccessRules.Decide(owner, ask, new Facts(owner.Account), AccessState.Empty).Grant!;
-        var found = await store.FindObjectAsync(ObjectPath.Of(grant, Bucket), VersionId, token);
+        var found = await store.FindObjectAsync(PathOfOwner(), VersionId, token);
         return found.Error is ObjectError.None or ObjectError.NoSuchKey or ObjectError.NoSuchVersion
             or ObjectError.DeleteMarker or ObjectError.InvalidVersionId
             ? found
             : throw new IOException($"The ACL and the tags of an object cannot be read: {found.Error}.");
+    }
+
+    /// <summary>Looks up an upload in the same way. The handler reports one that does not exist.</summary>
+    /// <exception cref="IOException">The look-up failed.</exception>
+    public async ValueTask<StoredAttributes> InspectUploadAsync(IObjectStore store, string id, CancellationToken token)
+    {
+        var found = await store.FindUploadAsync(PathOfOwner(), id, token);
+        return found.Error switch
+        {
+            ObjectError.None => StoredAttributes.Of(found.Value!),
+            ObjectError.NoSuchUpload or ObjectError.NoSuchBucket => StoredAttributes.Unknown,
+            _ => throw new IOException($"The attributes of an upload cannot be read: {found.Error}."),
+        };
+    }
+
+    private ObjectPath PathOfOwner()
+    {
+        var owner = new Principal(PrincipalKind.Account, Bucket!.Owner, "bucket owner");
+        var ask = new Ask("s3:GetObjectAcl", Resource);
+        var grant = AccessRules.Decide(owner, ask, new Facts(owner.Account), AccessState.Empty).Grant!;
+        return ObjectPath.Of(grant, Bucket);
     }
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.Access;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
@@ -31,7 +32,7 @@ internal sealed class Authorizer(
         if (isOfService || kind == S3OperationKind.CreateBucket)
         {
             await PrefetchDocumentAsync(call);
-            Require(call, AccessTarget.Unowned(resource), found: null, ofSource: false);
+            await RequireAsync(call, AccessTarget.Unowned(resource), found: null, ofSource: false);
             CheckAccount(call);
             return;
         }
@@ -40,6 +41,12 @@ internal sealed class Authorizer(
         call.Access = await buckets.FindAsync(bucket, call.Aborted);
         await PrefetchDocumentAsync(call);
         var target = new AccessTarget(bucket, call.Access, resource) { VersionId = call.VersionId };
+        var hasRules = call.Access.HasAcls || Permissions.HasPolicies(call.Caller, call.Access);
+        if (hasRules && call.Target.IsObject)
+        {
+            target = await AddAttributesAsync(call, target);
+        }
+
         if (call.Access.DependsOnObject(call.Caller) && ConcernsExistingObject(call))
         {
             call.Prefetched = new(call.Prefetched?.Document, await target.InspectAsync(store, call.Aborted));
@@ -49,11 +56,21 @@ internal sealed class Authorizer(
         if (kind != S3OperationKind.DeleteObjects
             || (call.Owner != bucket.Owner && call.Access is { Policy: null, Acl: null }))
         {
-            var grant = Require(call, target, call.Prefetched?.Target, ofSource: false);
+            var grant = await RequireAsync(call, target, call.Prefetched?.Target, ofSource: false);
             if (call.Target.IsObject)
             {
                 call.Path = ObjectPath.Of(grant, bucket);
             }
+        }
+
+        if (hasRules && ConditionReads.AreIn(call))
+        {
+            await RequireReadAsync(call, target);
+        }
+
+        if (target.Stored is not null && call.Operation.Method is "PUT" or "POST")
+        {
+            ObjectPermissions.RequireUnblocked(call, target);
         }
 
         CheckCaller(call, bucket);
@@ -107,6 +124,46 @@ internal sealed class Authorizer(
         }
     }
 
+    /// <summary>Reads the inputs of the attributes that the request would store without naming them.</summary>
+    private async ValueTask<AccessTarget> AddAttributesAsync(S3Call call, AccessTarget target)
+    {
+        if (call.Operation.Method is "PUT" or "POST" && target.Bucket!.HasSetting(BucketSettingNames.Encryption))
+        {
+            call.Permissions.KeysOf(call).EncryptionDocument =
+                await store.FindBucketSettingAsync(target.Bucket, BucketSettingNames.Encryption, call.Aborted);
+        }
+
+        return call.Operation switch
+        {
+            { Selector: "uploadId" } => target with
+            {
+                Stored = await target.InspectUploadAsync(store, UploadQuery.UploadId(call), call.Aborted),
+            },
+
+            // The handler decides again with the very version that it renames.
+            { Kind: S3OperationKind.RenameObject } => target with { Stored = StoredAttributes.Unknown },
+            _ => target,
+        };
+    }
+
+    /// <summary>Requires the right to read the object that a condition tests.</summary>
+    private async ValueTask RequireReadAsync(S3Call call, AccessTarget target)
+    {
+        var isDelete = call.Operation.Kind == S3OperationKind.DeleteObject;
+        target = target with { VersionId = isDelete ? target.VersionId : null, Stored = null };
+        if (call.Access.DependsOnObject(call.Caller))
+        {
+            var found = call.Prefetched?.Target ?? await target.InspectAsync(store, call.Aborted);
+            target = target with { Version = found.Value?.Version };
+        }
+
+        var action = ConditionReads.ActionFor(target.VersionId);
+        if (call.Permissions.Decide(call, action, target) is { Grant: null } denied)
+        {
+            throw Count(call, Permissions.Deny(call, action, target, denied.Denial));
+        }
+    }
+
     private async ValueTask<NamedSource> CheckSourceAsync(S3Call call)
     {
         var source = CopySource.Parse(call.Header(CopySource.HeaderName) ?? string.Empty);
@@ -118,7 +175,7 @@ internal sealed class Authorizer(
         var found = access.DependsOnObject(call.Caller)
             ? await target.InspectAsync(store, call.Aborted)
             : default(Outcome<StoredObject>?);
-        var grant = Require(call, target, found, ofSource: true);
+        var grant = await RequireAsync(call, target, found, ofSource: true);
         CheckExpected(call, bucket, ExpectedSourceOwner);
         return new NamedSource(ObjectPath.Of(grant, bucket), source.VersionId) { Target = target };
     }
@@ -131,21 +188,29 @@ internal sealed class Authorizer(
 
     /// <summary>Requires all permissions and returns the first grant, which is for the resource itself.</summary>
     /// <param name="found">The existing object, if the decision depends on it.</param>
-    private Grant Require(S3Call call, AccessTarget target, Outcome<StoredObject>? found, bool ofSource)
+    private ValueTask<Grant> RequireAsync(S3Call call, AccessTarget target, Outcome<StoredObject>? found, bool ofSource)
     {
         target = target with { Version = found?.Value?.Version };
         var decision = call.Permissions.DecideOperation(call, target, ofSource, out var action);
-        if (decision.Grant is { } grant)
+        return decision.Grant is { } grant ? new(grant) : RefuseAsync(call, target, found, decision, action, ofSource);
+    }
+
+    /// <summary>Throws AccessDenied, or NoSuchKey for a read whose caller could learn that from a listing.</summary>
+    private async ValueTask<Grant> RefuseAsync(
+        S3Call call, AccessTarget target, Outcome<StoredObject>? found, Decision decision, string action, bool ofSource)
+    {
+        var isRead = ofSource || (call.Request.Method is "GET" or "HEAD" && ConcernsExistingObject(call));
+        if (isRead && target.Bucket is not null && !decision.IsExplicitDeny
+            && call.Permissions.HideAbsence(call, target) is null
+            && (found ?? await target.InspectAsync(store, call.Aborted)).Error == ObjectError.NoSuchKey)
         {
-            return grant;
+            throw new S3Exception(S3Errors.NoSuchKey)
+            {
+                Extras = [new("Key", Encoding.UTF8.GetString(target.Resource.Key.Span))],
+            };
         }
 
-        // A missing object has no ACL or tag that could allow the read.
-        var isKnownAbsent = found is { Error: ObjectError.NoSuchKey } && call.Request.Method is "GET" or "HEAD"
-            && !decision.IsExplicitDeny && call.Permissions.HideAbsence(call, target) is null;
-        throw isKnownAbsent
-            ? ObjectErrorMap.ToException(ObjectError.NoSuchKey, call)
-            : Count(call, Permissions.Deny(call, action, target, decision.Denial));
+        throw Count(call, Permissions.Deny(call, action, target, decision.Denial));
     }
 
     private S3Exception Count(S3Call call, S3Exception denial)

@@ -1,6 +1,8 @@
+using Ambry.Access;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 
 namespace Ambry.Gateway.Authorization;
 
@@ -34,7 +36,7 @@ internal static class ObjectPermissions
         }
     }
 
-    /// <summary>A rename deletes the old key and publishes its content, tags and ACL under the new one.</summary>
+    /// <summary>A rename deletes the old key and publishes its content and attributes under the new one.</summary>
     /// <param name="version">Null if it is absent or does not affect the decision.</param>
     public static ObjectPath RequireRename(S3Call call, ReadOnlyMemory<byte> key, ObjectVersion? version)
     {
@@ -43,30 +45,59 @@ internal static class ObjectPermissions
         var grant = call.Permissions.Require(call, "s3:DeleteObject", source);
         if (version is not null)
         {
-            RequireTags(call, version);
-            RequireKeptAcl(call, version);
+            RequireKept(call, version);
         }
 
         return ObjectPath.Of(grant, call.Approved);
     }
 
     /// <summary>
-    /// An append reveals the size and the checksum of the existing content, and writes under its tags and ACL.
+    /// An append reveals the size and the checksum of the existing content, and writes under its attributes.
     /// </summary>
     public static void RequireAppend(S3Call call, ObjectVersion version)
     {
         call.Permissions.Require(call, "s3:GetObject", call.TargetFor(call.Target.Key) with { Version = version });
-        RequireTags(call, version);
-        RequireKeptAcl(call, version);
+        RequireKept(call, version);
     }
 
-    /// <summary>Writing under an existing ACL needs the same right as writing with that ACL.</summary>
-    private static void RequireKeptAcl(S3Call call, ObjectVersion version)
+    /// <summary>For tags or an ACL that the source got during its rename, which can no longer fail.</summary>
+    public static bool MayKeep(S3Call call, ObjectVersion version)
     {
+        try
+        {
+            RequireKept(call, version);
+            return true;
+        }
+        catch (S3Exception denial) when (denial.Error == S3Errors.AccessDenied)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The public access block treats an ACL that a write keeps like one that it names.</summary>
+    public static void RequireUnblocked(S3Call call, in AccessTarget target)
+    {
+        if (target.Access.Block.HasFlag(PublicAccessBlock.BlockPublicAcls)
+            && target.Stored?.FindAcl(target.Access, target.Bucket!.Owner) is { IsPublic: true })
+        {
+            throw Permissions.Deny(call, "s3:PutObject", target, Denial.BlockPublicAcls);
+        }
+    }
+
+    /// <summary>Writing under existing attributes needs the same rights as writing with these attributes.</summary>
+    private static void RequireKept(S3Call call, ObjectVersion version)
+    {
+        var target = call.TargetFor(call.Target.Key) with { Stored = StoredAttributes.Of(version) };
+        call.Permissions.Require(call, "s3:PutObject", target);
+        if (version.Tags.Count > 0 && Permissions.HasPolicies(call.Caller, call.Access))
+        {
+            call.Permissions.Require(call, "s3:PutObjectTagging", target);
+        }
+
         if (call.Access.AclOf(version, call.BucketOwner) is { } acl && !acl.IsPrivateTo(call.Caller.CanonicalId))
         {
-            var target = call.TargetFor(call.Target.Key) with { Version = version };
-            call.Permissions.Require(call, "s3:PutObjectAcl", target);
+            call.Permissions.Require(call, "s3:PutObjectAcl", target with { Version = version });
+            RequireUnblocked(call, target);
         }
     }
 
@@ -74,10 +105,10 @@ internal static class ObjectPermissions
         call.Permissions.Require(
             call, call.Source.VersionId is null ? action : ofVersion, call.Source.Target with { Version = version });
 
-    /// <summary>Inherited tags must pass the conditions that tags in the request would have to pass.</summary>
+    /// <summary>Copied tags must pass the conditions that tags in the request would have to pass.</summary>
     private static void RequireTags(S3Call call, ObjectVersion source)
     {
-        if (source.Tags.Count == 0 || !Permissions.HasPolicies(call.Caller, call.Access))
+        if (!Permissions.HasPolicies(call.Caller, call.Access))
         {
             return;
         }

@@ -17,8 +17,6 @@ internal sealed class OperationKeys(S3Call call, TimeProvider time)
 {
     private const string Prefix = "s3:";
 
-    private bool IsPartOfUpload => call.Operation.Kind is UploadPart or UploadPartCopy or CompleteMultipartUpload;
-
     private ReadOnlyMemory<byte> Document => call.Prefetched?.Document ?? default;
 
     private CreateBucketConfiguration? Configuration => field ??=
@@ -45,7 +43,7 @@ internal sealed class OperationKeys(S3Call call, TimeProvider time)
     /// decided become outdated.
     /// </summary>
     public static bool NeedsDocument(S3Call call) => call.Operation.Kind
-        is CreateBucket or PutObjectTagging or PutObjectRetention or PutObjectLegalHold or PutObjectAcl;
+        is CreateBucket or PutObjectTagging or PutObjectRetention or PutObjectLegalHold or PutObjectAcl or PutBucketAcl;
 
     public ConditionValue Find(ConditionKey key) => (key.Name, call.Operation.Kind) switch
     {
@@ -63,31 +61,21 @@ internal sealed class OperationKeys(S3Call call, TimeProvider time)
         ("s3:locationconstraint", CreateBucket) => Configuration?.LocationConstraint,
         ("aws:requesttag/", CreateBucket) => key.FindTag(Configuration?.Tags),
         ("aws:tagkeys", CreateBucket) => Configuration?.Tags.Select(tag => tag.Key).ToArray(),
-        _ => FindAttribute(key) is not { } value ? default : IsPartOfUpload ? ConditionValue.CheckedEarlier : value,
+        _ => FindAttribute(key),
     };
 
-    /// <summary>The keys for the attributes of a new object or an ACL; null for other keys.</summary>
-    private ConditionValue? FindAttribute(ConditionKey key) => key.Name switch
+    /// <summary>The tags and the lock that the request names.</summary>
+    private ConditionValue FindAttribute(ConditionKey key) => key.Name switch
     {
-        "s3:x-amz-acl" or "s3:x-amz-grant-read" or "s3:x-amz-grant-write" or "s3:x-amz-grant-read-acp"
-            or "s3:x-amz-grant-write-acp" or "s3:x-amz-grant-full-control" =>
-            Of(IsUpload(call) || call.Operation.Kind is CreateBucket or PutBucketAcl or PutObjectAcl
-                ? Header(key)
-                : null),
-        "s3:x-amz-server-side-encryption" or "s3:x-amz-server-side-encryption-aws-kms-key-id"
-            or "s3:x-amz-server-side-encryption-customer-algorithm" or "s3:x-amz-storage-class"
-            or "s3:x-amz-website-redirect-location" => Of(IsUpload(call) ? Header(key) : null),
-        "s3:requestobjecttag/" => Of(key.FindTag(Tags)),
-        "s3:requestobjecttagkeys" => Of(Tags.Select(tag => tag.Key).ToArray()),
-        "s3:object-lock-mode" => Of(OfLock("mode", "Mode")),
-        "s3:object-lock-legal-hold" => Of(OfLock("legal-hold", "Status")),
-        "s3:object-lock-retain-until-date" => Of(RetainUntil()),
+        "s3:requestobjecttag/" => key.FindTag(Tags),
+        "s3:requestobjecttagkeys" => Tags.Select(tag => tag.Key).ToArray(),
+        "s3:object-lock-mode" => OfLock("mode", "Mode"),
+        "s3:object-lock-legal-hold" => OfLock("legal-hold", "Status"),
+        "s3:object-lock-retain-until-date" => RetainUntil(),
         "s3:object-lock-remaining-retention-days" =>
-            Of(RetainUntil() - time.GetUtcNow() is { } left ? Math.Ceiling(left.TotalDays).ToString("0") : null),
-        _ => default(ConditionValue?),
+            RetainUntil() - time.GetUtcNow() is { } left ? Math.Ceiling(left.TotalDays).ToString("0") : null,
+        _ => default(ConditionValue),
     };
-
-    private static ConditionValue Of(ConditionValue value) => value;
 
     private string? Header(ConditionKey key) => call.Header(key.Name[Prefix.Length..])?.Trim();
 

@@ -1,12 +1,16 @@
 using System.Text;
 using Ambry.Access;
 using Ambry.Gateway.Pipeline;
+using Ambry.S3.Acls;
 using Ambry.S3.Errors;
+using Ambry.S3.Operations;
 
 namespace Ambry.Gateway.Authorization;
 
-/// <summary>Puts single questions about a request to <see cref="AccessRules"/>. Thread safe.</summary>
-internal sealed class Permissions(GatewayOptions options, TimeProvider time)
+/// <summary>
+/// Puts single questions about a request to <see cref="AccessRules"/>. Thread safe for different requests.
+/// </summary>
+internal sealed class Permissions(GatewayOptions options, TimeProvider time, GatewayMetrics? metrics = null)
 {
     private readonly AccessState _state = new(options.OwnerId);
 
@@ -24,11 +28,28 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time)
 
     public bool IsRoot(Principal who) => AccessRules.IsRoot(who, _state);
 
+    public RequestKeys KeysOf(S3Call call) => call.Keys ??= new RequestKeys(call, options, time);
+
     public Decision Decide(S3Call call, string action, in AccessTarget target)
     {
-        var context = HasPolicies(call.Caller, target.Access) ? new RequestContext(call, target, options, time) : null;
-        var facts = target.ToFacts(context, OperationKeys.IsUpload(call));
-        return AccessRules.Decide(call.Caller, new Ask(action, target.Resource), facts, _state);
+        var ask = new Ask(action, target.Resource);
+        var facts = target.ToFacts(context: null, OperationKeys.IsUpload(call));
+        if (!HasPolicies(call.Caller, target.Access))
+        {
+            return AccessRules.Decide(call.Caller, ask, facts, _state);
+        }
+
+        var keys = KeysOf(call);
+        var wasExceeded = keys.Budget.IsExceeded;
+        var context = new RequestContext(call, target, keys, options);
+        var decision = AccessRules.Decide(
+            call.Caller, ask, facts with { Context = context, Budget = keys.Budget, Batch = keys.Batch }, _state);
+        if (keys.Budget.IsExceeded && !wasExceeded)
+        {
+            metrics?.BudgetExceeded();
+        }
+
+        return decision;
     }
 
     /// <summary>Returns the first denial among the operation's permissions, or else the first grant.</summary>
@@ -41,7 +62,7 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time)
         for (var i = 0; i < asks.Count; i++)
         {
             var ask = asks[i];
-            if (ask.IsOfSource == ofSource && (ask.When is null || ask.When(call.Request.Headers)))
+            if (ask.IsOfSource == ofSource && IsNeeded(call, ask, target))
             {
                 action = ask.ActionFor(target.VersionId);
                 var decision = Decide(call, action, target);
@@ -74,4 +95,10 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time)
         };
         return Decide(call, List, bucket) is { Grant: null } denied ? Deny(call, List, bucket, denied.Denial) : null;
     }
+
+    /// <summary>Like a canned ACL, a grant to the writer or the bucket's owner needs no right of its own.</summary>
+    private static bool IsNeeded(S3Call call, S3Ask ask, in AccessTarget target) => ask.When is null
+        || (ask.When(call.Request.Headers)
+            && !(ask.Action == "s3:PutObjectAcl" && AclHeaders.GrantsOnlyTo(
+                call.Request.Headers, call.Target.Query, call.Caller.CanonicalId, target.Bucket!.Owner)));
 }

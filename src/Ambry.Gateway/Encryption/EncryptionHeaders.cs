@@ -36,7 +36,7 @@ internal readonly record struct EncryptionHeaders(
             : bool.TryParse(text, out bool isEnabled) ? isEnabled
             : throw Invalid(BucketKeyEnabled, "The value must be true or false.");
         var headers = new EncryptionHeaders(
-            ReadManaged(call),
+            ReadManaged(call, options),
             bucketKey,
             CustomerKey.Read(call, CustomerKey.TargetPrefix, options),
             CustomerKey.Read(call, CustomerKey.SourcePrefix, options));
@@ -106,11 +106,12 @@ internal readonly record struct EncryptionHeaders(
     private static bool IsAboutEncryption(string name) => name.StartsWith(Name, StringComparison.OrdinalIgnoreCase)
         || name.StartsWith("x-amz-copy-source-server-side-encryption", StringComparison.OrdinalIgnoreCase);
 
-    private static Envelope? ReadManaged(S3Call call)
+    private static Envelope? ReadManaged(S3Call call, GatewayOptions options)
     {
         string? algorithm = call.Header(Name)?.Trim();
         string? keyId = call.Header(KeyId)?.Trim();
         string? context = call.Header(Context);
+        KeyArns.Check(call, keyId, options);
         Envelope? envelope = algorithm is null ? null : ToEnvelope(algorithm, keyId);
         if ((keyId ?? context) is not null && envelope is not { Kind: EncryptionKind.Kms })
         {

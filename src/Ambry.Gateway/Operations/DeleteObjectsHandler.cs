@@ -31,16 +31,41 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         var body = await RequestBody.ReadDocumentAsync(call, Rules, options.DeleteDocumentBytesMax);
         var request = DeleteObjectsRequest.Parse(body);
         var results = new XmlDeleted[request.Items.Count];
+        if (Permissions.HasPolicies(call.Caller, call.Access))
+        {
+            call.Permissions.KeysOf(call).Batch = new ResourceBatch(request.Items
+                .Where(item => item.Key.Length <= S3Target.KeyLengthMaxBytes)
+                .Select(item => call.TargetFor(item.Key).Resource));
+        }
+
+        var deciding = new Lock();
         var bounds = new ParallelOptions { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = call.Aborted };
         await Parallel.ForAsync(0, results.Length, bounds, async (index, token) =>
         {
-            results[index] = await DeleteAsync(call, request.Items[index], token);
+            results[index] = await DeleteAsync(call, request.Items[index], deciding, token);
         });
         await ResponseDocuments.WriteAsync(
             call, StatusCodes.Status200OK, new DeleteResultDocument(results, request.IsQuiet));
     }
 
-    private async ValueTask<XmlDeleted> DeleteAsync(S3Call call, DeleteObjectsItem item, CancellationToken token)
+    /// <param name="deciding">Guards the state that the decisions of the request share.</param>
+    private static Decision Decide(S3Call call, in AccessTarget target, bool reads, Lock deciding, out string action)
+    {
+        lock (deciding)
+        {
+            var decision = call.Permissions.DecideOperation(call, target, ofSource: false, out action);
+            if (decision.Grant is null || !reads)
+            {
+                return decision;
+            }
+
+            action = ConditionReads.ActionFor(target.VersionId);
+            return call.Permissions.Decide(call, action, target) is { Grant: null } denied ? denied : decision;
+        }
+    }
+
+    private async ValueTask<XmlDeleted> DeleteAsync(
+        S3Call call, DeleteObjectsItem item, Lock deciding, CancellationToken token)
     {
         if (item.Key.Length > S3Target.KeyLengthMaxBytes)
         {
@@ -54,12 +79,13 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
             VersionId = item.VersionId,
             Keys = match is null ? null : ConditionValues.Empty.With("s3:if-match", match),
         };
-        if (call.Access.Acl is not null && !item.Key.IsEmpty)
+        var reads = ConditionReads.AreIn(condition);
+        if ((call.Access.Acl is not null || (reads && call.Access.DependsOnObject(call.Caller))) && !item.Key.IsEmpty)
         {
             target = target with { Version = (await target.InspectAsync(store, token)).Value?.Version };
         }
 
-        var decision = call.Permissions.DecideOperation(call, target, ofSource: false, out var action);
+        var decision = Decide(call, target, reads, deciding, out var action);
         if (decision.Grant is null)
         {
             var denial = Permissions.Deny(call, action, target, decision.Denial);

@@ -8,6 +8,7 @@ using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
 using Ambry.S3.Names;
+using Ambry.S3.Operations;
 using Ambry.S3.Payload;
 
 namespace Ambry.Gateway.Operations;
@@ -22,6 +23,10 @@ internal sealed class ObjectAppender(IObjectStore store, TimeProvider time, Obje
     private const string SizeHeader = "x-amz-object-size";
 
     public static bool IsAsked(S3Call call) => call.Header(OffsetHeader) is not null;
+
+    /// <summary>Whether the request appends at an offset other than 0, so that it cannot create an object.</summary>
+    public static bool Extends(S3Call call) => call.Operation.Kind == S3OperationKind.PutObject
+        && call.Header(OffsetHeader).AsSpan().ContainsAnyInRange('1', '9');
 
     /// <summary>Null when there is no object yet, and one may be created.</summary>
     public async Task<StoredObject?> AppendAsync(S3Call call, WriteConditions conditions)

@@ -32,7 +32,10 @@ internal sealed class RenameObjectHandler(IObjectStore store) : IOperationHandle
         }
 
         var request = new RenameObjectRequest(
-            ReadToken(call), Conditions(call), (from, displaced) => Check(call, from, displaced));
+            ReadToken(call), Conditions(call), (from, displaced) => Check(call, from, displaced))
+        {
+            MayKeep = changed => ObjectPermissions.MayKeep(call, changed),
+        };
         var renamed = await store.RenameObjectAsync(source, call.Path, request, call.Aborted);
         if (renamed.Error == ObjectError.NoSuchKey)
         {

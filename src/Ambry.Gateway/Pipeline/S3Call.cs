@@ -40,6 +40,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
 
     public Prefetched? Prefetched { get; set; }
 
+    /// <summary>Null until a policy takes part in a decision.</summary>
+    public RequestKeys? Keys { get; set; }
+
     /// <summary>Null for a request of IAM or STS.</summary>
     public AccessAudit? Audit { get; init; }
 

@@ -44,6 +44,21 @@ public static class AclHeaders
                 S3Errors.InvalidRequest, "Specifying both Canned ACLs and Header Grants is not allowed");
     }
 
+    /// <summary>Whether the headers are valid and grant to no account but these two.</summary>
+    public static bool GrantsOnlyTo(S3Headers headers, S3Query query, string writer, string bucketOwner)
+    {
+        try
+        {
+            return Parse(headers, query, writer, bucketOwner)?.Grants.All(grant =>
+                grant.Grantee == AclGrantee.Account && (grant.Account == writer || grant.Account == bucketOwner))
+                != false;
+        }
+        catch (S3Exception)
+        {
+            return false;
+        }
+    }
+
     /// <summary>
     /// Whether the headers may give access to others than the writer and the bucket's owner. Many clients send
     /// "private" with every upload, and need no permission to set ACLs for that.
@@ -65,7 +80,7 @@ public static class AclHeaders
         ? value.Trim() is not ("" or "private" or "bucket-owner-read" or BucketOwnerFullControl)
         : name.StartsWith(GrantPrefix, StringComparison.OrdinalIgnoreCase) && !string.IsNullOrWhiteSpace(value);
 
-    private static AclGrant[] GrantsOf(string canned, string owner, string bucketOwner) => canned switch
+    internal static AclGrant[] GrantsOf(string canned, string owner, string bucketOwner) => canned switch
     {
         "bucket-owner-read" or BucketOwnerFullControl when owner == bucketOwner => [],
         "private" => [],

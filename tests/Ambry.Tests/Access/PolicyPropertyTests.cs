@@ -57,12 +57,37 @@ public sealed class PolicyPropertyTests
     }
 
     [Fact]
+    public void A_batch_changes_no_decision()
+    {
+        for (var round = 0; round < 1000; round++)
+        {
+            var (who, policy) = (NextCaller(), NextPolicy(PolicyKind.Resource).Policy);
+            var context = Types.Aggregate(
+                ConditionValues.Empty, (all, type) => all.With(type.Key, Some(0, 2, () => Pick(type.Actual))));
+            var facts = new Facts(Pick("one one two")) { Policy = policy, Context = context };
+            var resources = Array.ConvertAll(
+                Some(1, 4, () => Pick("0 a ab a* a/b b")), key => new Resource("b", Encoding.UTF8.GetBytes(key)));
+            var batch = new ResourceBatch(resources);
+            foreach (var resource in resources.Concat(resources))
+            {
+                var ask = new Ask(Pick("s3:GetObject s3:PutObject other:GetThing"), resource);
+
+                var batched = AccessRules.Decide(who, ask, facts with { Batch = batch }, AccessState.Empty);
+
+                var alone = AccessRules.Decide(who, ask, facts, AccessState.Empty);
+                (batched.Reason, batched.Denial)
+                    .ShouldBe((alone.Reason, alone.Denial), $"seed {TestSeed.Value}, round {round}");
+            }
+        }
+    }
+
+    [Fact]
     public void Wildcards_agree_with_dynamic_programming()
     {
         var matched = 0;
         for (var round = 0; round < 2000; round++)
         {
-            // Long texts with few stars reach the bit-parallel search and its word boundaries.
+            // Long texts with few stars have long segments and many near misses.
             var length = round % 2 == 0 ? 8 : 200;
             var text = string.Concat(Some(0, length, () => Pick("a a a b š")));
             var pattern = Pick("* * ") + string.Concat(text.Select(character => _random.Next(length) switch

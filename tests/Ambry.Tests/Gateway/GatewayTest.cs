@@ -1,4 +1,5 @@
 using Ambry.Gateway;
+using Ambry.Metadata;
 using Xunit;
 
 namespace Ambry.Tests.Gateway;
@@ -12,9 +13,12 @@ public abstract class GatewayTest : IAsyncLifetime
 
     private protected virtual GatewayOptions Options => new();
 
+    /// <summary>Holds the buckets and objects in place of the world's model.</summary>
+    private protected virtual IMetadataStore? Shards => null;
+
     public async Task InitializeAsync()
     {
-        _world = await GatewayWorld.StartAsync(Options);
+        _world = await GatewayWorld.StartAsync(Options, shards: Shards);
         await PrepareAsync();
     }
 

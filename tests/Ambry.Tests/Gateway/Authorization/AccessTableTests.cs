@@ -8,7 +8,7 @@ using static Ambry.Tests.Access.PolicyTexts;
 namespace Ambry.Tests.Gateway.Authorization;
 
 /// <summary>Every operation of the table, with the request of its row in <see cref="ErrorTable"/>, by caller.</summary>
-public sealed class AccessTableTests : AccessTest
+public sealed partial class AccessTableTests : AccessTest
 {
     private const string Everything = "bucket bucket/*";
 

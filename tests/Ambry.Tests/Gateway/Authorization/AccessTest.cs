@@ -37,6 +37,10 @@ public abstract class AccessTest : GatewayTest
     private protected static string Ownership(string value) =>
         $"<OwnershipControls><Rule><ObjectOwnership>{value}</ObjectOwnership></Rule></OwnershipControls>";
 
+    private protected static string Completion(Answer part) =>
+        $"<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>{part["ETag"]}</ETag></Part>"
+        + "</CompleteMultipartUpload>";
+
     private protected override async Task PrepareAsync()
     {
         World.Callers[Owner] = new(PrincipalKind.Account, Owner, Owner) { AccountNumber = OwnerNumber };
@@ -54,6 +58,11 @@ public abstract class AccessTest : GatewayTest
 
     private protected Task SetOwnershipAsync(string value = "ObjectWriter") =>
         ExpectAsync("200", Owner, "PUT /bucket?ownershipControls", Ownership(value));
+
+    /// <summary>Starts a multipart upload and returns its path and query.</summary>
+    private protected async Task<string> BeginAsync(string caller, string key, string headers) =>
+        $"/bucket/{key}?uploadId="
+        + (await ExpectAsync("200", caller, $"POST /bucket/{key}?uploads|{headers}")).Value("UploadId");
 
     private protected async Task<Answer> ExpectAsync(string expected, string caller, string request, string body = "")
     {

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using Ambry.Gateway;
 using Ambry.Objects;
 using Shouldly;
@@ -124,6 +126,23 @@ public sealed class BucketPolicyTests : AccessTest
         Show(await RawClient.SendAsync(World.Address, url, null)).ShouldBe("200");
         World.Time.Advance(TimeSpan.FromMinutes(2));
         Show(await RawClient.SendAsync(World.Address, url, null)).ShouldBe(Denied);
+    }
+
+    [Fact]
+    public async Task A_url_of_version_2_is_older_than_any_limit()
+    {
+        var expires = World.Time.GetUtcNow().AddHours(1).ToUnixTimeSeconds();
+        var signature = Convert.ToBase64String(CryptographicOperations.HmacData(
+            HashAlgorithmName.SHA1,
+            Encoding.UTF8.GetBytes(GatewayWorld.Secret),
+            Encoding.UTF8.GetBytes($"GET\n\n\n{expires}\n/bucket/x")));
+        var url = Encoding.UTF8.GetBytes(
+            $"GET /bucket/x?AWSAccessKeyId={Owner}&Expires={expires}&Signature={Uri.EscapeDataString(signature)} "
+            + $"HTTP/1.1\r\nHost: {World.Address}\r\n\r\n");
+        Show(await RawClient.SendAsync(World.Address, url, null)).ShouldBe("200");
+        await SetPolicyAsync(Deny("*", "bucket/*", "*", "'NumericGreaterThan':{'s3:signatureAge':604800000}"));
+        Show(await RawClient.SendAsync(World.Address, url, null)).ShouldBe(Denied);
+        await ExpectAsync("200", Owner, "GET /bucket/x");
     }
 
     [Fact]

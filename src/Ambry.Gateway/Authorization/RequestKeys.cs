@@ -1,0 +1,88 @@
+using System.Security.Authentication;
+using Ambry.Access;
+using Ambry.Gateway.Pipeline;
+using Ambry.S3.Operations;
+using Ambry.S3.Xml;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Ambry.Gateway.Authorization;
+
+/// <summary>
+/// The state that the decisions of one request share: its budget, and the condition keys that do not depend on a
+/// resource. Each key is computed once, because the budget does not count the parsing of headers. Not thread safe.
+/// </summary>
+internal sealed class RequestKeys(S3Call call, GatewayOptions options, TimeProvider time)
+{
+    private Dictionary<string, ConditionValue>? _found;
+
+    public MatchBudget Budget { get; } = new();
+
+    /// <summary>The keys of DeleteObjects.</summary>
+    public ResourceBatch? Batch { get; set; }
+
+    /// <summary>The bucket's encryption setting, if the request writes a version.</summary>
+    public ReadOnlyMemory<byte>? EncryptionDocument { get; set; }
+
+    public EncryptionConfiguration? DefaultEncryption =>
+        field ??= EncryptionDocument is { } document ? EncryptionConfiguration.Parse(document) : null;
+
+    private OperationKeys Operation => field ??= new OperationKeys(call, time);
+
+    private ClientOrigin Origin => ClientOrigin.Of(call.Http, options.TrustedProxies);
+
+    public ConditionValue Find(ConditionKey key)
+    {
+        if (key.Tag.Length > 0)
+        {
+            return Operation.Find(key);
+        }
+
+        if (!(_found ??= []).TryGetValue(key.Name, out var value))
+        {
+            _found.Add(key.Name, value = Compute(key));
+        }
+
+        return value;
+    }
+
+    private ConditionValue Compute(ConditionKey key) => key.Name switch
+    {
+        "aws:sourceip" => Origin.Address?.ToString(),
+        "aws:securetransport" => Origin.IsSecure,
+        "aws:currenttime" => time.GetUtcNow(),
+        "aws:epochtime" => time.GetUtcNow().ToUnixTimeSeconds().ToString(),
+        "aws:referer" => (string?)call.Http.Request.Headers.Referer,
+        "aws:useragent" => (string?)call.Http.Request.Headers.UserAgent,
+        "aws:requestedregion" => options.Region,
+        "s3:tlsversion" => Origin.IsForwarded ? null : TlsVersion(),
+        "s3:x-amz-content-sha256" => call.Authentication.PayloadHash,
+        "s3:authtype" or "s3:signatureversion" or "s3:signatureage" => OfSignature(key.Name),
+        _ => Operation.Find(key),
+    };
+
+    private string? TlsVersion() => call.Http.Features.Get<ITlsHandshakeFeature>()?.Protocol switch
+    {
+        null => null,
+        SslProtocols.Tls13 => "1.3",
+        SslProtocols.Tls12 => "1.2",
+        _ => "1.0",
+    };
+
+    private string? OfSignature(string key)
+    {
+        var signed = call.Authentication;
+        var isForm = call.Operation.Kind == S3OperationKind.PostObject;
+        var signedAt = isForm ? call.Upload.Form.SignedAt : signed.SignedAt;
+        return signed.Credential is null ? null : key switch
+        {
+            "s3:authtype" => isForm ? "POST" : signed.IsPresigned ? "REST-QUERY-STRING" : "REST-HEADER",
+            "s3:signatureversion" => signedAt is null ? "AWS" : "AWS4-HMAC-SHA256",
+
+            // A form is valid before its date, so a negative age would pass every limit until then. Version 2 signs
+            // no date, so it has the greatest age.
+            _ => isForm || signed.IsPresigned
+                ? ((time.GetUtcNow() - signedAt)?.Duration() ?? TimeSpan.MaxValue).TotalMilliseconds.ToString("0")
+                : null,
+        };
+    }
+}
