@@ -14,6 +14,8 @@ internal sealed class QueryCall(
     S3Credential? credential,
     SessionCredentials credentials)
 {
+    private readonly MatchBudget _budget = new();
+
     public required QueryParameters Parameters { get; init; }
 
     /// <summary>Null only for an action that is not signed.</summary>
@@ -48,7 +50,7 @@ internal sealed class QueryCall(
         IsChecked = true;
         var ask = new Ask(askedAction, Resource.OfArn(resourceArn));
         var context = new Keys(facts.Context, requestKeys);
-        Decision decision = AccessRules.Decide(who, ask, facts with { Context = context }, state);
+        Decision decision = AccessRules.Decide(who, ask, facts with { Context = context, Budget = _budget }, state);
         if (decision.Grant is null)
         {
             bool isOwn = who.IsOfAccount && who.Account == facts.Owner;

@@ -27,6 +27,54 @@ public sealed class IamPermissionTests : SessionWorld
             IamAsync("PutUserPolicy", "UserName=caller", "PolicyName=p", $"PolicyDocument={Policy(rights)}");
     }
 
+    /// <summary>The row "Deny on an attribute of the stored version" for IAM and STS.</summary>
+    [Fact]
+    public async Task A_deny_on_a_tag_of_the_stored_entity_holds_for_every_action()
+    {
+        string[] parameters = await CreateEntitiesAsync();
+        await IamAsync("UpdateAssumeRolePolicy", "RoleName=ci", $"PolicyDocument={Policy(Trusting(Number))}");
+        Keys caller = await CreateUserAsync(
+            "caller",
+            $"{Everything},{{'Effect':'Deny','Action':'*','Resource':'*',"
+            + "'Condition':{'StringEquals':{'aws:ResourceTag/team':'red'}}}");
+        (await AssumeAsync(caller, "p/ci")).Succeeded();
+        foreach (string kind in (string[])["User", "Role", "Policy"])
+        {
+            await IamAsync($"Tag{kind}", [.. parameters, "Tags.member.1.Key=team", "Tags.member.1.Value=red"]);
+        }
+
+        (await AssumeAsync(caller, "p/ci")).ShouldFail(Denied, "explicit deny");
+        foreach (string action in Actions())
+        {
+            // Groups have no tags, and a creation has no stored entity.
+            bool isTagged = ResourceOf(action) is not ("*" or $"{Iam}:group/p/staff")
+                && action is not ("CreateUser" or "CreateRole" or "CreatePolicy");
+            (await CallAsync(caller, action, parameters) == Denied).ShouldBe(isTagged, action);
+        }
+    }
+
+    [Fact]
+    public async Task A_simulation_ends_its_page_where_the_budget_for_matching_ends()
+    {
+        string patterns = string.Join("','", Enumerable.Repeat("*a?ba*", 100));
+        string costly = "{'Effect':'Deny','Action':'*','Resource':'*',"
+            + $"'Condition':{{'StringLike':{{'aws:Referer':['{patterns}']}}}}}}";
+        string[] parameters =
+        [
+            $"PolicyInputList.member.1={Policy(Everything, costly)}",
+            "ContextEntries.member.1.ContextKeyName=aws:Referer",
+            $"ContextEntries.member.1.ContextKeyValues.member.1={new string('a', 4096)}",
+            .. Enumerable.Range(1, 4).Select(number => $"ActionNames.member.{number}=other:Action{number}"),
+        ];
+
+        Reply first = await IamAsync("SimulateCustomPolicy", parameters);
+        Reply second = await IamAsync("SimulateCustomPolicy", [.. parameters, $"Marker={first["Marker"]}"]);
+
+        (first["IsTruncated"], second["IsTruncated"]).ShouldBe(("true", "false"));
+        second["EvalActionName"].ShouldBe("other:Action3");
+        (first.Text + second.Text).ShouldNotContain("implicitDeny");
+    }
+
     [Fact]
     public async Task No_action_of_another_account_reads_or_changes_an_entity()
     {

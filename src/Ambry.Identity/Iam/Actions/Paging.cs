@@ -18,12 +18,14 @@ internal static class Paging
     /// <summary>Returns one page, and adds IsTruncated and Marker to the result.</summary>
     /// <param name="listFrom">Lists the items from a key on, in ordinal order of their keys.</param>
     /// <param name="countMax">A page may be shorter than MaxItems.</param>
+    /// <param name="admits">Receives the items of the page in order, and ends it before the first it refuses.</param>
     public static List<T> Take<T>(
         IamCall call,
         QueryResult result,
         Func<string, IEnumerable<T>> listFrom,
         Func<T, string> keyOf,
-        int countMax = ItemsMax)
+        int countMax = ItemsMax,
+        Func<T, bool>? admits = null)
     {
         int count = Math.Min(call.Parameters.Integer("MaxItems", 1, ItemsMax) ?? ItemsDefault, countMax);
         string marker = call.Parameters.Optional("Marker", 1, MarkerLengthMax) ?? "";
@@ -31,11 +33,12 @@ internal static class Paging
             ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(marker))
             : throw IamErrors.Validation("Invalid Marker.");
         List<T> page = [.. listFrom(from).Take(count + 1)];
+        count = admits is null ? count : page.Take(count).TakeWhile(admits).Count();
         result.Add("IsTruncated", page.Count > count);
         if (page.Count > count)
         {
             result.Add("Marker", Base64Url.EncodeToString(Encoding.UTF8.GetBytes(keyOf(page[count]))));
-            page.RemoveAt(count);
+            page.RemoveRange(count, page.Count - count);
         }
 
         return page;

@@ -14,12 +14,7 @@ internal static class SimulationActions
     private const int ListLengthMax = 100;
     private const int PoliciesMax = 10;
     private const int ResourceLengthMax = 2048;
-
-    /// <summary>Every pattern is matched against every value, so this bounds the work of one decision.</summary>
     private const int ContextLengthMax = 4096;
-
-    /// <summary>Ordinary policies take microseconds for a decision.</summary>
-    private static readonly TimeSpan WorkMax = TimeSpan.FromSeconds(2);
 
     public static void Register(IamActionTable table)
     {
@@ -60,6 +55,7 @@ internal static class SimulationActions
         var facts = new Facts(who.Account)
         {
             Context = ReadContext(call),
+            Budget = new MatchBudget(),
             Policy = call.Parameters.Optional("ResourcePolicy", 1, Policy.TextLengthMax) is { } text
                 ? Compile(text, PolicyKind.Resource)
                 : null,
@@ -74,13 +70,24 @@ internal static class SimulationActions
 
         IEnumerable<Question> all = actions.SelectMany(
             (action, i) => resources.Select((resource, j) => new Question($"{i:D3}{j:D3}", action, resource)));
+        return DecidePage(call, who, facts, all);
+    }
+
+    /// <summary>
+    /// The page ends where its questions have used up the budget. A question that does so alone is denied, as its
+    /// request would be.
+    /// </summary>
+    private static QueryResult DecidePage(IamCall call, Principal who, Facts facts, IEnumerable<Question> all)
+    {
         var result = new QueryResult();
+        List<QueryResult> decided = [];
         List<Question> page = Paging.Take(
-            call, result, from => Paging.Sort(all, one => one.Key, from), one => one.Key, ListLengthMax);
-        long begun = TimeProvider.System.GetTimestamp();
-        result.Add("EvaluationResults", page.ConvertAll(one => TimeProvider.System.GetElapsedTime(begun) < WorkMax
-            ? Decide(who, one.Action, one.Resource, facts)
-            : throw IamErrors.InvalidInput("The simulation takes too long. Ask for fewer results with MaxItems.")));
+            call, result, from => Paging.Sort(all, one => one.Key, from), one => one.Key, ListLengthMax, one =>
+            {
+                decided.Add(Decide(who, one.Action, one.Resource, facts));
+                return decided.Count == 1 || !facts.Budget!.IsExceeded;
+            });
+        result.Add("EvaluationResults", decided[..page.Count]);
         return result;
     }
 
@@ -104,7 +111,7 @@ internal static class SimulationActions
     {
         List<StatementResult> trace = [];
         Decision decision = AccessRules.Decide(
-            who, new Ask(action, Resource.OfArn(resource)), facts, AccessState.Empty, trace);
+            who, new Ask(action, Resource.OfArn(resource)), facts, AccessState.Empty, trace, isTraceBrief: true);
         bool isAllowed = decision.Grant is not null;
         IEnumerable<QueryResult> matched = trace
             .Where(statement => statement.Applies && statement.IsDeny != isAllowed)
