@@ -6,6 +6,7 @@ using Ambry.Bench.Engine;
 using Ambry.Bench.Lifecycle;
 using Ambry.Bench.Listings;
 using Ambry.Bench.MetadataStore;
+using Ambry.Bench.Policies;
 using Ambry.Bench.S3;
 
 var root = new RootCommand(
@@ -13,6 +14,6 @@ var root = new RootCommand(
 {
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
-    S3Command.CreateGrowth(), ChildCommand.Create(), MetadataChildCommand.Create(),
+    S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(), MetadataChildCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();
