@@ -39,7 +39,7 @@ public sealed partial class HeaderTableTests
             .Distinct()
             .ShouldBeSubsetOf(
             [
-                "ClientOrigin", "ConnectionHeader", "Cors", "FormAuthentication", "LocalCaller", "RequestContext",
+                "ClientOrigin", "ConnectionHeader", "Cors", "FormAuthentication", "LocalCaller", "RequestKeys",
                 "RequestReader", "RequestSpans", "S3Gateway", "ServerTiming", "ServiceRequest", "UnreadBody",
             ]);
 
