@@ -103,6 +103,8 @@ internal static class S3CompatibilityPage
         page.Append("Every operation on an existing bucket evaluates `x-amz-expected-bucket-owner`. A PUT, POST or\n");
         page.Append("DELETE with another condition that is not in its row answers NotImplemented. A condition in\n");
         page.Append("the query of a change that is not presigned answers InvalidArgument.\n\n");
+        page.Append("The steps of a multipart upload may repeat each other's conditions. CreateMultipartUpload\n");
+        page.Append("checks its conditions at that moment only, so send them with the completion too.\n\n");
         page.Append("| Operation | Conditions |\n|---|---|\n");
         foreach (var (kind, names) in ChangeConditions.Evaluated.OrderBy(row => $"{row.Key}", StringComparer.Ordinal))
         {

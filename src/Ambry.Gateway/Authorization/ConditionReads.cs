@@ -14,7 +14,8 @@ internal static class ConditionReads
 
     public static bool AreIn(S3Call call) => call.Operation.Kind switch
     {
-        PutObject or PostObject or CopyObject or CompleteMultipartUpload => IsTag(call.Header("If-Match")),
+        PutObject or PostObject or CopyObject or CreateMultipartUpload or CompleteMultipartUpload =>
+            IsTag(call.Header("If-Match")),
         DeleteObject => IsTag(call.Header("If-Match"))
             || (call.Header("x-amz-if-match-size") ?? call.Header("x-amz-if-match-last-modified-time")) is not null,
         RenameObject => IsTag(call.Header("If-Match")) || IsTag(call.Header("If-None-Match"))
@@ -25,5 +26,5 @@ internal static class ConditionReads
     public static bool AreIn(WriteCondition condition) =>
         IsTag(condition.IfMatch) || condition.IfLastModified is not null || condition.IfSizeBytes is not null;
 
-    private static bool IsTag(string? value) => value is not null && value.Trim().Trim('"') != "*";
+    public static bool IsTag(string? value) => value is not null && value.Trim().Trim('"') != "*";
 }

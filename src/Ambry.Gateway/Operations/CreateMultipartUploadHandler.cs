@@ -3,6 +3,7 @@ using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
+using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
 using Ambry.S3.Operations;
 using Ambry.S3.Xml;
@@ -22,6 +23,11 @@ internal sealed class CreateMultipartUploadHandler(
         var metadata = ObjectMetadata.Read(call, options.UserMetadataBytesMax);
         var tags = ObjectTags.Read(call);
         var (algorithm, isComposite) = ReadChecksum(call);
+        if (WriteConditions.Parse(call.Request.Headers) is { IsEmpty: false } conditions)
+        {
+            await LookAhead.CheckAsync(store, call, conditions);
+        }
+
         var name = algorithm is { } known ? ChecksumAlgorithms.Name(known) : null;
         var request = new CreateUploadRequest(call.Owner, metadata.Headers, metadata.UserMetadata, name, isComposite)
         {

@@ -27,12 +27,27 @@ public static class ChangeConditions
         {
             [S3OperationKind.PutObject] = OfWrite,
             [S3OperationKind.PostObject] = OfWrite,
+            [S3OperationKind.CreateMultipartUpload] = OfWrite,
             [S3OperationKind.CompleteMultipartUpload] = OfWrite,
             [S3OperationKind.CopyObject] = [.. OfWrite, .. OfCopySource],
             [S3OperationKind.UploadPartCopy] = OfCopySource,
             [S3OperationKind.RenameObject] =
                 [.. OfHttp, .. OfHttp.Select(name => $"{RenameSource.HeaderName}-{name}")],
             [S3OperationKind.DeleteObject] = ["if-match", DeleteConditions.SizeHeader, DeleteConditions.TimeHeader],
+        };
+
+    /// <summary>
+    /// The conditions that another step of the same multipart upload evaluates. AWS's transfer client repeats the
+    /// headers of a large PutObject or CopyObject on every step.
+    /// </summary>
+    public static IReadOnlyDictionary<S3OperationKind, string[]> Repeated { get; } =
+        new Dictionary<S3OperationKind, string[]>
+        {
+            [S3OperationKind.CreateMultipartUpload] = OfCopySource,
+            [S3OperationKind.UploadPart] = OfWrite,
+            [S3OperationKind.UploadPartCopy] = OfWrite,
+            [S3OperationKind.CompleteMultipartUpload] = OfCopySource,
+            [S3OperationKind.AbortMultipartUpload] = [.. OfWrite, .. OfCopySource],
         };
 
     /// <summary>Whether a header is a condition. Recognises future ones of AWS by the form of their names.</summary>
@@ -73,7 +88,8 @@ public static class ChangeConditions
 
     private static void CheckHeader(S3Operation operation, string name, string value)
     {
-        if (name != ExpectedOwner && !Evaluated.GetValueOrDefault(operation.Kind, []).Contains(name))
+        if (name != ExpectedOwner && !Evaluated.GetValueOrDefault(operation.Kind, []).Contains(name)
+            && !Repeated.GetValueOrDefault(operation.Kind, []).Contains(name))
         {
             throw Refusal(S3Errors.NotImplemented, $"{operation.Name} does not evaluate {name}.", name, value);
         }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ambry.S3.Conditions;
 using Ambry.S3.Operations;
 using Shouldly;
 using Xunit;
@@ -43,7 +44,9 @@ public sealed class ConditionalChangeTests : GatewayTest
 
             // A bucket that is yet to be created has no owner to compare with, nor has an account.
             var hasOwner = operation.Level != S3Level.Service && row.Kind != S3OperationKind.CreateBucket;
-            foreach (var condition in Failing.Where(one => hasOwner || one.Name != "x-amz-expected-bucket-owner"))
+            var repeated = isInQuery ? [] : ChangeConditions.Repeated.GetValueOrDefault(row.Kind, []);
+            foreach (var condition in Failing.Where(one => (hasOwner || one.Name != "x-amz-expected-bucket-owner")
+                && !repeated.Contains(one.Name, StringComparer.OrdinalIgnoreCase)))
             {
                 var answer = await SendAsync(operation, row, upload, condition, isInQuery);
                 var isRefused = answer.Status == 501 || (isInQuery && answer.Code == "InvalidArgument")
@@ -58,6 +61,26 @@ public sealed class ConditionalChangeTests : GatewayTest
 
         wrong.ShouldBeEmpty();
         (await World.GetAsync(Key)).Text.ShouldBe("old");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_upload_may_repeat_its_condition_on_every_step(bool isOverwritten)
+    {
+        (string, string)[] condition = [("If-Match", (await World.HeadAsync(Key))["ETag"]!)];
+        var upload = (await World.SendAsync("POST", Key, [("uploads", "")], condition)).Value("UploadId");
+        (string, string) id = ("uploadId", upload.ShouldNotBeNull());
+        var part = await World.SendAsync("PUT", Key, [("partNumber", "1"), id], condition, "new"u8.ToArray());
+        await (isOverwritten ? World.PutAsync(Key, "other") : Task.CompletedTask);
+        var list = Encoding.UTF8.GetBytes(
+            $"<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>{part["ETag"]}</ETag></Part>"
+            + "</CompleteMultipartUpload>");
+
+        var completed = await World.SendAsync("POST", Key, [id], condition, list);
+
+        (completed.Status, (await World.GetAsync(Key)).Text).ShouldBe(isOverwritten ? (412, "other") : (200, "new"));
+        (await World.SendAsync("DELETE", Key, [id], condition)).Status.ShouldBe(isOverwritten ? 204 : 404);
     }
 
     [Theory]
