@@ -255,7 +255,7 @@ internal sealed class BlobReader(StoreServices services, StoreLifecycle lifecycl
         if (found.Kind == StoreRecordKind.Delete)
         {
             if (!request.IncludeDeleted
-                || !LifetimeRules.IsRetained(found, services.Clock.NowMillis, services.RetentionOf(found)))
+                || !LifetimeRules.IsRetained(found, services.Clock.NowMillis, services.Options.DeletedRetention))
             {
                 return new ReadableBlob(PeerError.Deleted);
             }

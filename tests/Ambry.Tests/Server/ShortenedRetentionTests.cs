@@ -78,6 +78,9 @@ public sealed class ShortenedRetentionTests
         // The last blob is still in the tail, but compaction has seen its retention end.
         await worker.RunOnceAsync(default);
         (await UndeleteAsync(world, DiskWorld.Blob(0, seen.Count - 1))).ShouldBe(PeerError.UndeleteRefused);
+        using GetBlobResponse running = await world.Node.GetAsync(
+            new GetBlobRequest(DiskWorld.Blob(0, seen.Count - 1), IncludeDeleted: true), default);
+        running.Error.ShouldBe(PeerError.None, "a download goes on while the bytes are there");
         await OverwriteAsync(world, 1, first: 1000);
         (await UndeleteAsync(world, DiskWorld.Blob(0, 1000))).ShouldBe(PeerError.None);
     }
