@@ -246,7 +246,16 @@ internal sealed class MultipartUploads(
         var found = await reads.FindObjectAsync(path, versionId: null, token);
         bool isTheOne = found.Value is not null && UploadIds.TryParse(uploadId, out var id)
             && found.Value.Version.UploadId == id;
-        return isTheOne || found.Error == ObjectError.NoSuchBucket ? found : ObjectError.NoSuchUpload;
+        if (!isTheOne)
+        {
+            return found.Error == ObjectError.NoSuchBucket ? found : ObjectError.NoSuchUpload;
+        }
+
+        // The first answer may have been an error, because a late commit had lost its list to the garbage scan.
+        var read = await router.GetPropertiesAsync(found.Value!.Version.Blob.Id, token);
+        return read.Error == RouterError.None ? found
+            : read.Error == RouterError.NotFound ? ObjectError.NoSuchUpload
+            : ObjectErrorMap.From(read.Error);
     }
 
     /// <summary>

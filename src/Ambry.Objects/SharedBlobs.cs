@@ -29,9 +29,10 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
         {
             await ReleaseAsync(sharing.Release);
         }
-        else if (IsLate(sharing))
+        else if (IsLate(sharing) && !await TryAddAgainAsync(sharing))
         {
-            await AddAgainAsync(sharing);
+            // The content may be gone, so the client must write again.
+            return new ObjectResult(MetadataError.Unavailable, null);
         }
 
         return result;
@@ -53,7 +54,7 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
     /// Adds the reference again. The process paused between the deadline check and the commit, so a scan may have
     /// released it.
     /// </summary>
-    private async ValueTask AddAgainAsync(Sharing sharing)
+    private async ValueTask<bool> TryAddAgainAsync(Sharing sharing)
     {
         var error = await metadata.AddReferenceAsync(
             sharing.Bucket, sharing.Key, sharing.Source, sharing.Release.ReferenceId, CancellationToken.None);
@@ -61,6 +62,8 @@ internal sealed class SharedBlobs(IMetadataStore metadata, ObjectClock clock, IL
         {
             Log.LateShareUnsafe(logger, sharing.Release.Blob, error);
         }
+
+        return error == MetadataError.None;
     }
 
     /// <param name="Source">The version, at this bucket and key, whose blob gets another key.</param>

@@ -1,3 +1,4 @@
+using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.Testing.Peers;
@@ -32,6 +33,39 @@ public sealed class LateCommitTests
             call.Operation == PeerOperation.Undelete ? PeerError.UndeleteRefused : PeerError.None;
 
         (await WriteLateAsync(world, write)).Error.ShouldBe(ObjectError.Unavailable);
+    }
+
+    [Fact]
+    public async Task A_repeated_completion_does_not_acknowledge_what_the_first_one_lost()
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        world.Routing.Peers.FaultBefore = call =>
+            call.Operation == PeerOperation.Undelete ? PeerError.UndeleteRefused : PeerError.None;
+        await WriteLateAsync(world, "complete");
+        var path = ObjectsWorld.Path("key");
+        Guid upload = (await world.Store.FindObjectAsync(path, default)).Value!.Version.UploadId!.Value;
+
+        (await world.Store.FindCompletedUploadAsync(path, UploadIds.Format(upload), default)).Error
+            .ShouldBe(ObjectError.NoSuchUpload);
+    }
+
+    [Fact]
+    public async Task A_copy_is_not_acknowledged_if_its_reference_and_its_source_are_gone()
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        await world.PutWellAsync("key", [1]);
+        world.Metadata.Before = async operation =>
+        {
+            if (operation == nameof(IMetadataStore.CommitObjectAsync))
+            {
+                world.Metadata.Before = null;
+                world.Age();
+                await world.ScanAsync();
+                await world.PutWellAsync("key", [2]);
+            }
+        };
+
+        (await world.CopyAsync("key", "copy")).Error.ShouldBe(ObjectError.Unavailable);
     }
 
     private static async Task<(ObjectError Error, BlobId[] Deleted)> WriteLateAsync(ObjectsWorld world, string write)
