@@ -42,7 +42,8 @@ public sealed class IamOperatorTests : IAsyncLifetime
         await ImportAsync(0, "root/bob", "bob-key");
         (await ImportAsync(1, "root/bob", AmbryProcess.AccessKey)).ShouldContain("already");
         (await ListBucketsAsync("bob-key")).ShouldBe("AccessDenied");
-        (await ControlAsync(0, "credential", "list")).ShouldMatch(@"root/bob +enabled +\S+Z +\S+Z +s3\b");
+        (await ControlAsync(0, "credential", "list", "--last-used"))
+            .ShouldMatch(@"root/bob +enabled +\S+Z +\S+Z +s3\b");
         (await ControlAsync(0, "access explain --user root/ann --action s3:GetObject --resource b/k".Split(' ')))
             .ShouldContain("identity-based policy arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess");
         (await ControlAsync(1, "access", "apply", Write("broken.yaml", "user: {}"))).ShouldContain("line 1");

@@ -38,9 +38,9 @@ public sealed class ControlCredentialTests : IAsyncDisposable
             "list");
 
         run.Output.ShouldBe("""
-            ACCESS KEY  USER  STATE     CREATED                   LAST USED                 SERVICE  NOTE
-            AKX         root  enabled   2026-01-02T03:04:05.000Z  2026-02-03T04:05:06.000Z  s3       n
-            AKY         ann   disabled  2026-01-02T03:04:05.000Z  -                         -
+            ACCESS KEY  USER  STATE     CREATED                   NOTE
+            AKX         root  enabled   2026-01-02T03:04:05.000Z  n
+            AKY         ann   disabled  2026-01-02T03:04:05.000Z
 
             """);
     }

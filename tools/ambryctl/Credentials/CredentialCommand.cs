@@ -119,9 +119,13 @@ internal static class CredentialCommand
 
     private static Command List(ControlStreams io)
     {
-        var command = new Command("list", "Show the keys and their last use, without their secrets.")
+        var lastUsed = new Option<bool>("--last-used")
         {
-            AdminTarget.Admin, ClusterOptions.Token, KeyOptions.Json,
+            Description = "Also show when each key last signed a request, and for which service.",
+        };
+        var command = new Command("list", "Show the keys, without their secrets.")
+        {
+            AdminTarget.Admin, ClusterOptions.Token, KeyOptions.Json, lastUsed,
         };
         command.SetAction(async (parsed, token) =>
         {
@@ -143,13 +147,15 @@ internal static class CredentialCommand
                 return 0;
             }
 
-            var table = new TextTable("ACCESS KEY", "USER", "STATE", "CREATED", "LAST USED", "SERVICE", "NOTE");
+            bool showsUse = parsed.GetValue(lastUsed);
+            string[] useTitles = showsUse ? ["LAST USED", "SERVICE"] : [];
+            var table = new TextTable(["ACCESS KEY", "USER", "STATE", "CREATED", .. useTitles, "NOTE"]);
             foreach (KnownKey key in list.Credentials)
             {
                 string state = key.IsEnabled ? "enabled" : "disabled";
                 string user = $"{key.User ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
-                (string created, string used) = (Formats.Time(key.CreatedAt), Formats.Time(key.LastUsedAt));
-                table.Add(key.AccessKey, user, state, created, used, key.LastUsedService ?? "-", key.Note);
+                string[] use = showsUse ? [Formats.Time(key.LastUsedAt), key.LastUsedService ?? "-"] : [];
+                table.Add([key.AccessKey, user, state, Formats.Time(key.CreatedAt), .. use, key.Note]);
             }
 
             await table.PrintAsync(io.Output);
