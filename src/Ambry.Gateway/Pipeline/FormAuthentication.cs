@@ -1,3 +1,4 @@
+using Ambry.Gateway.Authorization;
 using Ambry.S3.Auth;
 using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
@@ -38,7 +39,10 @@ internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProo
         call.Upload = new FormUpload(form, file, sizes);
     }
 
-    /// <summary>Conditions are the only unsigned headers that apply, because they only restrict the request.</summary>
+    /// <summary>
+    /// Conditions are the only unsigned headers that apply, because they only restrict the request. The exception is an
+    /// ETag: the bearer of a form could test guesses about every key of its policy, with the signer's right to read.
+    /// </summary>
     private static S3Headers Headers(PostForm form, S3Headers sent)
     {
         var headers = form.ToHeaders();
@@ -46,6 +50,12 @@ internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProo
         {
             if (ChangeConditions.IsOne(name) && headers[name] != value)
             {
+                if (form["policy"] is not null && name.Equals("If-Match", StringComparison.OrdinalIgnoreCase)
+                    && ConditionReads.IsTag(value))
+                {
+                    throw new S3Exception(S3Errors.AccessDenied, "A signed form must carry If-Match as a field.");
+                }
+
                 headers.Add(name, value);
             }
         }

@@ -89,7 +89,12 @@ public abstract class AccessTest : GatewayTest
         return RawClient.SendAsync(World.Address, Encoding.UTF8.GetBytes(head), bytes);
     }
 
-    private protected Task<Answer> PostAsync(string caller, string key, params (string, string)[] more)
+    private protected Task<Answer> PostAsync(string caller, string key, params (string, string)[] more) =>
+        PostWithHeadersAsync(caller, key, "", more);
+
+    /// <param name="headers">Each one after a bar.</param>
+    private protected Task<Answer> PostWithHeadersAsync(
+        string caller, string key, string headers, params (string, string)[] more)
     {
         List<(string Name, string Value)> fields = [("key", key), .. more, .. Token(caller)];
         if (caller != Anonymous)
@@ -106,7 +111,7 @@ public abstract class AccessTest : GatewayTest
 
         var form = FormBody.Join([.. fields.Select(one => FormBody.Field(one.Name, one.Value)), FormBody.File([65])]);
         return SendAsync(
-            Anonymous, $"POST /bucket|Content-Type: {FormBody.ContentType}", Encoding.UTF8.GetString(form));
+            Anonymous, $"POST /bucket|Content-Type: {FormBody.ContentType}{headers}", Encoding.UTF8.GetString(form));
     }
 
     private protected RequestSigner Signer(string caller) =>

@@ -10,6 +10,14 @@ public sealed class ConditionalAccessTests : AccessTest
     private const string All = "bucket/*";
     private const string Rename = "PUT /bucket/x?renameObject|x-amz-rename-source: y";
 
+    [Fact]
+    public async Task The_bearer_of_a_form_cannot_add_a_guess_of_an_etag()
+    {
+        Show(await PostWithHeadersAsync(Owner, "x", "|If-Match: guess")).ShouldBe(Denied);
+        Show(await PostWithHeadersAsync(Owner, "x", "|If-None-Match: *")).ShouldBe("412 PreconditionFailed");
+        Show(await PostAsync(Owner, "x", ("If-Match", "guess"))).ShouldBe("412 PreconditionFailed");
+    }
+
     [Theory]
     [InlineData("PUT /bucket/x|If-Match: \"guess\"", "412 PreconditionFailed")]
     [InlineData("PUT /bucket/x|If-Match: guess|x-amz-copy-source: bucket/y", "412 PreconditionFailed")]
@@ -17,6 +25,7 @@ public sealed class ConditionalAccessTests : AccessTest
     [InlineData("DELETE /bucket/x?versionId=null|If-Match: guess", "412 PreconditionFailed")]
     [InlineData("DELETE /bucket/x|x-amz-if-match-size: 1", "412 PreconditionFailed")]
     [InlineData(Rename + "|If-Unmodified-Since: Thu, 01 Jan 2015 00:00:00 GMT", "412 PreconditionFailed")]
+    [InlineData("POST /bucket/x?uploads|If-Match: guess", "412 PreconditionFailed")]
     [InlineData("POST #|If-Match: guess", "412 PreconditionFailed")]
     [InlineData(Rename + "|If-Match: guess", "412 PreconditionFailed")]
     [InlineData(Rename + "|If-None-Match: guess", "200")]
