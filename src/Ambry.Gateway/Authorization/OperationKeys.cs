@@ -3,7 +3,6 @@ using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Conditions;
 using Ambry.S3.Locks;
-using Ambry.S3.Tags;
 using Ambry.S3.Xml;
 using static Ambry.S3.Operations.S3OperationKind;
 
@@ -27,7 +26,7 @@ internal sealed class OperationKeys(S3Call call, TimeProvider time)
         PutObject or CreateMultipartUpload => ObjectTags.Read(call),
         PostObject => ObjectTags.ReadForm(call, call.Upload.Form),
         CopyObject => ObjectTags.ReadReplacement(call) ?? [],
-        PutObjectTagging => Tagging.Parse(Document).Tags,
+        PutObjectTagging => ObjectTags.ReadDocument(Document),
         _ => [],
     };
 

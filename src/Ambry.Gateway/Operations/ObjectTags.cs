@@ -28,7 +28,13 @@ internal static class ObjectTags
             return Read(call);
         }
 
-        var tags = Tagging.Parse(Encoding.UTF8.GetBytes(document)).Tags;
+        return ReadDocument(Encoding.UTF8.GetBytes(document));
+    }
+
+    /// <summary>Checks the tags too, because the budget for matching policies assumes their limit.</summary>
+    public static IReadOnlyList<KeyValuePair<string, string>> ReadDocument(ReadOnlyMemory<byte> document)
+    {
+        var tags = Tagging.Parse(document).Tags;
         TagRules.Check(tags, TagOwner.Object);
         return tags;
     }

@@ -37,6 +37,18 @@ public sealed class PolicyCostTests : AccessTest
     }
 
     [Fact]
+    public async Task No_policy_is_matched_against_more_tags_than_an_object_may_have()
+    {
+        await SetPolicyAsync(
+            Allow("*", Everything, "*"), Deny("*", Everything, "*", "'StringEquals':{'s3:RequestObjectTag/0':'v'}"));
+        var tags = string.Concat(Enumerable.Range(0, 11).Select(key => $"<Tag><Key>{key}</Key><Value>v</Value></Tag>"));
+
+        var answer = await SendAsync(Owner, "PUT /bucket/x?tagging", $"<Tagging><TagSet>{tags}</TagSet></Tagging>");
+
+        answer.Status.ShouldBe(400);
+    }
+
+    [Fact]
     public async Task The_keys_of_a_bulk_delete_share_one_budget()
     {
         var resources = string.Join(' ', Enumerable.Repeat("bucket/*a?ba*", 100));
