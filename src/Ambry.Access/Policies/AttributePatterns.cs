@@ -32,6 +32,19 @@ internal sealed class AttributePatterns
     public bool ListsAnyImplied(AttributeValue value, in Evaluation evaluation) =>
         ListsAny(_specific, value.Implied, evaluation);
 
+    public bool ListsAllImplied(AttributeValue value, in Evaluation evaluation)
+    {
+        foreach (var implied in value.Implied)
+        {
+            if (!Condition.Lists(_all, implied, evaluation))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <param name="needsAll">Whether each named value must be listed, or only one.</param>
     public bool ListsNamed(AttributeValue value, bool needsAll, in Evaluation evaluation)
     {

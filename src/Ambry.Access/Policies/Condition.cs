@@ -68,6 +68,14 @@ internal sealed class Condition
         return false;
     }
 
+    /// <summary>
+    /// Whether the condition lists the encryption that a write gets by default, with an operator of this kind.
+    /// </summary>
+    public bool ListsDefaultEncryption(in Evaluation evaluation, bool isNegated) =>
+        _isNegated == isNegated && !_isNullTest
+        && Key.Name.StartsWith("s3:x-amz-server-side-encryption", StringComparison.Ordinal)
+        && evaluation.Find(Key).Attribute is { Named: [] } actual && _ofAttribute!.ListsAnyImplied(actual, evaluation);
+
     public bool Holds(in Evaluation evaluation, bool isInDeny)
     {
         var actual = evaluation.Find(Key);
@@ -103,6 +111,13 @@ internal sealed class Condition
         // Deny with Equals and Allow with NotEquals exclude their values. The other two admit them.
         var excludes = isInDeny != _isNegated;
         if (excludes && !_isNullTest && patterns.ListsAnyImplied(actual, evaluation))
+        {
+            return isInDeny;
+        }
+
+        // A list of admitted ACLs also binds a writer who spells the ACL with the other kind of header.
+        var isOfAcl = Key.Name == "s3:x-amz-acl" || Key.Name.StartsWith("s3:x-amz-grant-", StringComparison.Ordinal);
+        if (!excludes && !_isNullTest && isOfAcl && actual.Named is [] && !patterns.ListsAllImplied(actual, evaluation))
         {
             return isInDeny;
         }

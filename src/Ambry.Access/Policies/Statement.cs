@@ -159,6 +159,22 @@ internal sealed class Statement
             }
         }
 
+        // A Deny that counts a default encryption in one condition must not take it for absent in another.
+        return IsDeny && Conditions.Length > 1 && FindListingDefault(evaluation, isNegated: false) is not null
+            ? FindListingDefault(evaluation, isNegated: true)
+            : null;
+    }
+
+    private Condition? FindListingDefault(in Evaluation evaluation, bool isNegated)
+    {
+        foreach (var condition in Conditions)
+        {
+            if (condition.ListsDefaultEncryption(evaluation, isNegated))
+            {
+                return condition;
+            }
+        }
+
         return null;
     }
 }

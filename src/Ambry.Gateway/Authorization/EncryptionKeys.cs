@@ -72,10 +72,10 @@ internal sealed class EncryptionKeys(
         string[] ids = [$"key/{name}", $"alias/{name}"];
         string[] regions = [options.Region, ""];
         var arns =
-            from account in KeyArns.AccountsOf(call, target.Bucket?.Owner ?? call.Owner, options)
+            from account in KeyArns.AccountsOf(call, target.Bucket?.Owner ?? call.Owner, options).Append("")
             from region in regions
             from id in ids
             select $"arn:aws:kms:{region}:{account}:{id}";
-        return [.. arns, .. ids, name];
+        return [.. arns, .. ids, name, $"arn:aws:kms:{name}"];
     }
 }

@@ -16,6 +16,7 @@ internal static class KeyArns
     public static void Check(S3Call call, string? keyId, GatewayOptions options)
     {
         if (keyId?.Split(':') is ["arn", "aws", "kms", .. var fields]
+            && fields is not ([_] or [_, "", _])
             && !(fields is [_, var account, _] && AccountsOf(call, call.BucketOwner, options).Contains(account)))
         {
             throw new S3Exception(

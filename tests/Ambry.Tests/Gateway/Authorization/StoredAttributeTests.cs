@@ -41,6 +41,9 @@ public sealed class StoredAttributeTests : AccessTest
         { Is(KeyId, Keys + "key/payroll"), Kms + "payroll", Kms + "team-a-1" },
         { Is(KeyId, Keys + "key/payroll"), Kms + "alias/payroll", Kms + "alias/team-a-1" },
         { Is(KeyId, Keys + "key/payroll"), Kms + "arn:aws:kms:eu-west-1:000000000000:alias/payroll", "a: b" },
+        { Is(KeyId, Keys + "key/payroll"), Kms + "arn:aws:kms:payroll", Kms + "arn:aws:kms:team-a-1" },
+        { Is(KeyId, "arn:aws:kms:payroll"), Kms + "payroll", Kms + "team-a-1" },
+        { Is(KeyId, "arn:aws:kms:us-east-1::key/payroll"), Kms + "arn:aws:kms:::key/payroll", Kms + "team-a-1" },
         { Is(KeyId, "alias/payroll"), Kms + Keys + "key/payroll", Kms + "team-a-1" },
         { Is(KeyId, $"arn:aws:kms:eu-west-1:{OwnerNumber}:key/payroll"), Kms + "payroll", Kms + "team-a-1" },
         { Is(KeyId, Keys + "alias/aws/s3"), $"{Sse}: aws:kms", $"{Sse}: AES256" },
@@ -169,6 +172,31 @@ public sealed class StoredAttributeTests : AccessTest
         await ExpectAsync("200", Ann, Rename);
         await ExpectAsync("200", Ann, $"PUT /bucket/tmp|{Kms}payroll");
         await ExpectAsync(Denied, Ann, Rename);
+    }
+
+    [Theory]
+    [InlineData("payroll", "200")]
+    [InlineData("team-a-1", Denied)]
+    public async Task A_deny_of_other_keys_reads_the_default_in_all_its_conditions(string defaultKey, string expected)
+    {
+        await SetDefaultAsync($"<SSEAlgorithm>aws:kms</SSEAlgorithm><KMSMasterKeyID>{defaultKey}</KMSMasterKeyID>");
+        var otherKey = Is(KeyId, Keys + "key/payroll").Replace("Equals", "NotEquals");
+        await SetPolicyAsync(Deny("PutObject", Data, "*", $"{Is(Sse, "aws:kms")},{otherKey}"));
+
+        await ExpectAsync(expected, Ann, "PUT /bucket/data/a");
+        await ExpectAsync(Denied, Ann, $"PUT /bucket/data/a|{Kms}team-a-1");
+    }
+
+    [Theory]
+    [InlineData("x-amz-acl", "private", $"x-amz-grant-read: uri={Everybody}")]
+    [InlineData("x-amz-grant-read", "id=stranger", PublicRead)]
+    public async Task A_list_of_admitted_acls_holds_for_the_other_kind_of_header(string key, string value, string other)
+    {
+        Attach(Ann, Allow("*", "*", when: Is(key, value).Replace("Equals", "EqualsIfExists")));
+
+        await ExpectAsync(Denied, Ann, $"PUT /bucket/a|{other}");
+        await ExpectAsync("200", Ann, $"PUT /bucket/a|{key}: {value}");
+        await ExpectAsync("200", Ann, "PUT /bucket/a");
     }
 
     [Fact]
