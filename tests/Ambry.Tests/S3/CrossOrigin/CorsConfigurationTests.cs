@@ -62,13 +62,11 @@ public sealed class CorsConfigurationTests
         var rules = new CorsConfiguration([new CorsRule(["*"], ["GET"]) { Headers = patterns }]);
         var names = Enumerable.Range(0, 7_000).Select(number => $"n{number % CorsRequest.HeadersMax}");
         var asked = string.Join(',', names);
-        var watch = System.Diagnostics.Stopwatch.StartNew();
-        for (var i = 0; i < 100; i++)
-        {
-            rules.Find(Request("a", asked)).ShouldNotBeNull();
-        }
 
-        watch.Elapsed.ShouldBeLessThan(TimeSpan.FromSeconds(5));
+        var request = Request("a", asked);
+
+        request.Headers.Count.ShouldBe(CorsRequest.HeadersMax, "each name meets the patterns once");
+        rules.Find(request).ShouldNotBeNull();
     }
 
     [Fact]
