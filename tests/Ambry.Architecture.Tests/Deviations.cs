@@ -144,7 +144,7 @@ internal static class Deviations
         "A write gets the default retention, versioning and object ownership that hold when its body ends, and its ACL "
             + "must pass the bucket's public access block of that moment. If the bucket began to encrypt meanwhile, a "
             + "plaintext write answers 503, which SDKs repeat. A multipart upload keeps the owner, ACL and encryption "
-            + "of its creation.",
+            + "of its creation. An append meets the block when it begins.",
         "An `upload-id-marker` may name an upload that has ended. It is refused if it is malformed, or if it belongs "
             + "to another key among the first 1,000 uploads of the listing.",
         "The query of a presigned URL may carry any header that an operation reads. A header that contradicts a "
