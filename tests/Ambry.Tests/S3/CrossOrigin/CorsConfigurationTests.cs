@@ -66,7 +66,19 @@ public sealed class CorsConfigurationTests
         var request = Request("a", asked);
 
         request.Headers.Count.ShouldBe(CorsRequest.HeadersMax, "each name meets the patterns once");
-        rules.Find(request).ShouldNotBeNull();
+        TimeSpan before = ProcessorTime();
+        for (var i = 0; i < 100; i++)
+        {
+            rules.Find(Request("a", asked)).ShouldNotBeNull();
+        }
+
+        (ProcessorTime() - before).ShouldBeLessThan(TimeSpan.FromSeconds(5));
+
+        // Of this thread, so that other work on the machine does not count. Only Linux tells it.
+        static TimeSpan ProcessorTime() => File.Exists("/proc/thread-self/schedstat")
+            ? TimeSpan.FromMicroseconds(
+                long.Parse(File.ReadAllText("/proc/thread-self/schedstat").Split(' ')[0], provider: null) / 1000)
+            : TimeProvider.System.GetElapsedTime(0);
     }
 
     [Fact]
