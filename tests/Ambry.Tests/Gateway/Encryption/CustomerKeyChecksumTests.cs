@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Ambry.Tests.Gateway.Encryption;
 
-/// <summary>A checksum confirms a guess of the plaintext, so only the holder of the customer's key gets one.</summary>
+/// <summary>A checksum confirms a guess of the plaintext, so only a caller with the customer's key gets one.</summary>
 public sealed class CustomerKeyChecksumTests : EncryptionTest
 {
     private static readonly string Right = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(Secret)));
