@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
-using Ambry.Host.Admin;
-using Ambry.Host.Components;
+using Ambry.Admin;
+using Ambry.Configuration;
 using Ambry.Host.Connections;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Ambry.Configuration;
 using Ambry.Protocol;
 
 namespace Ambry.Host;

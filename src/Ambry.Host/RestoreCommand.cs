@@ -1,20 +1,19 @@
-using Ambry.Identity.Kms;
-
 #pragma warning disable RS0030 // A backup is often only readable: the disk seam opens for writing.
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Configuration;
-using Ambry.Host.Credentials;
 using Ambry.Host.Dev;
 using Ambry.Host.Encryption;
-using Ambry.Host.MetadataStore;
-using Ambry.Host.Restore;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Node.Credentials;
+using Ambry.Node.MetadataStore;
+using Ambry.Node.Restore;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Host;
@@ -156,7 +155,7 @@ internal static class RestoreCommand
             source,
             new MetadataRestoreOptions
             {
-                LogSegmentBytes = ProcessMetadata.SegmentBytes,
+                LogSegmentBytes = MetadataSettings.SegmentBytesDefault,
                 CheckSetting = parsed.GetValue(WithoutKeys) ? null : setting => RequireKey(setting, ring),
                 OnSetting = access.Count,
             },

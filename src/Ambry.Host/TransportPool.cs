@@ -1,5 +1,5 @@
 using System.Buffers;
-using Ambry.Host.Components;
+using Ambry.Configuration;
 using Microsoft.AspNetCore.Connections;
 
 namespace Ambry.Host;

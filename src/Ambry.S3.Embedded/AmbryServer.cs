@@ -1,8 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using Ambry.Host;
-using Ambry.Host.Configuration;
-using Ambry.Host.Fences;
+using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;

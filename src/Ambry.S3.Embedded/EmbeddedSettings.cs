@@ -1,10 +1,8 @@
 using System.Security.Cryptography;
-using Ambry.Host;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
-using Ambry.Host.Fences;
-using Ambry.Host.MetadataStore;
 using Ambry.Log;
+using Ambry.Node.Cluster;
 using Ambry.S3.Names;
 using Ambry.S3.Xml;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Components;
 using Ambry.Host.Serving;
 
 namespace Ambry.S3.Embedded;

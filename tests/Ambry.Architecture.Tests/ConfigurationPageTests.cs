@@ -1,4 +1,4 @@
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Shouldly;
 using Xunit;
 

@@ -1,14 +1,15 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Ambry.Admin.Metrics;
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Gateway;
 using Ambry.Handles;
 using Ambry.Host.Connections;
-using Ambry.Host.Credentials;
-using Ambry.Host.Metrics;
 using Ambry.Metadata;
 using Ambry.Network;
+using Ambry.Node.Credentials;
+using Ambry.Node.MetadataStore;
 using Ambry.Objects;
 using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Ambry.Host.Metrics;
+using Ambry.Admin.Metrics;
 using Shouldly;
 using Xunit;
 

@@ -71,14 +71,51 @@ internal static class ProjectTable
         {
             UsesAspNet = true,
         },
+
+        // The components, for their options records and the rules of their values.
+        new(
+            "Configuration",
+            [
+                "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Metadata",
+                "Metadata.Raft", "Objects", "S3", "Server", "Handles", "Identity",
+            ],
+            ["System.CommandLine"])
+        {
+            UsesAspNet = true,
+        },
+
+        // What a process keeps up beside its requests.
+        new(
+            "Node",
+            [
+                "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
+                "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Identity",
+                "Configuration",
+            ],
+            ["YamlDotNet"])
+        {
+            UsesAspNet = true,
+        },
+
+        // The components that an operator inspects and changes.
+        new(
+            "Admin",
+            [
+                "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Replication", "Router", "Metadata",
+                "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node",
+            ],
+            [])
+        {
+            UsesAspNet = true,
+        },
         new(
             "Host",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
-                "Identity",
+                "Identity", "Configuration", "Node", "Admin",
             ],
-            ["System.CommandLine", "OpenTelemetry*", "YamlDotNet"])
+            ["System.CommandLine", "OpenTelemetry*"])
         {
             UsesAspNet = true,
         },
@@ -86,7 +123,7 @@ internal static class ProjectTable
         // Its package carries the other assemblies, and so lists their packages; see EmbeddedPackageTests.
         new(
             "S3.Embedded",
-            ["Disks", "Log", "S3", "Host"],
+            ["Disks", "Log", "S3", "Configuration", "Node", "Admin", "Host"],
             ["DotNext*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing", "YamlDotNet"])
         {
             UsesAspNet = true,

@@ -1,6 +1,7 @@
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Log;
+using Ambry.Node.Cluster;
 using Ambry.Tests.S3.Auth;
 using BenchmarkDotNet.Attributes;
 using Microsoft.AspNetCore.Http;

@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.ComponentModel;
+using Ambry.Configuration;
 using Ambry.Faults.Disks;
 using Ambry.Faults.Load;
 using Ambry.Faults.Local;
 using Ambry.Faults.Plans;
 using Ambry.Faults.Targets;
 using Ambry.Faults.Upgrade;
-using Ambry.Host;
 using Ambry.Host.Serving;
 
 namespace Ambry.Faults;

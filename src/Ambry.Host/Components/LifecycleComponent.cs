@@ -1,5 +1,6 @@
 using Ambry.Gateway.Lifecycle;
 using Ambry.Metadata;
+using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Lifecycle;
 using Microsoft.Extensions.Logging;

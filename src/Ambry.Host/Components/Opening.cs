@@ -1,3 +1,5 @@
+using Ambry.Configuration;
+
 namespace Ambry.Host.Components;
 
 /// <summary>Opens a folder's components. On failure, closes them all and reports a one-line reason.</summary>

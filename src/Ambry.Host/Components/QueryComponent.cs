@@ -6,6 +6,7 @@ using Ambry.Identity.Iam.Actions;
 using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
+using Ambry.Node.Workers;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Components;

@@ -1,11 +1,14 @@
 using System.Diagnostics.Metrics;
+using Ambry.Admin.Jobs;
+using Ambry.Configuration;
 using Ambry.Gateway;
 using Ambry.Host.Connections;
-using Ambry.Host.Credentials;
-using Ambry.Host.MetadataStore;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Node.Credentials;
+using Ambry.Node.MetadataStore;
+using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
 using Ambry.Objects.Lifecycle;
@@ -20,8 +23,7 @@ namespace Ambry.Host.Components;
 /// <summary>Assembles the S3 gateway and its background work over a metadata store and a router.</summary>
 internal static class S3Component
 {
-    /// <summary>Far more than a CDN opens to one origin; each costs some tens of kilobytes.</summary>
-    public static readonly ConnectionLimits Places = ConnectionLimits.Of("s3", 10_000);
+    public static readonly ConnectionLimits Places = ConnectionLimits.Of("s3", MemoryBudget.S3ConnectionsMax);
 
     /// <summary>The poll interval of an empty garbage queue; no request waits for it.</summary>
     private static readonly LoopInterval QueueInterval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(1));

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Ambry.Configuration;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Ambry.Host.Connections;

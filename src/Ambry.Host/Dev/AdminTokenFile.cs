@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using Ambry.Access;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Admin;
 
 namespace Ambry.Host.Dev;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Log;
 using Ambry.Protocol;
 
@@ -36,7 +36,7 @@ internal static class Banner
         text.AppendLine(CultureInfo.InvariantCulture, $"  Root keys   {origin}");
         PlainText token = options.AdminTokens.Count == 0
             ? $"kept in {Path.Combine(options.DataFolder, AdminTokenFile.FileName)}"
-            : $"from {Admin.AdminToken.Variable}";
+            : $"from {AdminToken.Variable}";
         text.AppendLine(CultureInfo.InvariantCulture, $"  Admin token {token}");
         text.AppendLine();
         text.AppendLine("For the aws CLI, paste:");

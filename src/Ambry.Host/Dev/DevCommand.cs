@@ -2,15 +2,13 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Net;
 using Ambry.Access;
-using Ambry.Host.Admin;
-using Ambry.Host.Components;
-using Ambry.Host.Configuration;
+using Ambry.Admin;
+using Ambry.Configuration;
 using Ambry.Host.Connections;
-using Ambry.Host.Encryption;
-using Ambry.Host.Fences;
 using Ambry.Host.Serving;
 using Ambry.Host.Sessions;
 using Ambry.Log;
+using Ambry.Node.Cluster;
 
 namespace Ambry.Host.Dev;
 

@@ -1,6 +1,6 @@
-using Ambry.Host.Components;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Metadata;
+using Ambry.Node.Cluster;
 using Ambry.Replication;
 using Ambry.Router;
 

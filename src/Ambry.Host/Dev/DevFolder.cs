@@ -1,6 +1,7 @@
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Configuration;
-using Ambry.Host.Fences;
+using Ambry.Node.Cluster;
+using Ambry.Node.Fences;
 
 namespace Ambry.Host.Dev;
 

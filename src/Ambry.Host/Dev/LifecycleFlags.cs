@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 
 namespace Ambry.Host.Dev;
 

@@ -1,8 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using Ambry.Host.Configuration;
-using Ambry.Host.MetadataStore;
+using Ambry.Configuration;
 
 namespace Ambry.Host.Dev;
 

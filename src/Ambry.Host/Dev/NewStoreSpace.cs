@@ -1,4 +1,6 @@
+using Ambry.Configuration;
 using Ambry.Disks;
+using Ambry.Node.Cluster;
 
 namespace Ambry.Host.Dev;
 

@@ -1,5 +1,5 @@
+using Ambry.Configuration;
 using Ambry.Gateway;
-using Ambry.Host.Configuration;
 using Ambry.Host.Serving;
 using Ambry.Objects;
 using Microsoft.Extensions.Logging;
@@ -30,6 +30,3 @@ internal static class StartupBuckets
         }
     }
 }
-
-/// <param name="Policy">The bucket policy as JSON; null for a private bucket.</param>
-internal sealed record StartupBucket(string Name, string? Policy);

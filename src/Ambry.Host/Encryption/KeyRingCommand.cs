@@ -1,7 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Ambry.Host.Credentials;
+using Ambry.Configuration;
 using Ambry.Identity.Secrets;
+using Ambry.Node.Credentials;
 
 namespace Ambry.Host.Encryption;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Handles;
 using Ambry.Host.Connections;
 using Ambry.Protocol;

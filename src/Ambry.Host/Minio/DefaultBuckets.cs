@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.S3.Names;
 

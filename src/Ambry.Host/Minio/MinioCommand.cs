@@ -1,6 +1,6 @@
 using System.Collections;
 using System.CommandLine;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Host.Connections;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;

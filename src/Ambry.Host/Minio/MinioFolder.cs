@@ -1,3 +1,4 @@
+using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.S3.Names;
 

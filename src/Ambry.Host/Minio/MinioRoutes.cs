@@ -1,6 +1,6 @@
-using Ambry.Host.Admin;
-using Ambry.Host.Configuration;
-using Ambry.Host.Metrics;
+using Ambry.Admin;
+using Ambry.Admin.Metrics;
+using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Http;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
-using Ambry.Host.Admin;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Sessions;
 

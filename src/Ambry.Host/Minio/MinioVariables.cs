@@ -1,5 +1,5 @@
 using Ambry.ClusterMap;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 
 namespace Ambry.Host.Minio;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Ambry.Configuration;
 using Ambry.Protocol;
 
 namespace Ambry.Host.Minio;

@@ -1,9 +1,8 @@
+using Ambry.Configuration;
 using Ambry.Host.Components;
-using Ambry.Host.Configuration;
 using Ambry.Host.Connections;
 using Ambry.Host.Dev;
 using Ambry.Host.Handles;
-using Ambry.Host.Sessions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Host.Components;
 using Ambry.Metadata;
+using Ambry.Node.Workers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -98,7 +99,7 @@ internal sealed class LateGateway : IAsyncDisposable
         }
         catch (Exception fault)
         {
-            Log.WorkerFailed(logger, "S3 gateway", fault);
+            Node.Log.WorkerFailed(logger, "S3 gateway", fault);
         }
     }
 }

@@ -1,15 +1,16 @@
+using Ambry.Admin;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Admin;
 using Ambry.Host.Components;
-using Ambry.Host.Configuration;
-using Ambry.Host.Credentials;
 using Ambry.Host.Encryption;
-using Ambry.Host.Fences;
-using Ambry.Host.MetadataStore;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
 using Ambry.Metadata.Storage;
+using Ambry.Node;
+using Ambry.Node.Credentials;
+using Ambry.Node.Fences;
+using Ambry.Node.MetadataStore;
 using Ambry.S3.Auth;
 using Microsoft.Extensions.Logging;
 

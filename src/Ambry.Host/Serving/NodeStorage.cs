@@ -1,9 +1,11 @@
 using Ambry.ClusterMap;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Cluster;
 using Ambry.Host.Components;
-using Ambry.Host.Configuration;
-using Ambry.Host.Fences;
+using Ambry.Node;
+using Ambry.Node.Cluster;
+using Ambry.Node.Fences;
+using Ambry.Node.Workers;
 using Ambry.Protocol;
 using Ambry.Server;
 using Microsoft.Extensions.Logging;

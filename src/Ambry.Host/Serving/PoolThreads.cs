@@ -1,3 +1,4 @@
+using Ambry.Node.Workers;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Serving;

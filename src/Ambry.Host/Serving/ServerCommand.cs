@@ -1,9 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
-using Ambry.Host.Fences;
 using Ambry.Host.Minio;
 
 namespace Ambry.Host.Serving;

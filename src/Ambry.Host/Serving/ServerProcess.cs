@@ -1,11 +1,12 @@
 using System.Diagnostics.Metrics;
+using Ambry.Admin;
+using Ambry.Admin.Metrics;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Admin;
-using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
-using Ambry.Host.Metrics;
 using Ambry.Host.Minio;
 using Ambry.Host.Telemetry;
+using Ambry.Node.Workers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -49,7 +50,7 @@ internal sealed class ServerProcess(ServerOptions options)
         LogLevel level = ToLevel(options.LogLevel);
         ListenerCertificate? s3Certificate = await ListenerCertificate.TryLoadAsync(options.S3?.Tls, stop);
         ListenerCertificate? adminCertificate = await ListenerCertificate.TryLoadAsync(options.AdminTls, stop);
-        await using var admin = AdminServer.Create(options.Admin, level, adminCertificate);
+        await using var admin = AdminEndpoint.Create(options.Admin, level, adminCertificate);
         var logs = admin.Services.GetRequiredService<ILoggerFactory>();
         try
         {
@@ -80,7 +81,7 @@ internal sealed class ServerProcess(ServerOptions options)
         using var metrics = new MetricsText();
         using var telemetry = TelemetryExport.TryStart(options.Variables, logger);
         AdminAccess access = await OpenAccessAsync(stop);
-        AdminServer.Serve(admin, ServerRoutes.Create(readiness, () => node, metrics), access);
+        AdminEndpoint.Serve(admin, ServerRoutes.Create(readiness, () => node, metrics), access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
         {

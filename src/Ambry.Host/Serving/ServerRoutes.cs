@@ -1,5 +1,5 @@
-using Ambry.Host.Admin;
-using Ambry.Host.Metrics;
+using Ambry.Admin;
+using Ambry.Admin.Metrics;
 
 namespace Ambry.Host.Serving;
 
@@ -32,6 +32,17 @@ internal static class ServerRoutes
                 readiness.Reason is null && node() is { } open ? await open.TryCompactAsync(token) : null),
             .. StorageRoutes.Create(() => node()?.Storage),
             DiskReplaceRoute.Create(node),
-            MetricsRoute.Create(metrics, () => readiness.Reason ?? ReadinessMetrics.CauseOf(node())),
+            MetricsRoute.Create(metrics, () => readiness.Reason ?? CauseOf(node())),
         ];
+
+    private static string? CauseOf(ServerNode? node) => node switch
+    {
+        null => "starting",
+        { MetadataStore.Fault: not null } => "metadata",
+        { Maps.Fault: not null } => "clusterMap",
+        { Gateway.IsOpen: false } => "gateway",
+        { Fault: not null } => "storage",
+        { WriteFault: not null } => "writes",
+        _ => null,
+    };
 }

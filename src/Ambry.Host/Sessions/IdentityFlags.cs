@@ -1,6 +1,5 @@
 using System.CommandLine;
-using Ambry.Host.Configuration;
-using Ambry.Host.Dev;
+using Ambry.Configuration;
 using Ambry.Identity.Oidc;
 
 namespace Ambry.Host.Sessions;

@@ -1,6 +1,6 @@
 using System.Net;
 using Ambry.Access;
-using Ambry.Host.Admin;
+using Ambry.Configuration;
 
 namespace Ambry.Integration.Tests.Access;
 

@@ -1,6 +1,6 @@
 using Ambry.Access;
-using Ambry.Host.Admin;
-using Ambry.Host.Metrics;
+using Ambry.Admin;
+using Ambry.Admin.Metrics;
 using Ambry.Host.Serving;
 
 namespace Ambry.Integration.Tests.Access;

@@ -1,6 +1,7 @@
 using System.Net;
-using Ambry.Host;
-using Ambry.Host.Admin;
+using Ambry.Admin;
+using Ambry.Configuration;
+using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -30,14 +31,14 @@ internal sealed class AdminListener : IAsyncDisposable
         IReadOnlyList<AdminTokenSetting>? tokens = null, ListenerCertificate? certificate = null)
     {
         var address = new ListenAddress("127.0.0.1", 0) { IsSecure = certificate is not null };
-        WebApplication app = AdminServer.Create(address, LogLevel.None, certificate);
+        WebApplication app = AdminEndpoint.Create(address, LogLevel.None, certificate);
         AdminRoute[] routes =
         [
             .. HealthRoutes.Create(new ReadinessState(), () => null, () => null),
             Route("GET", "/metrics"), Route("GET", "/users"), Route("POST", "/users"), Route("DELETE", "/users/{}"),
             Route("GET", "/mapping/backup"),
         ];
-        AdminServer.Serve(app, routes, await AdminAccess.OpenAsync(address, tokens ?? [], default));
+        AdminEndpoint.Serve(app, routes, await AdminAccess.OpenAsync(address, tokens ?? [], default));
         await app.StartAsync();
         return new AdminListener(app, certificate is null ? null : "https");
     }

@@ -1,6 +1,6 @@
 using Ambry.Access;
-using Ambry.Host;
-using Ambry.Host.Admin;
+using Ambry.Admin;
+using Ambry.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Ambry.Configuration;
 using Ambry.Host;
 using Ambry.Host.Connections;
 using Ambry.Integration.Tests.Support;

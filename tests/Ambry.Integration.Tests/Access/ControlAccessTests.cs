@@ -1,8 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
+using Ambry.Configuration;
 using Ambry.Control;
 using Ambry.Control.Certificates;
-using Ambry.Host;
-using Ambry.Host.Admin;
 
 namespace Ambry.Integration.Tests.Access;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Ambry.Configuration;
 using Ambry.Control;
 using Ambry.Host;
-using Ambry.Host.Configuration;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Formats;

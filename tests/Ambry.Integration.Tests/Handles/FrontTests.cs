@@ -1,6 +1,6 @@
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Handles;
-using Ambry.Host;
 using Ambry.Host.Handles;
 using Ambry.Integration.Tests.Support;
 using Ambry.Protocol;

@@ -1,4 +1,4 @@
-using Ambry.Host.Handles;
+using Ambry.Configuration;
 
 namespace Ambry.Integration.Tests.Handles;
 

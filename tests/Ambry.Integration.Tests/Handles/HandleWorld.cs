@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Handles;
-using Ambry.Host;
 using Ambry.Host.Handles;
 using Ambry.Protocol;
 using Ambry.Testing;

@@ -1,6 +1,5 @@
+using Ambry.Configuration;
 using Ambry.Handles;
-using Ambry.Host;
-using Ambry.Host.Handles;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

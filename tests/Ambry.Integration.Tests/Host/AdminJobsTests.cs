@@ -1,4 +1,4 @@
-using Ambry.Host.Jobs;
+using Ambry.Admin.Jobs;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,4 +1,4 @@
-using Ambry.Host;
+using Ambry.Node.Workers;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Host;

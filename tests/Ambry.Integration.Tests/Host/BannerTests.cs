@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using Ambry.Host;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Log;
 

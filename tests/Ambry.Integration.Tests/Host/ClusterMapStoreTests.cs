@@ -1,7 +1,7 @@
 using Ambry.ClusterMap;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host;
-using Ambry.Host.Cluster;
+using Ambry.Node.Cluster;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Ambry.Host.Components;
+using Ambry.Node;
 
 namespace Ambry.Integration.Tests.Host;
 

@@ -1,7 +1,7 @@
-using Ambry.Host;
-using Ambry.Host.Credentials;
+using Ambry.Configuration;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
+using Ambry.Node.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

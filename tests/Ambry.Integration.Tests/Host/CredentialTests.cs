@@ -1,8 +1,8 @@
-using Ambry.Host;
-using Ambry.Host.Credentials;
+using Ambry.Configuration;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Node.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

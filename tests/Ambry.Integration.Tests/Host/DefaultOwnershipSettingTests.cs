@@ -1,7 +1,7 @@
 using System.Text;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.S3.Embedded;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Gateway;
 using Ambry.Gateway.Pipeline;
 using Ambry.Host;

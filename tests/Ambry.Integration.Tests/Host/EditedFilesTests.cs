@@ -1,13 +1,11 @@
 using System.Text;
 using Ambry.ClusterMap;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host;
-using Ambry.Host.Admin;
-using Ambry.Host.Configuration;
-using Ambry.Host.Credentials;
-using Ambry.Host.Dev;
-using Ambry.Host.Serving;
 using Ambry.Identity.Secrets;
+using Ambry.Node;
+using Ambry.Node.Cluster;
+using Ambry.Node.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

@@ -1,6 +1,6 @@
-using Ambry.Host;
-using Ambry.Host.Credentials;
+using Ambry.Configuration;
 using Ambry.Host.Encryption;
+using Ambry.Node.Credentials;
 
 namespace Ambry.Integration.Tests.Host;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Connections;

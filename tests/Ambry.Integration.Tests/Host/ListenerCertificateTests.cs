@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Ambry.Configuration;
 using Ambry.Control.Certificates;
 using Ambry.Host;
 using Ambry.Testing;

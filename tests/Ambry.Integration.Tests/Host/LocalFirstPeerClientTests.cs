@@ -1,5 +1,5 @@
 using System.Buffers;
-using Ambry.Host.Serving;
+using Ambry.Node.Peers;
 using Ambry.Protocol;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,5 +1,4 @@
-using Ambry.Host.Components;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Host;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Ambry.Host.Metrics;
+using Ambry.Admin.Metrics;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Host;

@@ -1,4 +1,4 @@
-using Ambry.Host;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Testing;
 

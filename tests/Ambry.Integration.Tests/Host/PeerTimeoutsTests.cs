@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Network;
 
 namespace Ambry.Integration.Tests.Host;

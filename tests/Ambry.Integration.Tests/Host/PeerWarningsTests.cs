@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
-using Ambry.Host.Configuration;
-using Ambry.Host.Serving;
+using Ambry.Configuration;
+using Ambry.Node.Peers;
 
 namespace Ambry.Integration.Tests.Host;
 

@@ -1,5 +1,5 @@
-using Ambry.Host;
 using Ambry.Host.Serving;
+using Ambry.Node.Workers;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Host;

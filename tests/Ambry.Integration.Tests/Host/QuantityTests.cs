@@ -1,4 +1,4 @@
-using Ambry.Host;
+using Ambry.Configuration;
 
 namespace Ambry.Integration.Tests.Host;
 

@@ -1,9 +1,9 @@
 using System.Text;
-using Ambry.Host;
-using Ambry.Host.Credentials;
+using Ambry.Configuration;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Node.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

@@ -1,9 +1,8 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host;
-using Ambry.Host.Credentials;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Identity.Accounts;
@@ -11,6 +10,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Node.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

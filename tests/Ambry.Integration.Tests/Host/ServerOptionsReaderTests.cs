@@ -1,7 +1,6 @@
 using System.Text;
 using Ambry.Access;
-using Ambry.Host.Admin;
-using Ambry.Host.Configuration;
+using Ambry.Configuration;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
@@ -27,7 +26,7 @@ public sealed class ServerOptionsReaderTests
 
         options.Roles.ShouldBe([NodeRole.Data]);
         options.Node.ShouldBe(new DataNodeId("127.0.0.1", 6001));
-        options.PeerListen.ShouldBe(new Ambry.Host.ListenAddress("127.0.0.1", 6001));
+        options.PeerListen.ShouldBe(new Ambry.Configuration.ListenAddress("127.0.0.1", 6001));
         options.DataCenter.ShouldBe(new DataCenterId(1));
         options.DataFolder.ShouldBe("/etc/ambry/d");
         options.FirstClusterMap.ShouldBeNull();
@@ -113,7 +112,7 @@ public sealed class ServerOptionsReaderTests
     public void A_gateway_has_a_certificate_of_its_own()
     {
         S3Options s3 = Good($$"""{{Gateway}}, "s3Tls": {"certificate": "c.pem", "key": "/k.pem"}""").S3!;
-        s3.Tls.ShouldBe(new Ambry.Host.TlsFiles("/etc/ambry/c.pem", "/k.pem"));
+        s3.Tls.ShouldBe(new Ambry.Configuration.TlsFiles("/etc/ambry/c.pem", "/k.pem"));
         s3.Listen.Url.ShouldBe("https://0.0.0.0:9000");
         Faults($$"""{{Gateway}}, "s3Tls": {"certificate": "c.pem"}""").ShouldHaveSingleItem()
             .ShouldStartWith("s3Tls.key: is missing");

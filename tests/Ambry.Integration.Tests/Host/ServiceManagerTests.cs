@@ -1,10 +1,10 @@
 using System.Net.Sockets;
 using System.Text;
 using Ambry.Host.Dev;
-using Ambry.Host.MetadataStore;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
 using Ambry.Log;
+using Ambry.Node.MetadataStore;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,4 +1,4 @@
-using Ambry.Host.Settings;
+using Ambry.Node.MetadataStore;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;

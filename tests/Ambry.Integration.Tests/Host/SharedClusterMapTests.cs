@@ -1,5 +1,5 @@
 using Ambry.Disks;
-using Ambry.Host.Cluster;
+using Ambry.Node.Cluster;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

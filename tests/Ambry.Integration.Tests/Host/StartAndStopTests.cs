@@ -1,7 +1,9 @@
+using Ambry.Configuration;
 using Ambry.Host;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
+using Ambry.Node.Cluster;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;

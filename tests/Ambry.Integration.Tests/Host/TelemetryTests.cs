@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using Amazon.S3.Model;
+using Ambry.Configuration;
 using Ambry.Host;
 using Ambry.Host.Telemetry;
 using Ambry.Integration.Tests.Support;

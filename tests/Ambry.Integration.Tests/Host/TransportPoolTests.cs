@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net;
+using Ambry.Configuration;
 using Ambry.Host;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;

@@ -1,10 +1,10 @@
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Gateway;
-using Ambry.Host;
-using Ambry.Host.Credentials;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Node.Credentials;
 using Ambry.Testing.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 

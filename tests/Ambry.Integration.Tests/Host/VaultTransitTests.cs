@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Ambry.Configuration;
 using Ambry.Host;
 using Ambry.Identity.Kms;
 using Ambry.Integration.Tests.Support;

@@ -1,7 +1,7 @@
 using System.Text;
-using Ambry.Host;
-using Ambry.Host.Credentials;
+using Ambry.Configuration;
 using Ambry.Integration.Tests.Host;
+using Ambry.Node.Credentials;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Iam;

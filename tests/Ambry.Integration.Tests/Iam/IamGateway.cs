@@ -1,10 +1,10 @@
-using Ambry.Host;
-using Ambry.Host.Credentials;
+using Ambry.Configuration;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Iam.Storage;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Node.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Iam;

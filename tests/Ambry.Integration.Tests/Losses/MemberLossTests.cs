@@ -1,7 +1,6 @@
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Control;
-using Ambry.Host.Configuration;
-using Ambry.Host.Fences;
 using Ambry.Identity.Secrets;
 using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;

@@ -1,15 +1,15 @@
 using System.Diagnostics.Metrics;
 using Amazon.S3;
 using Ambry.ClusterMap;
+using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Configuration;
 using Ambry.Host.Dev;
-using Ambry.Host.Fences;
 using Ambry.Identity.Secrets;
 using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Node.Cluster;
 using Ambry.S3.Embedded;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit.Abstractions;

@@ -1,9 +1,7 @@
 using System.Diagnostics.Metrics;
 using Amazon.Runtime;
 using Amazon.S3;
-using Ambry.Host;
-using Ambry.Host.Configuration;
-using Ambry.Host.Fences;
+using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Cluster;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,12 +1,13 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using Ambry.Host;
-using Ambry.Host.Admin;
+using Ambry.Admin;
+using Ambry.Admin.Metrics;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
-using Ambry.Host.Metrics;
 using Ambry.Host.Minio;
 using Ambry.Host.Serving;
+using Ambry.Node.Cluster;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Host;
-using Ambry.Host.Configuration;
 using Ambry.Host.Minio;
 using Ambry.Log;
 

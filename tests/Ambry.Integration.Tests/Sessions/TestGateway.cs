@@ -1,12 +1,13 @@
 using System.Text;
+using Ambry.Configuration;
 using Ambry.Gateway;
-using Ambry.Host;
 using Ambry.Host.Components;
-using Ambry.Host.Credentials;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
+using Ambry.Node.Credentials;
+using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.S3.Requests;

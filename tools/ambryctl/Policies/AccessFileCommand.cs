@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Ambry.Control.Cluster;
 using Ambry.Control.Credentials;
-using Ambry.Host.Credentials;
+using Ambry.Node.Credentials;
 using Ambry.Protocol;
 
 namespace Ambry.Control.Policies;

@@ -1,0 +1,172 @@
+using System.Globalization;
+using System.Text;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Objects.Consistency;
+using Ambry.Router;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Admin.Jobs;
+
+/// <summary>The long-running jobs that compare keys with blobs. Like all jobs, they run one at a time.</summary>
+internal sealed class ConsistencyJobs(
+    IMetadataStore metadataStore,
+    IBlobRouter router,
+    IBlobListing listing,
+    ObjectsMetrics? metrics,
+    TimeProvider time,
+    ILoggerFactory logs)
+{
+    /// <summary>How often a job reports progress.</summary>
+    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Looks up the blobs of every key.</summary>
+    public JobWork Verify(VerifyOptions options) => async (job, token) =>
+    {
+        long buckets = 0;
+        long names = 0;
+        var verifier = new MetadataVerifier(
+            metadataStore, router, time, logs.CreateLogger<MetadataVerifier>(), metrics);
+        VerifyReport report = await verifier.RunAsync(
+            options,
+            bucket =>
+            {
+                job.Count("buckets", ++buckets);
+                job.Count("names", names += bucket.Names);
+            },
+            token);
+        job.Count("blobs", report.BlobsAsked);
+        job.Count("faults", report.FaultCount);
+        foreach (MetadataFault fault in report.Faults)
+        {
+            string part = fault.UploadId is { } upload ? $" (upload {upload})" : "";
+            string key = Encoding.UTF8.GetString(fault.Key.Span);
+            job.Find($"{fault.Bucket}/{key}{part}: {fault.Kind}, blob {fault.Blob}");
+        }
+
+        return report switch
+        {
+            { IsComplete: false } => new JobResult(IsClean: false, "a shard did not answer: not every key was seen"),
+            { FaultCount: > 0 } => new JobResult(IsClean: false, "keys have lost their blobs"),
+            _ => new JobResult(IsClean: true, "every key has its blob"),
+        };
+    };
+
+    /// <summary>Finds unreferenced blobs, and deletes them unless this is a dry run.</summary>
+    public JobWork ScanGarbage(GarbageScanOptions options) => async (job, token) =>
+    {
+        var scan = new GarbageScan(listing, metadataStore, router, time, logs.CreateLogger<GarbageScan>(), metrics);
+        var progress = new GarbageScanProgress();
+        await using (new Pulse(time, ProgressPeriod, () => Count(job, progress.ToReport())))
+        {
+            await scan.RunAsync(options, progress, token);
+        }
+
+        GarbageScanReport report = progress.ToReport();
+        Count(job, report);
+        foreach (FormerGeneration former in report.Former)
+        {
+            job.Find(string.Create(
+                CultureInfo.InvariantCulture,
+                $"generation {former.Id}: {former.Written.Blobs} blobs, {former.Written.Bytes} bytes, named or not, "
+                    + $"of {former.FirstAt:yyyy-MM-dd'T'HH:mm:ss'Z'} to {former.LastAt:yyyy-MM-dd'T'HH:mm:ss'Z'}"));
+        }
+
+        foreach (ScannedBlob blob in report.Listed)
+        {
+            job.Find(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{blob.Id}: {blob.Result}, {blob.SizeBytes} bytes of {blob.CreatedAt:yyyy-MM-dd'T'HH:mm:ss'Z'}"
+                    + $"{(blob.Bucket.Length > 0 ? ", bucket " + blob.Bucket : "")}"));
+        }
+
+        long left = report.Unreferenced.Blobs - report.Deleted.Blobs;
+        return report switch
+        {
+            { IsComplete: false } => new JobResult(
+                IsClean: false, $"partitions were not walked: {string.Join(", ", report.SkippedPartitions)}"),
+            { References: null } => new JobResult(
+                IsClean: false, "a shard did not answer: what interrupted copies hold was not looked for"),
+            _ when left > 0 => new JobResult(IsClean: false, $"{left} blobs are unreferenced"),
+            { References: { } held } when held.Found > held.Released => new JobResult(
+                IsClean: false, $"{held.Found - held.Released} blobs are held by copies that never came to be"),
+            _ => new JobResult(IsClean: true, WhatIsLeft(report, options)),
+        };
+    };
+
+    /// <summary>Reports the blobs that the scan left undecided, since they may still be unreferenced.</summary>
+    private string WhatIsLeft(GarbageScanReport report, GarbageScanOptions options)
+    {
+        string deleted = $"{report.Deleted.Blobs} deleted, ";
+        if (report.Of(GarbageScanResult.Young).Blobs is var young and > 0)
+        {
+            TimeSpan named = new ObjectStoreOptions().PutDurationMax + options.ClockSkewMax;
+            DateTimeOffset then = time.GetUtcNow() + (named > options.MinAge ? named : options.MinAge);
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{deleted}{young} are too recent to decide; run it again after {then:yyyy-MM-dd HH:mm} UTC");
+        }
+
+        return $"{deleted}none is left";
+    }
+
+    /// <summary>Rebuilds keys from the blobs into an empty metadata store.</summary>
+    public JobWork Rebuild(RebuildOptions options) => async (job, token) =>
+    {
+        var rebuilder = new MetadataRebuilder(
+            listing, metadataStore, router, time, logs.CreateLogger<MetadataRebuilder>());
+        RebuildReport report = await rebuilder.RunAsync(options, token);
+        if (report.Error == RebuildError.NotEmpty)
+        {
+            throw new IOException("the metadata store has buckets: it is not lost, and nothing was changed");
+        }
+
+        foreach (string line in RebuildText.Of(report))
+        {
+            job.Find(line);
+        }
+
+        job.Count("buckets", report.Buckets.Count);
+        job.Count("objects", report.Buckets.Sum(bucket => bucket.Objects));
+        foreach ((UnusedBlob reason, long count) in report.Unused)
+        {
+            job.Count($"unused, {reason}", count);
+        }
+
+        return report switch
+        {
+            { Error: not RebuildError.None } => throw new IOException(
+                $"the metadata store took no change ({report.Error}): empty it, and begin anew"),
+            { IsComplete: false } => new JobResult(
+                IsClean: false,
+                "not every replica was read: keys may be missing; empty the metadata store and start again"),
+            _ => new JobResult(IsClean: true, options.IsDryRun ? "a rehearsal" : "the metadata store is made"),
+        };
+    };
+
+    private static void Count(AdminJob job, GarbageScanReport report)
+    {
+        job.Count("examined", report.Examined);
+        job.Count("orphaned bytes", report.Unreferenced.Bytes);
+        job.Count("deleted", report.Deleted.Blobs);
+        job.Count("deleted bytes", report.Deleted.Bytes);
+        if (report.References is { Found: > 0 } references)
+        {
+            job.Count("holders without a name", references.Found);
+            job.Count("holders released", references.Released);
+        }
+
+        foreach ((GarbageScanResult result, BlobTally tally) in report.Results)
+        {
+            job.Count($"blobs, {result}", tally.Blobs);
+        }
+    }
+
+    /// <summary>Calls an action periodically until disposed.</summary>
+    private sealed class Pulse(TimeProvider time, TimeSpan period, Action beat) : IAsyncDisposable
+    {
+        private readonly ITimer _timer = time.CreateTimer(_ => beat(), null, period, period);
+
+        public ValueTask DisposeAsync() => _timer.DisposeAsync();
+    }
+}

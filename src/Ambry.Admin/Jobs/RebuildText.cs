@@ -1,0 +1,44 @@
+using System.Globalization;
+using Ambry.Objects.Consistency;
+
+namespace Ambry.Admin.Jobs;
+
+/// <summary>
+/// The report of a metadata rebuild: per-bucket counts of recovered and unrecovered items, then the information that
+/// blobs do not record, then the blobs that may be missed. Pure.
+/// </summary>
+internal static class RebuildText
+{
+    public static IEnumerable<string> Of(RebuildReport report) =>
+        report.Buckets.SelectMany(LinesOf)
+            .Concat(report.LostBuckets.Select(name => $"{name}: not recovered; it had only parts of uploads"))
+            .Concat(RebuildReport.NotKnown.Select(line => $"not recorded in blobs: {line}"))
+            .Concat(report.Listed.Select(blob => $"{blob.Id}: {blob.Reason}, bucket {blob.Bucket}"));
+
+    private static IEnumerable<string> LinesOf(RebuiltBucket bucket)
+    {
+        yield return Invariant(
+            $"{bucket.Name}: {bucket.Objects} objects, {bucket.Bytes} bytes, each under its original key");
+        (long Count, string What)[] losses =
+        [
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.OlderVersion), "older versions were not recovered"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Older), "blobs of replaced or deleted objects are left over"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.EarlierBucket),
+                "blobs of an earlier bucket of that name, kept for copies elsewhere, have no key"),
+            (bucket.LooseParts, "parts belong to no object: of uploads under way, or of replaced objects"),
+            (bucket.ETagsComputed, "ETags were recomputed"),
+            (bucket.ETagsUnknown, "ETags are placeholders, because the objects are too large to compute them"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Unreadable), "blobs could not be read"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Refused), "keys were refused by the metadata store"),
+        ];
+        foreach ((long count, string what) in losses)
+        {
+            if (count > 0)
+            {
+                yield return Invariant($"{bucket.Name}: {count} {what}");
+            }
+        }
+    }
+
+    private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,27 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Admin;
+
+/// <summary>Log messages of admin operations and jobs; event ids from the block 8000 to 8499.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(8010, LogLevel.Error, "{Method} {Route} failed.")]
+    public static partial void AdminFailed(ILogger logger, string method, string route, Exception fault);
+
+    [LoggerMessage(8015, LogLevel.Information, "Job {Kind} {Id} begins.")]
+    public static partial void JobStarted(ILogger logger, string kind, string id);
+
+    [LoggerMessage(8016, LogLevel.Information, "Job {Kind} {Id} ended: {Outcome} {Line}")]
+    public static partial void JobEnded(ILogger logger, string kind, string id, Jobs.JobOutcome outcome, string line);
+
+    [LoggerMessage(8017, LogLevel.Error, "Job {Kind} {Id} failed.")]
+    public static partial void JobFailed(ILogger logger, string kind, string id, Exception fault);
+
+    /// <summary>The audit line for an operator's change or read of secrets, in its own category.</summary>
+    /// <param name="who">The name of the token.</param>
+    /// <param name="request">Method and target.</param>
+    /// <param name="what">Optional extra detail.</param>
+    [LoggerMessage(8600, LogLevel.Information, "{Who} at {Address}: {Request} answered {Status}{What}")]
+    public static partial void OperatorActed(
+        ILogger logger, string who, string address, string request, int status, string what);
+}

@@ -1,0 +1,89 @@
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using System.Text;
+
+namespace Ambry.Admin.Metrics;
+
+/// <summary>
+/// Exposes all metrics of this process as Prometheus text. Collects from construction on. Thread safe.
+/// </summary>
+internal sealed class MetricsText : IDisposable
+{
+    private const string OwnPrefix = "Ambry.";
+
+    /// <summary>Marks the meters that stand in where a component has none; their gauges always read zero.</summary>
+    private const string PlaceholderSuffix = ".None";
+
+    /// <summary>Memory, garbage collection, threads and exceptions.</summary>
+    public const string RuntimeMeter = "System.Runtime";
+
+    private readonly Lock _gate = new();
+    private readonly MeterListener _listener = new();
+    private readonly Meter _process = new(ReadinessMetrics.MeterName);
+    private readonly SortedDictionary<string, InstrumentSeries> _instruments = new(StringComparer.Ordinal);
+
+    public MetricsText()
+    {
+        _listener.InstrumentPublished = (instrument, listener) =>
+        {
+            if (IsExported(instrument.Meter.Name))
+            {
+                listener.EnableMeasurementEvents(instrument, AddInstrument(instrument));
+            }
+        };
+        _listener.SetMeasurementEventCallback<double>(
+            (_, value, tags, state) => ((InstrumentSeries)state!).Record(value, tags));
+        _listener.SetMeasurementEventCallback<long>(
+            (_, value, tags, state) => ((InstrumentSeries)state!).Record(value, tags));
+        _listener.SetMeasurementEventCallback<int>(
+            (_, value, tags, state) => ((InstrumentSeries)state!).Record(value, tags));
+        _listener.Start();
+    }
+
+    /// <param name="cause">Returns null while the process is ready.</param>
+    public void WatchReadiness(Func<string?> cause) => ReadinessMetrics.Watch(_process, cause);
+
+    public string Render()
+    {
+        lock (_gate)
+        {
+            foreach (InstrumentSeries instrument in _instruments.Values)
+            {
+                instrument.BeginObservation();
+            }
+
+            _listener.RecordObservableInstruments();
+            var text = new StringBuilder();
+            foreach ((string name, InstrumentSeries instrument) in _instruments)
+            {
+                text.Append("# HELP ").Append(name).Append(' ').Append(instrument.Description).Append('\n');
+                text.Append("# TYPE ").Append(name).Append(' ').Append(instrument.Kind).Append('\n');
+                instrument.Write(text);
+            }
+
+            return text.ToString();
+        }
+    }
+
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _process.Dispose();
+    }
+
+    internal static string Number(double value) => value.ToString("R", CultureInfo.InvariantCulture);
+
+    internal static bool IsExported(string meter) => meter == RuntimeMeter
+        || (meter.StartsWith(OwnPrefix, StringComparison.Ordinal)
+            && !meter.EndsWith(PlaceholderSuffix, StringComparison.Ordinal));
+
+    /// <summary>Instruments of one name share their series, because Prometheus accepts each series once.</summary>
+    private InstrumentSeries AddInstrument(Instrument instrument)
+    {
+        var series = new InstrumentSeries(instrument);
+        lock (_gate)
+        {
+            return _instruments.TryAdd(series.Name, series) ? series : _instruments[series.Name];
+        }
+    }
+}

@@ -1,0 +1,10 @@
+namespace Ambry.Configuration;
+
+/// <summary>The minimum log level.</summary>
+internal enum LogVerbosity
+{
+    Debug,
+    Information,
+    Warning,
+    Error,
+}

@@ -1,0 +1,55 @@
+namespace Ambry.Configuration;
+
+/// <summary>The configuration of automatic backups and garbage scans, and its keys. Immutable.</summary>
+internal sealed record MaintenanceSettings
+{
+    /// <summary>An expired backup holds its space for `deletedRetention`, so a shorter default costs much.</summary>
+    public static readonly SettingsKey<TimeSpan> BackupIntervalKey = SettingsKeys.Duration(
+        "metadata.backupInterval",
+        "6h",
+        "0s",
+        "365d",
+        "How often the metadata store is backed up to the data disks, if it has changed; 0s for never.");
+
+    public static readonly SettingsKey<int> BackupsKeptKey = SettingsKeys.Number(
+        "metadata.backupsKept", 4, 1, 1000, "How many of these backups are kept.");
+
+    public static readonly SettingsKey<TimeSpan> ScanIntervalKey = SettingsKeys.Duration(
+        "garbageScan.interval",
+        "1d",
+        "0s",
+        "365d",
+        "The pause between scans that delete the unreferenced blobs that crashes leave; 0s for no scans.");
+
+    /// <summary>Each blob costs one random read, and a hard disk serves about 150 a second.</summary>
+    public static readonly SettingsKey<int> ScanRateKey = SettingsKeys.Number(
+        "garbageScan.rate", 50, 0, 1_000_000, "Blobs a second that such a scan examines at most; 0 for no limit.");
+
+    public static readonly IReadOnlyList<SettingsKey> Keys =
+        [BackupIntervalKey, BackupsKeptKey, ScanIntervalKey, ScanRateKey];
+
+    public static readonly MaintenanceSettings Off = new()
+    {
+        BackupInterval = TimeSpan.Zero,
+        ScanInterval = TimeSpan.Zero,
+    };
+
+    /// <summary>Zero for never.</summary>
+    public TimeSpan BackupInterval { get; init; } = BackupIntervalKey.Absent;
+
+    public int BackupsKept { get; init; } = BackupsKeptKey.Absent;
+
+    /// <summary>Zero for never.</summary>
+    public TimeSpan ScanInterval { get; init; } = ScanIntervalKey.Absent;
+
+    /// <summary>Blobs per second; 0 for no limit.</summary>
+    public int ScanRate { get; init; } = ScanRateKey.Absent;
+
+    public static MaintenanceSettings Read(SettingsReader file) => new()
+    {
+        BackupInterval = file.Get(BackupIntervalKey),
+        BackupsKept = file.Get(BackupsKeptKey),
+        ScanInterval = file.Get(ScanIntervalKey),
+        ScanRate = file.Get(ScanRateKey),
+    };
+}

@@ -1,0 +1,76 @@
+using Ambry.Disks;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Configuration;
+
+/// <summary>
+/// Derives the default sizes of buffers and caches from the limit of the heap; see ADR 0048. The runtime sets that
+/// limit to three quarters of a container's. Immutable.
+/// </summary>
+/// <param name="HeapBytes">The heap's limit, or the machine's memory if it has none.</param>
+internal sealed record MemoryBudget(long HeapBytes)
+{
+    /// <summary>The heap in a container of 256 MiB. The budgets shrink no further below it.</summary>
+    public const long HeapBytesMin = 192 * Mebibyte;
+
+    /// <summary>Far more than a CDN opens to one origin; each costs some tens of kilobytes.</summary>
+    public const int S3ConnectionsMax = 10_000;
+
+    private const long Mebibyte = 1024 * 1024;
+
+    /// <summary>
+    /// No budget gets this part. It covers the youngest generation of 32 MiB, the server at rest, garbage between
+    /// collections, and the runtime's own memory beyond the container's last quarter.
+    /// </summary>
+    private const long FixedBytes = 128 * Mebibyte;
+
+    /// <summary>What all budgets take together at their full sizes, under load.</summary>
+    private const long FullBytes = 512 * Mebibyte;
+
+    /// <summary>The most queues over which Kestrel spreads connections. Each has its own pool.</summary>
+    private const int SocketQueuesMax = 16;
+
+    public static MemoryBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    /// <summary>The fraction of its full size that each budget gets: from an eighth to one.</summary>
+    public double Share => Math.Min(1, (double)(Math.Max(HeapBytes, HeapBytesMin) - FixedBytes) / FullBytes);
+
+    /// <summary>Content in flight between nodes. It has room for two of the largest frames.</summary>
+    public long PeerContentBytes => Math.Max(16 * Mebibyte, Scale(64 * Mebibyte));
+
+    public int ConnectionsMax => Scale(S3ConnectionsMax);
+
+    /// <summary>What one of a listener's pools may keep, in large blocks and again in small ones.</summary>
+    public long SocketPoolBytes => HeapBytes / 32 / Math.Min(Environment.ProcessorCount, SocketQueuesMax);
+
+    public long Scale(long fullBytes) => (long)(fullBytes * Share);
+
+    public int Scale(int full) => (int)(full * Share);
+
+    /// <summary>The default of a key that sizes a budget.</summary>
+    public long DefaultOf(SettingsKey<long> key) => Scale(key.Absent) / Mebibyte * Mebibyte;
+
+    public FileDiskOptions DiskOptions(bool writesDirectly) =>
+        new() { WritesDirectly = writesDirectly, DirectBufferBytes = Scale(new FileDiskOptions().DirectBufferBytes) };
+
+    /// <summary>Logs budgets that have shrunk, and warns if the memory is too small.</summary>
+    public void Report(ServerOptions options, ILogger logger)
+    {
+        long router = options.Has(NodeRole.Gateway) ? options.RouterMemoryBytes : 0;
+        long cache = options.Has(NodeRole.Metadata) ? options.MetadataStore.CacheBytes : 0;
+        if (HeapBytes < HeapBytesMin)
+        {
+            Log.MemoryTooSmall(logger, HeapBytes / Mebibyte);
+        }
+        else if (router + cache > HeapBytes - FixedBytes)
+        {
+            string settings =
+                $"{options.NameOf(ServerSettings.RouterMemory)} and {options.NameOf(ServerSettings.MetadataCache)}";
+            Log.MemoryOvercommitted(logger, settings, (router + cache) / Mebibyte, HeapBytes / Mebibyte);
+        }
+        else if (Share < 1)
+        {
+            Log.MemoryScaled(logger, HeapBytes / Mebibyte, router / Mebibyte, cache / Mebibyte, ConnectionsMax);
+        }
+    }
+}

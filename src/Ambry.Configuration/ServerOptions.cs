@@ -1,0 +1,143 @@
+using System.Net;
+using Ambry.Log;
+using Ambry.Network;
+using Ambry.Protocol;
+using Ambry.Replication;
+using Ambry.S3.Xml;
+
+namespace Ambry.Configuration;
+
+/// <summary>The validated options of a process. Immutable; contains secrets, so it is never logged.</summary>
+internal sealed record ServerOptions
+{
+    /// <summary>
+    /// Whether this is `ambry dev`: the node has no peers, and creates its cluster map, its disk and its admin token in
+    /// the data folder.
+    /// </summary>
+    public bool IsDev { get; init; }
+
+    /// <summary>Null unless this is `ambry server DIR`, which is `ambry dev` with MinIO's settings.</summary>
+    public MinioOptions? Minio { get; init; }
+
+    /// <summary>Looks up the variables that hold the root keys and the key ring.</summary>
+    public Func<string, string?> Variables { get; init; } = Environment.GetEnvironmentVariable;
+
+    public required IReadOnlyList<NodeRole> Roles { get; init; }
+
+    /// <summary>This node's id in the cluster map and among the Raft members; null when it has none.</summary>
+    public DataNodeId? Node { get; init; }
+
+    /// <summary>Where peers connect; null without a <see cref="Node"/> or without peers.</summary>
+    public ListenAddress? PeerListen { get; init; }
+
+    public required DataCenterId DataCenter { get; init; }
+
+    public required string DataFolder { get; init; }
+
+    public AcceptedLoss AcceptedLoss { get; init; }
+
+    public string? FirstClusterMap { get; init; }
+
+    public required ListenAddress Admin { get; init; }
+
+    /// <summary>Null when operators connect without TLS.</summary>
+    public TlsFiles? AdminTls { get; init; }
+
+    /// <summary>Empty on a loopback listener that treats every local caller as an operator.</summary>
+    public required IReadOnlyList<AdminTokenSetting> AdminTokens { get; init; }
+
+    /// <summary>The file with the key ring; null when none is named.</summary>
+    public string? KeyRing { get; init; }
+
+    public EncryptionSettings Encryption { get; init; } = new();
+
+    /// <summary>Null when this process serves no S3 clients.</summary>
+    public S3Options? S3 { get; init; }
+
+    public IdentitySettings Identity { get; init; } = new();
+
+    /// <summary>Null when this process does not serve the handle API.</summary>
+    public HandleOptions? Handle { get; init; }
+
+    /// <summary>Null when this process authenticates only by <see cref="PeerTls"/>, or not at all.</summary>
+    public ClusterSecretSettings? ClusterSecret { get; init; }
+
+    /// <summary>Null when connections between nodes are plain.</summary>
+    public PeerTlsFiles? PeerTls { get; init; }
+
+    public required IReadOnlyList<PeerRoute> Routes { get; init; }
+
+    public required DurabilityMode Durability { get; init; }
+
+    public bool CachesUploads { get; init; }
+
+    public required long SegmentBytes { get; init; }
+
+    public required bool ReserveSpace { get; init; }
+
+    public required StorageSettings Storage { get; init; }
+
+    public required ReplicationOptions Replication { get; init; }
+
+    public required MetadataSettings MetadataStore { get; init; }
+
+    public MaintenanceSettings Maintenance { get; init; } = new();
+
+    public required long RouterMemoryBytes { get; init; }
+
+    public required TimeSpan DrainLimit { get; init; }
+
+    public required LogVerbosity LogLevel { get; init; }
+
+    /// <summary>Whether unauthenticated peers are served.</summary>
+    public bool AllowsUnauthenticated =>
+        PeerListen is not null && PeerTls is null && ClusterSecret is not { IsRequired: true };
+
+    public bool Has(NodeRole role) => Roles.Contains(role);
+
+    /// <summary>The key or its flag, whichever the operator of this process uses.</summary>
+    public string NameOf(SettingsKey key) =>
+        Minio is not null ? MinioFlags.NameOf(key) : IsDev ? DevFlags.NameOf(key) : key.Name;
+
+    /// <summary>A record would print its secrets.</summary>
+    public override string ToString() => nameof(ServerOptions);
+}
+
+/// <summary>The S3 listener settings of a process.</summary>
+/// <param name="Tls">Null when clients connect without TLS.</param>
+internal sealed record S3Options(
+    ListenAddress Listen,
+    TlsFiles? Tls,
+    string Region,
+    IReadOnlyList<string> Domains,
+    IReadOnlyList<string> CorsOrigins,
+    bool LogsRequests)
+{
+    public OwnershipControls DefaultOwnership { get; init; } = OwnershipControls.Default;
+
+    /// <summary>Zero for never.</summary>
+    public TimeSpan AbandonedUploadsAfter { get; init; }
+
+    /// <summary>Removals per second; 0 for no limit.</summary>
+    public int LifecycleRate { get; init; } = ServerSettings.S3LifecycleRate.Absent;
+
+    public TimeSpan LifecycleDay { get; init; } = ServerSettings.S3LifecycleDay.Absent;
+
+    public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
+
+    /// <summary>Whether signatures may also name other regions than <see cref="Region"/>.</summary>
+    public bool AcceptsAnyRegion { get; init; }
+
+    /// <summary>The buckets that are created before the listener opens, unless they exist.</summary>
+    public IReadOnlyList<StartupBucket> Buckets { get; init; } = [];
+
+    /// <summary>The maximum lifetime of version 2 URLs; zero rejects them all.</summary>
+    public required TimeSpan OldUrlLifeMax { get; init; }
+}
+
+/// <summary>PEM files of mutual TLS between nodes.</summary>
+internal sealed record PeerTlsFiles(string Certificate, string Key, string Authority)
+{
+    /// <summary>The list of revoked certificate serial numbers; null for none.</summary>
+    public string? Refused { get; init; }
+}

@@ -1,0 +1,45 @@
+using Ambry.Admin;
+using Ambry.Configuration;
+using Ambry.Host.Connections;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.Serving;
+
+/// <summary>The admin listener and its connection limits.</summary>
+internal static class AdminEndpoint
+{
+    /// <summary>
+    /// Slots for a few people and scrapers, and as many again for unauthenticated connections such as health probes: a
+    /// flood here must not starve S3 clients. A new connection is always admitted, so idle ones never block a probe.
+    /// </summary>
+    private static readonly ConnectionLimits Places = new("admin", 200, 100)
+    {
+        BeginLimit = TimeSpan.FromSeconds(10),
+        Grace = TimeSpan.Zero,
+    };
+
+    private static readonly TimeSpan HeadLimit = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Creates the app. Its services, such as logging, work before <see cref="Serve"/> sets the routes.
+    /// </summary>
+    /// <param name="certificate">Null for a listener without TLS.</param>
+    public static WebApplication Create(
+        ListenAddress address, LogLevel level, ListenerCertificate? certificate = null) =>
+        HttpServers.Create(address, Limit, level, certificate, Places);
+
+    public static void Serve(WebApplication app, IReadOnlyList<AdminRoute> routes, AdminAccess access)
+    {
+        var logs = app.Services.GetRequiredService<ILoggerFactory>();
+        app.Run(new AdminServer(routes, access, RefusalLog.Create(Places.Listener, app, logs).Note, logs).AnswerAsync);
+    }
+
+    private static void Limit(KestrelServerOptions kestrel)
+    {
+        kestrel.Limits.MaxRequestBodySize = 0;
+        kestrel.Limits.RequestHeadersTimeout = HeadLimit;
+    }
+}

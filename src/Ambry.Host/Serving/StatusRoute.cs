@@ -1,0 +1,87 @@
+using System.Text.Json;
+using Ambry.Admin;
+using Ambry.ClusterMap.Status;
+using Ambry.Protocol;
+using Ambry.Replication;
+using Microsoft.AspNetCore.Http;
+using DiskStatus = Ambry.ClusterMap.Status.DiskStatus;
+using ReplicaStatus = Ambry.ClusterMap.Status.ReplicaStatus;
+
+namespace Ambry.Host.Serving;
+
+/// <summary>GET /cluster/status returns the state of this node and its replicas.</summary>
+internal static class StatusRoute
+{
+    /// <param name="node">Null until it is open.</param>
+    public static AdminRoute Create(Func<ServerNode?> node) => new("GET", "/cluster/status", call => node() is { } open
+        ? call.BytesAsync(StatusCodes.Status200OK, "application/json", ToStatus(open).ToJson())
+        : call.LineAsync(StatusCodes.Status503ServiceUnavailable, "starting"));
+
+    private static NodeStatus ToStatus(ServerNode open)
+    {
+        long version = open.Maps.Live.Current.Layout.Version;
+        if (open.Storage is not { } storage)
+        {
+            return new NodeStatus("no data node", version, [], [])
+            {
+                Fault = open.Fault,
+                Warnings = open.Warnings,
+            };
+        }
+
+        ILookup<uint, ReplicaLag> lags = (storage.Replication?.Lags ?? []).ToLookup(lag => lag.Partition.Value);
+        return new NodeStatus(
+            storage.Id.ToString(),
+            storage.View.Layout.Version,
+            [.. storage.Disks.Select(ToStatus)],
+            [.. storage.Replicas.OrderBy(r => r.Partition.Value).Select(r => ToStatus(r, lags[r.Partition.Value]))])
+        {
+            Fault = open.Fault,
+            Warnings = open.Warnings,
+        };
+    }
+
+    private static DiskStatus ToStatus(Server.DiskStatus disk) => new(
+        disk.MountPath,
+        JsonNamingPolicy.CamelCase.ConvertName(disk.State.ToString()),
+        disk.TotalBytes,
+        disk.FreeBytes);
+
+    private static ReplicaStatus ToStatus(Server.ReplicaStatus replica, IEnumerable<ReplicaLag> lags) => new(
+        replica.Partition.Value,
+        replica.MountPath,
+        replica.State,
+        replica.IsSealed,
+        replica.IsInSync,
+        replica.IsDrained,
+        replica.UsedBytes,
+        replica.CapacityBytes,
+        replica.LastLsn)
+    {
+        Fault = replica.Reason,
+        Peers = [.. lags.Select(lag => new PeerLagStatus(
+            lag.Peer.ToString(), lag.LagBytes, lag.LagSeconds, lag.LastContact)
+        {
+            Problem = ProblemOf(lag.LastError),
+        })],
+        Gaps = [.. replica.Gaps.Select(gap => new GapStatus(
+            gap.Id.ToString(), gap.SizeBytes, gap.Source.ToString(), ReasonOf(gap.Error), gap.FoundAt))],
+    };
+
+    private static string? ProblemOf(PeerError error) => error switch
+    {
+        PeerError.None => null,
+        PeerError.DiskUnavailable => "its disk cannot be read, or there is no room here",
+        PeerError.Corrupt => "a blob fails its checksum there",
+        PeerError.Unreachable => "it does not answer",
+        _ => $"it answers {error}",
+    };
+
+    private static string ReasonOf(PeerError error) => error switch
+    {
+        PeerError.Corrupt => "its bytes fail their checksum there",
+        PeerError.DiskUnavailable => "the disk there cannot read it",
+        PeerError.AlreadyExists => "it has other bytes here",
+        _ => "its record breaks a limit",
+    };
+}

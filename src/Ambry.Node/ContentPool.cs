@@ -1,0 +1,147 @@
+using System.Buffers;
+using System.Numerics;
+using Ambry.Protocol;
+
+namespace Ambry.Node;
+
+/// <summary>
+/// The process-wide slab allocator for content; a slab fits the largest buffer. The shared pool caches every size per
+/// thread, and the large object heap fragments when sizes vary: either takes twice the memory in use. Here a slab
+/// serves all sizes, and slabs are retained up to <paramref name="keptBytes"/>. Thread safe; state guarded by
+/// <c>_gate</c>.
+/// </summary>
+internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
+{
+    /// <summary>A fetch of one blob of the largest size with all its metadata.</summary>
+    internal const int SlabBytes = PeerLimits.MaxFetchBytes;
+
+    private const int PagesOfSlab = 64;
+    private const int PageBytes = SlabBytes / PagesOfSlab;
+
+    /// <summary>Up to this size the shared pool wastes little and its speed matters.</summary>
+    private const int SharedUpTo = 16 * 1024;
+
+    private readonly Lock _gate = new();
+    private readonly List<Slab> _slabs = [];
+
+    /// <summary>The total size of all slabs, in use or not.</summary>
+    public long HeldBytes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (long)_slabs.Count * SlabBytes;
+            }
+        }
+    }
+
+    public override int MaxBufferSize => Array.MaxLength;
+
+    public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
+    {
+        if (minBufferSize <= SharedUpTo || minBufferSize > SlabBytes)
+        {
+            return Shared.Rent(minBufferSize);
+        }
+
+        int pages = (minBufferSize + PageBytes - 1) / PageBytes;
+        lock (_gate)
+        {
+            // Pick the fullest slab with room, so that others empty out for whole-slab allocations.
+            Slab? best = null;
+            foreach (Slab slab in _slabs)
+            {
+                if (slab.HasRun(pages) && (best is null || slab.FreePages < best.FreePages))
+                {
+                    best = slab;
+                }
+            }
+
+            if (best is null)
+            {
+                _slabs.Add(best = new Slab());
+            }
+
+            return new Owner(this, best, best.Take(pages), pages);
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        lock (_gate)
+        {
+            _slabs.Clear();
+        }
+    }
+
+    private void Return(Slab slab, int first, int pages)
+    {
+        lock (_gate)
+        {
+            slab.GiveBack(first, pages);
+            if (slab.FreePages == PagesOfSlab && (long)_slabs.Count * SlabBytes > keptBytes)
+            {
+                _slabs.Remove(slab);
+            }
+        }
+    }
+
+    /// <summary>Guarded by the pool. A set bit is a free page.</summary>
+    private sealed class Slab
+    {
+        private ulong _free = ulong.MaxValue;
+
+        public byte[] Bytes { get; } = GC.AllocateUninitializedArray<byte>(SlabBytes);
+
+        public int FreePages => BitOperations.PopCount(_free);
+
+        public bool HasRun(int pages) => RunsOf(pages) != 0;
+
+        /// <summary>Allocates contiguous pages and returns the index of the first.</summary>
+        public int Take(int pages)
+        {
+            int first = BitOperations.TrailingZeroCount(RunsOf(pages));
+            _free &= ~Mask(first, pages);
+            return first;
+        }
+
+        public void GiveBack(int first, int pages)
+        {
+            Invariant.Check((_free & Mask(first, pages)) == 0);
+            _free |= Mask(first, pages);
+        }
+
+        private static ulong Mask(int first, int pages) => (ulong.MaxValue >> (PagesOfSlab - pages)) << first;
+
+        /// <summary>Sets a bit for each page that starts a free run of the given length.</summary>
+        private ulong RunsOf(int pages)
+        {
+            ulong runs = _free;
+            for (int length = 1; length < pages && runs != 0;)
+            {
+                int step = Math.Min(length, pages - length);
+                runs &= runs >> step;
+                length += step;
+            }
+
+            return runs;
+        }
+    }
+
+    private sealed class Owner(ContentPool pool, Slab slab, int first, int pages) : IMemoryOwner<byte>
+    {
+        private Slab? _slab = slab;
+
+        public Memory<byte> Memory => _slab?.Bytes.AsMemory(first * PageBytes, pages * PageBytes)
+            ?? throw new ObjectDisposedException(nameof(ContentPool));
+
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref _slab, null) is { } returned)
+            {
+                pool.Return(returned, first, pages);
+            }
+        }
+    }
+}

@@ -1,0 +1,233 @@
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Text;
+using Ambry.Access;
+using Ambry.Access.Policies;
+using Ambry.Configuration;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Secrets;
+using Ambry.Metadata;
+using Ambry.S3.Auth;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node.Credentials;
+
+/// <summary>
+/// Caches S3 access keys and their owners: this process's root keys, and the keys and accounts last read from the
+/// settings. The cost of a refresh depends only on the number of changes. Thread safe.
+/// </summary>
+internal sealed class CredentialCache : ICredentialStore, IKeyCache
+{
+    private readonly SecretSeal _seal;
+    private readonly ILogger _logger;
+    private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, S3Owner> _owners = new(StringComparer.Ordinal);
+
+    // By access key, disabled ones and those of unknown accounts too.
+    private readonly ConcurrentDictionary<string, CachedKey> _keys = new(StringComparer.Ordinal);
+
+    // By account: its own access keys.
+    private readonly ConcurrentDictionary<string, ImmutableHashSet<string>> _ownKeys = new(StringComparer.Ordinal);
+
+    // Serialises refreshes. Otherwise a stale read could restore a key that was just disabled.
+    private readonly SemaphoreSlim _refreshing = new(1);
+
+    private volatile FrozenDictionary<string, S3Credential> _roots = FrozenDictionary<string, S3Credential>.Empty;
+
+    public CredentialCache(
+        RootCredentials root, string ownerId, string displayName, SecretSeal seal, ILogger logger)
+    {
+        (_seal, _logger) = (seal, logger);
+        Iam = new IamDirectory(Account.Root(ownerId, displayName));
+        Uses = new KeyUseLog(this);
+        UseRoot(root);
+    }
+
+    /// <summary>This cache sets its accounts. Its entities follow the settings separately.</summary>
+    public IamDirectory Iam { get; }
+
+    /// <inheritdoc/>
+    public KeyUseLog Uses { get; }
+
+    /// <inheritdoc/>
+    public IReadOnlyCollection<string> ConfiguredKeys => _roots.Keys;
+
+    /// <inheritdoc/>
+    public bool IsConfigured(string accessKey) => _roots.ContainsKey(accessKey);
+
+    /// <inheritdoc/>
+    public CredentialRecord? FindRecord(string accessKey) => _keys.GetValueOrDefault(accessKey)?.Record;
+
+    /// <inheritdoc/>
+    public ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token) =>
+        ValueTask.FromResult(Find(accessKey));
+
+    /// <summary>From memory; null when there is no such key, or it is disabled.</summary>
+    public S3Credential? Find(string accessKey) =>
+        _roots.GetValueOrDefault(accessKey)
+        ?? (_keys.TryGetValue(accessKey, out CachedKey? key) && Iam.FindAccount(AccountOf(key.Record)) is { } account
+            ? key.Resolve(account)
+            : null);
+
+    /// <inheritdoc/>
+    public S3Owner? FindOwner(string id) => _owners.GetValueOrDefault(id);
+
+    /// <inheritdoc/>
+    public void NoteUse(S3Credential credential, string service, string region, DateTimeOffset now) =>
+        Uses.Note(credential.AccessKey, service, region, now);
+
+    /// <inheritdoc/>
+    public Principal? FindPrincipal(string name) => Iam.FindPrincipal(name) ?? Find(name)?.Principal;
+
+    /// <inheritdoc/>
+    public Policy? FindTrustPolicy(string roleArn) => Iam.FindTrustPolicy(roleArn);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<CredentialRecord> ListOwnKeys(string accountId) =>
+        [.. _ownKeys.GetValueOrDefault(accountId, [])
+            .Select(accessKey => _keys.GetValueOrDefault(accessKey)?.Record).OfType<CredentialRecord>()];
+
+    /// <summary>The root keys that are valid now.</summary>
+    public RootCredentials RootKeys { get; private set; } = null!;
+
+    /// <summary>Replaces all root keys atomically.</summary>
+    public void UseRoot(RootCredentials root)
+    {
+        RootKeys = root;
+        _roots = root.Former
+            .Where(pair => pair.Key != root.AccessKey)
+            .Append(KeyValuePair.Create(root.AccessKey, root.SecretKey))
+            .Select(pair => new S3Credential(
+                pair.Key, Encoding.UTF8.GetBytes(NoteShort(pair.Key, pair.Value)), Iam.Root.Principal))
+            .ToFrozenDictionary(key => key.AccessKey, StringComparer.Ordinal);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask RefreshAsync(
+        ISystemSettings settings, IReadOnlyCollection<string>? names, CancellationToken token)
+    {
+        await _refreshing.WaitAsync(token);
+        try
+        {
+            var changes = names is null ? await ReadAllAsync(settings, token) : await ReadAsync(settings, names, token);
+            foreach ((string name, Setting? setting) in changes)
+            {
+                Take(name, setting);
+            }
+        }
+        finally
+        {
+            _refreshing.Release();
+        }
+    }
+
+    private static async ValueTask<Dictionary<string, Setting?>> ReadAsync(
+        ISystemSettings settings, IReadOnlyCollection<string> names, CancellationToken token)
+    {
+        var found = new Dictionary<string, Setting?>(StringComparer.Ordinal);
+        foreach (string name in names)
+        {
+            found[name] = await settings.FindAsync(name, token);
+        }
+
+        return found;
+    }
+
+    /// <summary>Cached names that are no longer in the settings map to null.</summary>
+    private async ValueTask<Dictionary<string, Setting?>> ReadAllAsync(
+        ISystemSettings settings, CancellationToken token)
+    {
+        var found = _owners.Keys.Select(id => UserRecord.Prefix + id)
+            .Concat(_keys.Keys.Select(key => CredentialRecord.Prefix + key))
+            .ToDictionary(name => name, _ => (Setting?)null, StringComparer.Ordinal);
+        foreach (string prefix in (string[])[UserRecord.Prefix, CredentialRecord.Prefix])
+        {
+            foreach (Setting setting in await settings.ListAsync(prefix, token))
+            {
+                found[setting.Name] = setting;
+            }
+        }
+
+        return found;
+    }
+
+    private string AccountOf(CredentialRecord record) => record.UserId ?? Iam.Root.Id;
+
+    private void Take(string name, Setting? setting)
+    {
+        bool isTaken = name.StartsWith(UserRecord.Prefix, StringComparison.Ordinal)
+            ? TakeUser(name[UserRecord.Prefix.Length..], setting)
+            : TakeKey(name[CredentialRecord.Prefix.Length..], setting);
+        if (!isTaken && setting is not null)
+        {
+            Log.CredentialUnreadable(_logger, name);
+        }
+    }
+
+    private bool TakeUser(string id, Setting? setting)
+    {
+        if (id != Iam.Root.Id && setting is not null && UserRecord.TryParse(setting.Name, setting.Value) is { } user)
+        {
+            _owners[id] = new S3Owner(user.Id, user.Name, user.AccountId) { Generation = user.Generation };
+            Iam.SetAccount(Account.Of(user));
+            return true;
+        }
+
+        if (_owners.TryRemove(id, out _))
+        {
+            Iam.RemoveAccount(id);
+        }
+
+        return false;
+    }
+
+    private bool TakeKey(string accessKey, Setting? setting)
+    {
+        if (_keys.GetValueOrDefault(accessKey)?.Record is { IamUserId: null } old)
+        {
+            _ownKeys[AccountOf(old)] = _ownKeys[AccountOf(old)].Remove(accessKey);
+        }
+
+        if (setting is null || CredentialRecord.TryParse(setting.Name, setting.Value) is not { } record)
+        {
+            _keys.TryRemove(accessKey, out _);
+            return false;
+        }
+
+        _keys[accessKey] = new CachedKey(record, record.IsEnabled ? TryOpen(record) : null);
+        if (record.IamUserId is null)
+        {
+            _ownKeys[AccountOf(record)] = _ownKeys.GetValueOrDefault(AccountOf(record), []).Add(accessKey);
+        }
+
+        return true;
+    }
+
+    /// <summary>Null for a secret that this process cannot unseal.</summary>
+    private string? TryOpen(CredentialRecord record)
+    {
+        if (_seal.TryOpen(record) is { } secret)
+        {
+            return NoteShort(record.AccessKey, secret);
+        }
+
+        if (_logged.TryAdd(record.SealedSecret!, true))
+        {
+            Log.SecretSealed(_logger, record.AccessKey, KeyRing.IdOf(record.SealedSecret!));
+        }
+
+        return null;
+    }
+
+    private string NoteShort(string accessKey, string secret)
+    {
+        if (secret.Length < NewCredential.SecretKeyLengthAdvised && _logged.TryAdd(accessKey, true))
+        {
+            Log.SecretShort(_logger, accessKey, NewCredential.SecretKeyLengthAdvised);
+        }
+
+        return secret;
+    }
+}

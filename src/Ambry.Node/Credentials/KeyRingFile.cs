@@ -1,0 +1,73 @@
+using System.Text;
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Identity.Secrets;
+
+namespace Ambry.Node.Credentials;
+
+/// <summary>
+/// Loads the key ring from the environment, else the configured file, else a file in the data folder. Immutable.
+/// </summary>
+/// <param name="configured">Null when no file is configured.</param>
+internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string, string?> environment)
+{
+    public const string Variable = "AMBRY_KEY_RING";
+
+    /// <summary>In the data folder; readable only by the owner.</summary>
+    public const string FileName = "keys";
+
+    private const int FileBytesMax = 64 * 1024;
+
+    /// <summary>The variable or file that the ring is read from, for messages.</summary>
+    public string Origin =>
+        environment(Variable) is { Length: > 0 } ? $"in {Variable}" : configured ?? $"{disk.Name}/{FileName}";
+
+    /// <summary>Null when no source has a key ring.</summary>
+    /// <exception cref="StartupException">The key ring is invalid or unreadable.</exception>
+    public async ValueTask<KeyRing?> ReadAsync(CancellationToken token)
+    {
+        if (environment(Variable) is { Length: > 0 } given)
+        {
+            return Parse(given, Variable);
+        }
+
+        if (configured is not null)
+        {
+            byte[] named = await ConfigurationFile.ReadAsync(configured, FileBytesMax, token);
+            return Parse(TextFile.Decode(named), configured);
+        }
+
+        return await disk.TryReadAllAsync(FileName, FileBytesMax, token) is { } kept
+            ? Parse(TextFile.Decode(kept), $"{disk.Name}/{FileName}")
+            : null;
+    }
+
+    /// <summary>Reads the key ring, or creates one in the data folder.</summary>
+    /// <exception cref="StartupException">The key ring is invalid or unreadable.</exception>
+    public async ValueTask<KeyRing> ReadOrMakeAsync(CancellationToken token)
+    {
+        if (await ReadAsync(token) is { } ring)
+        {
+            return ring;
+        }
+
+        string text = "# Opens the access keys and encrypted objects here and in backups. Keep a copy elsewhere.\n"
+            + KeyRing.NewKey() + "\n";
+        await disk.WriteSecretAsync(FileName, Encoding.UTF8.GetBytes(text), token);
+        return KeyRing.Parse(text);
+    }
+
+    private static KeyRing Parse(string text, string origin)
+    {
+        try
+        {
+            return KeyRing.Parse(text);
+        }
+        catch (FormatException fault)
+        {
+            throw new StartupException(
+                $"{origin} does not hold: {fault.Message}. Put a damaged key ring back from a copy.", fault);
+        }
+    }
+}

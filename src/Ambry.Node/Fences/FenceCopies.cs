@@ -1,0 +1,114 @@
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Server;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node.Fences;
+
+/// <summary>
+/// Keeps the fence in the data folder and on each disk, so that it outlasts the loss of any one of them. One caller at
+/// a time.
+/// </summary>
+internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, ILogger logger)
+{
+    public const string FileName = "fence";
+    public const string DiskFileName = "ambry.fence";
+
+    private const string PartitionsFolder = "partitions";
+
+    /// <summary>Some 70 bytes for each replica.</summary>
+    private const int FileBytesMax = 16 << 20;
+
+    /// <summary>The copies on disks are spares, so a slow disk must not delay a start or a stop for long.</summary>
+    private static readonly FileDiskOptions Impatient = new()
+    {
+        ReadThreads = 1,
+        WriteThreads = 1,
+        ReadLimit = TimeSpan.FromSeconds(5),
+        WriteLimit = TimeSpan.FromSeconds(5),
+    };
+
+    public string Node { get; } = options.Node?.ToString() ?? "-";
+
+    public string FolderOf(string mountPath) =>
+        Path.GetFullPath(options.IsDev ? mountPath.TrimStart('/') : mountPath, options.DataFolder);
+
+    public string FolderOf(ReplicaStatus replica) =>
+        Path.Combine(FolderOf(replica.MountPath), PartitionsFolder, replica.Partition.ToString());
+
+    /// <summary>Whether a disk of this node has the folder of a replica.</summary>
+    public bool HasReplicas(ClusterView view) => DisksOf(view).Select(disk => Path.Combine(disk, PartitionsFolder))
+        .Any(folder => Directory.Exists(folder) && Directory.EnumerateDirectories(folder).Any());
+
+    /// <summary>Returns the newest intact copy; null if there is none.</summary>
+    public async Task<Fence?> ReadAsync(ClusterView view, CancellationToken token)
+    {
+        Fence?[] spares = await Task.WhenAll(DisksOf(view).Select(folder => TryReadSpareAsync(folder, token)));
+
+        // A disk that another node used records that node's metadata.
+        return spares.Where(spare => spare?.Node == Node)
+            .Prepend(await TryReadAsync(dataFolder, FileName, token))
+            .MaxBy(copy => copy?.Sequence ?? -1);
+    }
+
+    /// <summary>Durable in the data folder on return. A disk that fails keeps its older copy.</summary>
+    /// <exception cref="IOException">The data folder cannot be written.</exception>
+    public async Task WriteAsync(Fence fence, IEnumerable<string> mountPaths)
+    {
+        byte[] bytes = fence.ToBytes();
+        await dataFolder.WriteAtomicAsync(FileName, bytes, CancellationToken.None);
+        await Task.WhenAll(mountPaths.Select(path => WriteSpareAsync(FolderOf(path), bytes)));
+    }
+
+    private IEnumerable<string> DisksOf(ClusterView view) => options.Has(NodeRole.Data)
+        ? view.ReplicasOf(options.Node!.Value).Select(replica => FolderOf(replica.MountPath)).Distinct()
+        : [];
+
+    private async Task<Fence?> TryReadAsync(FileDisk disk, string name, CancellationToken token)
+    {
+        if (await disk.TryReadAllAsync(name, FileBytesMax, token) is not { } bytes)
+        {
+            return null;
+        }
+
+        Fence? fence = Fence.TryParse(bytes);
+        if (fence is null)
+        {
+            Log.FenceIgnored(logger, disk.Name, "it is damaged");
+        }
+
+        return fence;
+    }
+
+    private async Task<Fence?> TryReadSpareAsync(string folder, CancellationToken token)
+    {
+        try
+        {
+            using FileDisk? disk = TryOpen(folder);
+            return disk is null ? null : await TryReadAsync(disk, DiskFileName, token);
+        }
+        catch (IOException fault)
+        {
+            Log.FenceIgnored(logger, folder, fault.Message);
+            return null;
+        }
+    }
+
+    private async Task WriteSpareAsync(string folder, byte[] bytes)
+    {
+        try
+        {
+            using FileDisk? disk = TryOpen(folder);
+            await (disk?.WriteAtomicAsync(DiskFileName, bytes, CancellationToken.None) ?? ValueTask.CompletedTask);
+        }
+        catch (IOException fault)
+        {
+            Log.FenceNotWritten(logger, folder, fault.Message);
+        }
+    }
+
+    /// <summary>Null for an empty mount point, which must stay empty.</summary>
+    private static FileDisk? TryOpen(string folder) =>
+        Directory.Exists(Path.Combine(folder, PartitionsFolder)) ? new FileDisk(folder, Impatient) : null;
+}

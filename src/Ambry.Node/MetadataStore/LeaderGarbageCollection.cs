@@ -1,0 +1,32 @@
+using System.Diagnostics.Metrics;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Router;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node.MetadataStore;
+
+/// <summary>
+/// Deletes the blobs of deleted objects in a process that leads metadata shards and serves no S3. One caller at a time.
+/// </summary>
+internal sealed class LeaderGarbageCollection(
+    ProcessMetadata metadataStore, IBlobRouter router, IMeterFactory meters, TimeProvider time, ILoggerFactory logs)
+{
+    private GarbageCollector? _garbageCollector;
+
+    /// <summary>Waits until the metadata store is available.</summary>
+    public async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        _garbageCollector ??= Create(await metadataStore.StoreAsync(token));
+        return await _garbageCollector.FollowReleasesAsync(token);
+    }
+
+    private GarbageCollector Create(IMetadataStore store) => new(
+        store,
+        router,
+        logs.CreateLogger<GarbageCollector>(),
+        time,
+        itemsPerSecond: 0,
+        new ObjectsMetrics(meters),
+        metadataStore.Leads);
+}

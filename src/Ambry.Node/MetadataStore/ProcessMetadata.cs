@@ -1,0 +1,241 @@
+using System.Diagnostics.Metrics;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Log;
+using Ambry.Metadata;
+using Ambry.Metadata.Raft;
+using Ambry.Metadata.Storage;
+using Ambry.Network;
+using Ambry.Node.Fences;
+using Ambry.Node.Workers;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node.MetadataStore;
+
+/// <summary>
+/// This process's access to the metadata store: a local store, a Raft member or only a client. The client opens in the
+/// background, because the members may start later than this process. Thread safe once opened.
+/// </summary>
+internal sealed class ProcessMetadata
+{
+    /// <summary>Below the data folder.</summary>
+    internal const string Folder = "mapping";
+
+    /// <summary>The retry interval while the metadata store is unavailable.</summary>
+    private static readonly LoopInterval RetryInterval = LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(250));
+
+    /// <summary>The timeout of one open attempt; each failure is logged.</summary>
+    private static readonly TimeSpan OpenLimit = TimeSpan.FromSeconds(20);
+
+    private readonly MetadataSettings _settings;
+    private readonly ProcessMetadataSetup _setup;
+    private readonly ILogger _logger;
+    private readonly MetadataMetrics _metrics;
+    private readonly List<(string Prefix, SettingsRefresh Refresh)> _followers = [];
+    private readonly TaskCompletionSource<ShardedMetadataStore> _opened =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private volatile LocalMetadataStore? _local;
+    private volatile ClusterMetadataStore? _cluster;
+    private SettingsFollower? _follower;
+
+    public ProcessMetadata(MetadataSettings settings, ProcessMetadataSetup setup)
+    {
+        _settings = settings;
+        _setup = setup;
+        _logger = setup.Logs.CreateLogger("Ambry.Host.Metadata");
+        _metrics = setup.Meters is null ? MetadataMetrics.None : new MetadataMetrics(setup.Meters, setup.Time);
+    }
+
+    public MetadataPlace Place => _settings.Place;
+
+    /// <summary>Null unless this process is a Raft member.</summary>
+    public MetadataNode? Member { get; private set; }
+
+    /// <summary>See <see cref="MetadataNode.MembershipIndex"/>; 0 unless this process is a Raft member.</summary>
+    public long MembershipIndex => Member?.MembershipIndex ?? 0;
+
+    /// <summary>Null until it is open, and where there is none.</summary>
+    public ISystemSettings? Settings => Store?.Settings;
+
+    /// <summary>Null until it is open, and where there is none.</summary>
+    public ShardedMetadataStore? Store => _local is { } local ? local : _cluster;
+
+    /// <summary>Null until it is open, or without a replicated metadata store.</summary>
+    public ClusterMetadataStore? Cluster => _cluster;
+
+    /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
+    public string? Fault
+    {
+        get
+        {
+            if (Member is { IsReady: false })
+            {
+                return _setup.Check?.Fault
+                    ?? "this member of the metadata store has shards without a leader, or waits to be added; see "
+                    + "'ambryctl mapping status'";
+            }
+
+            return _settings.Place switch
+            {
+                MetadataPlace.Local when _local is { IsReady: false } =>
+                    "the metadata store has stopped; see the log",
+                MetadataPlace.Member or MetadataPlace.Client when _setup.NeedsStore => FaultOfCluster(),
+                _ => null,
+            };
+        }
+    }
+
+    /// <summary>Subscribes a component to the settings with a prefix. Call before <see cref="Drive"/>.</summary>
+    public void Follow(string prefix, SettingsRefresh refresh) =>
+        _followers.Add((prefix, refresh));
+
+    /// <summary>Opens the locally stored metadata. A Raft member then starts serving its peers.</summary>
+    public async ValueTask OpenOwnAsync(
+        ComponentLifetime lifetime, IDisk disk, DataNodeId? self, CancellationToken token)
+    {
+        switch (_settings.Place)
+        {
+            case MetadataPlace.Local:
+                _local = lifetime.Own(await LocalMetadataStore.OpenAsync(
+                    disk, Folder, ToOptions(), _setup.Time, _setup.Logs, token));
+                _opened.SetResult(_local);
+                break;
+            case MetadataPlace.Member:
+                Member = lifetime.Own(await MetadataNode.OpenAsync(ToMember(disk, self!.Value), token));
+                break;
+            default:
+                break;
+        }
+    }
+
+    /// <summary>Starts connecting to the metadata store and following its settings.</summary>
+    public void Drive(ComponentLifetime lifetime)
+    {
+        if (_settings.Place == MetadataPlace.None)
+        {
+            return;
+        }
+
+        lifetime.Own(new ClusterCloser(this));
+        lifetime.Drive(
+            "mapping", RunOnceAsync, RetryInterval, _setup.Time, _setup.Logs.CreateLogger("Ambry.Host.Workers"));
+    }
+
+    /// <summary>Whether this process leads a shard; always true for an unreplicated store.</summary>
+    public bool Leads(int shard) => _local is not null || (Member?.Leads(shard) ?? false);
+
+    /// <summary>Waits until the metadata store is available.</summary>
+    public Task<ShardedMetadataStore> StoreAsync(CancellationToken token) => _opened.Task.WaitAsync(token);
+
+    /// <summary>Transfers leadership, so that clients do not wait for an election.</summary>
+    public ValueTask DrainAsync(CancellationToken token) => Member?.DrainAsync(token) ?? ValueTask.CompletedTask;
+
+    private string? FaultOfCluster() => _cluster switch
+    {
+        null => "the metadata store has not answered yet",
+        { IsReady: false } => "the metadata store does not answer: shards have no leader, or no member can be reached",
+        _ => null,
+    };
+
+    private async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        if (_follower is null)
+        {
+            if (Settings is null && !await TryOpenAsync(token))
+            {
+                return 0;
+            }
+
+            ISystemSettings settings = Settings!;
+            _follower = new SettingsFollower(settings, _logger);
+            foreach ((string prefix, SettingsRefresh refresh) in _followers)
+            {
+                _follower.Add(prefix, (names, stop) => refresh(settings, names, stop));
+            }
+        }
+
+        return await _follower.RunOnceAsync(token);
+    }
+
+    private async ValueTask<bool> TryOpenAsync(CancellationToken token)
+    {
+        try
+        {
+            _cluster = await ClusterMetadataStore.OpenAsync(_settings.PeerTimeouts.ApplyToCalls(ToCluster()), token);
+            _opened.SetResult(_cluster);
+            return true;
+        }
+        catch (Exception fault) when (fault is IOException or TimeoutException)
+        {
+            Log.MetadataNotOpen(_logger, fault.Message);
+            return false;
+        }
+    }
+
+    private MetadataOptions ToOptions() => new()
+    {
+        Durability = _setup.Durability,
+        LogSegmentBytes = _settings.SegmentBytes,
+        MemoryShare = MemoryBudget.OfProcess.Share,
+        ShardCount = _settings.Shards,
+        BucketShardCount = _settings.BucketShards,
+        CacheBytes = _settings.CacheBytes,
+        Limits = _settings.Limits,
+        Metrics = _metrics,
+        OnLogOpened = _setup.Check is { } check ? check.OnLogOpened : null,
+    };
+
+    private MetadataNodeSetup ToMember(IDisk disk, DataNodeId self) => new()
+    {
+        Disk = disk,
+        Folder = Folder,
+        Options = ToOptions(),
+        Self = self,
+        FirstMembers = _settings.Members,
+        MembershipIndexMin = _setup.Check?.MembershipIndexMin ?? 0,
+        RefuseEmptyGroup = _setup.Check is { IsRejoining: true } check ? check.OnEmptyGroup : null,
+        ElectionTimeout = _settings.ElectionTimeout,
+        Client = _setup.Peers!,
+        Ids = _setup.Ids,
+        Time = _setup.Time,
+        Logs = _setup.Logs,
+    };
+
+    private ClusterMetadataSetup ToCluster() => new()
+    {
+        Seeds = _settings.Members.Count > 0 || Member is null ? _settings.Members : [Member.Self],
+        Client = _setup.Peers!,
+        Ids = _setup.Ids,
+        Time = _setup.Time,
+        Logs = _setup.Logs,
+        Options = ToOptions(),
+        Self = Member?.Self,
+        Local = Member,
+        OpenTimeout = OpenLimit,
+        ElectionTimeout = _settings.ElectionTimeout,
+    };
+
+    /// <summary>Closes the client that the loop opened, after the loop has ended.</summary>
+    private sealed class ClusterCloser(ProcessMetadata metadataStore) : IAsyncDisposable
+    {
+        public ValueTask DisposeAsync() => metadataStore._cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
+}
+
+/// <summary>The dependencies of a process's metadata store. Immutable.</summary>
+/// <param name="Peers">Null only for an unreplicated store.</param>
+/// <param name="NeedsStore">Whether this process needs the metadata store to serve clients.</param>
+internal sealed record ProcessMetadataSetup(
+    TcpPeerClient? Peers,
+    DurabilityMode Durability,
+    bool NeedsStore,
+    IIdSource Ids,
+    TimeProvider Time,
+    ILoggerFactory Logs,
+    IMeterFactory? Meters)
+{
+    /// <summary>Null opens the folder as it is.</summary>
+    public MetadataCheck? Check { get; init; }
+}

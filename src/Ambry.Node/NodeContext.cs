@@ -1,0 +1,41 @@
+using System.Diagnostics.Metrics;
+using Ambry.Configuration;
+using Ambry.Node.Workers;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node;
+
+/// <summary>The options and services that all components of a node share. Immutable.</summary>
+internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IMeterFactory? meters)
+{
+    /// <summary>The content memory limit of the peer listener.</summary>
+    public static long PeerContentBytes => MemoryBudget.OfProcess.PeerContentBytes;
+
+    public ServerOptions Options { get; } = options;
+
+    public ILoggerFactory Logs { get; } = logs;
+
+    /// <summary>Null disables metrics, which only a node without peers may do.</summary>
+    public IMeterFactory? Meters { get; } = meters;
+
+    public ComponentLifetime Lifetime { get; } = new(logs.CreateLogger("Ambry.Host.Components"));
+
+    public TimeProvider Time { get; } = TimeProvider.System;
+
+    public RandomIdSource Ids { get; } = new();
+
+    public ContentPool Content { get; } = new(PoolBytesOf(options));
+
+    public ILogger WorkerLog { get; } = logs.CreateLogger("Ambry.Host.Workers");
+
+    /// <summary>Runs a worker until shutdown.</summary>
+    public void Drive(string name, Func<CancellationToken, ValueTask<int>> runOnce, LoopInterval interval) =>
+        Lifetime.Drive(name, runOnce, interval, Time, WorkerLog);
+
+    /// <summary>`ambry dev` keeps 1.5 times its budget, because allocations do not fill the slabs completely.</summary>
+    private static long PoolBytesOf(ServerOptions options) => options.IsDev
+        ? options.RouterMemoryBytes * 3 / 2
+        : (options.Node is null ? 0 : PeerContentBytes)
+            + (options.Has(NodeRole.Gateway) ? options.RouterMemoryBytes : 0);
+}

@@ -1,0 +1,114 @@
+using System.Buffers;
+using Ambry.Network;
+using Ambry.Protocol;
+
+namespace Ambry.Node.Peers;
+
+/// <summary>
+/// Calls this process's storage node directly and other nodes through <paramref name="remote"/>. The local replica is
+/// one of several, so it is isolated like a remote one: calls time out and can be abandoned, and content is copied. A
+/// hung disk thus cannot pin the router's memory, and a slow client cannot hold the node's admission. Thread safe.
+/// </summary>
+/// <param name="copyBytesMax">The limit on the content of unfinished calls. Further calls use the transport.</param>
+internal sealed class LocalFirstPeerClient(
+    DataNodeId self,
+    IPeerClient local,
+    IPeerClient remote,
+    MemoryPool<byte> pool,
+    long copyBytesMax,
+    TimeProvider time) : IPeerClient
+{
+    private static readonly TcpPeerClientOptions Limits = new();
+
+    private readonly LocalCalls _calls =
+        new(Limits.SmallConnections * Limits.SmallRequestsPerConnection, copyBytesMax, time);
+
+    public ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token) =>
+        TryBegin(node, request.Content.Length) is { } call
+            ? WaitAsync(call, PutCopyAsync(request), Limits.StallTimeout, token)
+            : remote.PutAsync(node, request, token);
+
+    public ValueTask<GetBlobResponse> GetAsync(DataNodeId node, GetBlobRequest request, CancellationToken token) =>
+        TryBegin(node, request.Length ?? BlobLimits.MaxContentBytes) is { } call
+            ? GetCopyAsync(call, request, token)
+            : remote.GetAsync(node, request, token);
+
+    public ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token) =>
+        TryBegin(node, 0) is { } call
+            ? WaitAsync(call, local.DeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
+            : remote.DeleteAsync(node, request, token);
+
+    public ValueTask<PeerError> UpdateTtlAsync(DataNodeId node, UpdateTtlRequest request, CancellationToken token) =>
+        TryBegin(node, 0) is { } call
+            ? WaitAsync(call, local.UpdateTtlAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
+            : remote.UpdateTtlAsync(node, request, token);
+
+    public ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
+        TryBegin(node, 0) is { } call
+            ? WaitAsync(call, local.UndeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
+            : remote.UndeleteAsync(node, request, token);
+
+    private LocalCalls.Call? TryBegin(DataNodeId node, int bytes) => node == self ? _calls.TryBegin(bytes) : null;
+
+    private async Task EndWhenDoneAsync<T>(LocalCalls.Call call, Task<T> work)
+    {
+        await ((Task)work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _calls.End(call);
+        if (work.IsCompletedSuccessfully && await work is IDisposable response)
+        {
+            response.Dispose();
+        }
+    }
+
+    private async ValueTask<PeerError> PutCopyAsync(PutBlobRequest request)
+    {
+        int bytes = request.Content.Length;
+        using IMemoryOwner<byte> copy = pool.Rent(bytes);
+        request.Content.CopyTo(copy.Memory);
+        request = request with { Content = copy.Memory[..bytes], UserMetadata = request.UserMetadata.ToArray() };
+        return await local.PutAsync(self, request, CancellationToken.None);
+    }
+
+    private async ValueTask<GetBlobResponse> GetCopyAsync(
+        LocalCalls.Call call, GetBlobRequest request, CancellationToken token)
+    {
+        Task<GetBlobResponse> read = local.GetAsync(self, request, token).AsTask();
+        try
+        {
+            if (!await _calls.WaitAsync(call, read, Limits.StallTimeout, token))
+            {
+                return new GetBlobResponse(PeerError.Unreachable);
+            }
+
+            GetBlobResponse response = await read;
+            if (response.Error != PeerError.None)
+            {
+                return new GetBlobResponse(response.Error);
+            }
+
+            IMemoryOwner<byte> copy = pool.Rent(response.Content.Length);
+            response.Content.CopyTo(copy.Memory);
+            return new GetBlobResponse(
+                response.Properties!, response.UserMetadata.ToArray(), copy, copy.Memory[..response.Content.Length]);
+        }
+        finally
+        {
+            _ = EndWhenDoneAsync(call, read);
+        }
+    }
+
+    /// <summary>An abandoned write continues, as it does on a remote node.</summary>
+    private async ValueTask<PeerError> WaitAsync(
+        LocalCalls.Call call, ValueTask<PeerError> write, TimeSpan limit, CancellationToken token)
+    {
+        Task<PeerError> work = write.AsTask();
+        try
+        {
+            return await _calls.WaitAsync(call, work, limit, token) ? await work : PeerError.Unreachable;
+        }
+        finally
+        {
+            _ = EndWhenDoneAsync(call, work);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Ambry.Configuration;
+using Ambry.Network;
+using Ambry.Protocol;
+
+namespace Ambry.Node.Peers;
+
+/// <summary>A node's connections to its peers, and its listener for theirs. Thread safe once it listens.</summary>
+internal sealed class NodeNetwork
+{
+    private readonly NodeContext _node;
+    private readonly PeerIdentity _identity;
+    private readonly NetworkServices _services;
+    private PeerListener? _listener;
+
+    private NodeNetwork(NodeContext node, PeerIdentity identity)
+    {
+        _node = node;
+        _identity = identity;
+        _services = new NetworkServices(
+            node.Time, node.Logs.CreateLogger("Ambry.Network"), new NetworkMetrics(node.Meters!))
+        {
+            Pool = node.Content,
+        };
+        var options =
+            new TcpPeerClientOptions { Tls = identity.Tls, Secrets = identity.Secrets, Routes = node.Options.Routes };
+        Client = node.Lifetime.Own(new TcpPeerClient(Timeouts.Apply(options), _services));
+    }
+
+    public TcpPeerClient Client { get; }
+
+    public IReadOnlyList<string> Warnings => PeerWarnings.Of(_node.Options, _listener?.UnprovenPeers ?? []);
+
+    private PeerTimeouts Timeouts => _node.Options.MetadataStore.PeerTimeouts;
+
+    /// <exception cref="StartupException">A certificate or secret cannot be used.</exception>
+    public static async Task<NodeNetwork> OpenAsync(NodeContext node, CancellationToken token) => new(
+        node,
+        await PeerIdentity.OpenAsync(
+            node.Options, node.Lifetime, node.Time, node.Logs.CreateLogger("Ambry.Host.Peers"), token));
+
+    /// <summary>Starts serving peers, if the node has an address for them.</summary>
+    /// <exception cref="StartupException">The address cannot be used.</exception>
+    public void Listen(IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount)
+    {
+        if (_node.Options.PeerListen is not { } listen)
+        {
+            return;
+        }
+
+        PeerListenerOptions options = Timeouts.Apply(new PeerListenerOptions
+        {
+            Listen = listen.ToEndPoint(),
+            Tls = _identity.Tls,
+            Secrets = _identity.Secrets,
+            Node = _node.Options.Node,
+            MaxBytesInFlight = NodeContext.PeerContentBytes,
+            NodeCount = nodeCount,
+        });
+        _listener = _node.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
+        try
+        {
+            _listener.Start();
+        }
+        catch (System.Net.Sockets.SocketException fault)
+        {
+            throw new StartupException(
+                $"cannot listen at {listen.Host}:{listen.Port} ({fault.Message}); see {ServerSettings.NodePort.Name}.",
+                fault);
+        }
+
+        if (_node.Options.AllowsUnauthenticated && !listen.IsLoopback)
+        {
+            Log.PeersUnproven(_node.Logs.CreateLogger("Ambry.Host.Peers"), $"{listen.Host}:{listen.Port}");
+        }
+    }
+
+    /// <summary>Directs peers to other nodes, and waits until their requests finish or are aborted.</summary>
+    public Task DrainAsync() => _listener?.DrainAsync(CancellationToken.None) ?? Task.CompletedTask;
+}

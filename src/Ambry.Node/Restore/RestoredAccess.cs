@@ -1,0 +1,43 @@
+using Ambry.Gateway.Encryption;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Kms;
+using Ambry.Metadata;
+
+namespace Ambry.Node.Restore;
+
+/// <summary>Counts the keys that a restore enables, since a backup lacks later revocations. Not thread safe.</summary>
+internal sealed class RestoredAccess
+{
+    private int _accessKeys;
+    private int _masterKeys;
+
+    public void Count(Setting setting)
+    {
+        if (setting.Name.StartsWith(CredentialRecord.Prefix, StringComparison.Ordinal))
+        {
+            _accessKeys += CredentialRecord.TryParse(setting.Name, setting.Value) is { IsEnabled: true } ? 1 : 0;
+        }
+        else if (setting.Name.StartsWith(KmsKey.Prefix, StringComparison.Ordinal))
+        {
+            _masterKeys += IsEnabledMasterKey(setting) ? 1 : 0;
+        }
+    }
+
+    public string WarningFor(DateTimeOffset backedUpAt) =>
+        FormattableString.Invariant($"warning: every revocation since {backedUpAt:u} is undone: of access keys, ")
+        + $"accounts, sessions, policies, ACLs and KMS keys. {_accessKeys} access key(s) and {_masterKeys} named KMS "
+        + "key(s) are enabled. Review 'ambryctl credential list' and 'ambryctl kms list' before clients connect.";
+
+    private static bool IsEnabledMasterKey(Setting setting)
+    {
+        try
+        {
+            return KmsKey.Parse(setting) is { IsEnabled: true, DeleteAt: null, Name: not IKeyService.DefaultKey };
+        }
+        catch (IOException)
+        {
+            // A damaged key opens nothing, and must not stop a restore without keys.
+            return false;
+        }
+    }
+}

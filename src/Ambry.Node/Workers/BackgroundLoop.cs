@@ -1,0 +1,89 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node.Workers;
+
+/// <summary>
+/// Calls a worker's RunOnce repeatedly at the given <see cref="LoopInterval"/>, with backoff after failures. A failure
+/// is logged and never ends the loop. Dispose or the owner's token stops it; Dispose waits for the current run.
+/// </summary>
+internal sealed class BackgroundLoop : IAsyncDisposable
+{
+    /// <summary>Long enough not to flood the log, short enough to notice a recovered disk.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
+
+    private readonly CancellationTokenSource _stop;
+    private readonly Func<CancellationToken, ValueTask<int>> _runOnce;
+    private readonly string _name;
+    private readonly LoopInterval _interval;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Task _loop;
+
+    /// <param name="runOnce">Returns the amount of work done; 0 when idle.</param>
+    /// <param name="stopping">Stops all loops together. One loop may wait on another, so they cannot be stopped
+    /// sequentially.</param>
+    public BackgroundLoop(
+        string name,
+        Func<CancellationToken, ValueTask<int>> runOnce,
+        LoopInterval interval,
+        TimeProvider time,
+        ILogger logger,
+        CancellationToken stopping = default)
+    {
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        _name = name;
+        _runOnce = runOnce;
+        _interval = interval;
+        _time = time;
+        _logger = logger;
+        _loop = Task.Run(RunAsync, CancellationToken.None);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _loop;
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync()
+    {
+        int failures = 0;
+        while (!_stop.IsCancellationRequested)
+        {
+            try
+            {
+                int done = await _runOnce(_stop.Token);
+                failures = 0;
+                if (_interval.PausesAfter(done))
+                {
+                    await Task.Delay(_interval.Pause, _time, _stop.Token);
+                }
+            }
+            catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception fault)
+            {
+                failures = Math.Min(failures + 1, 10);
+                Log.WorkerFailed(_logger, _name, fault);
+                await PauseAfterFailureAsync(failures);
+            }
+        }
+    }
+
+    private async Task PauseAfterFailureAsync(int failures)
+    {
+        var pause = _interval.Pause * Math.Pow(2, failures);
+        try
+        {
+            await Task.Delay(pause < LongestPause ? pause : LongestPause, _time, _stop.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // Stopping: the loop's condition sees it.
+            return;
+        }
+    }
+}
