@@ -35,7 +35,7 @@ public sealed class SecretsAtRestTests : IDisposable
         await using var ambry = new AmbryProcess(Data);
         ambry.Variables[RootCredentials.AccessKeyVariable] = "";
         ambry.Variables[RootCredentials.SecretKeyVariable] = "";
-        ambry.Variables[Ambry.Host.Admin.AdminToken.Variable] = AdminToken;
+        ambry.Variables[Ambry.Configuration.AdminToken.Variable] = AdminToken;
         await ambry.StartAsync("--verbose");
         using var http = new HttpClient { BaseAddress = new Uri(ambry.AdminEndpoint) };
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", AdminToken);
