@@ -28,13 +28,22 @@ public static class AccessRules
                 who, ask, IsRoot(who, state) ? facts with { ObjectAcl = null } : facts, trace, isTraceBrief);
     }
 
+    /// <summary>Decides an admin operation. Asked by its name alone, an action requires the highest right.</summary>
+    public static Decision DecideOperation(Principal who, OperatorAction action)
+    {
+        AccessReason reason = FindForOperator(who, action.Right);
+        var ask = new Ask(action.Name, Resource.Store);
+        return new Decision(reason == AccessReason.None ? null : new Grant(ask), reason);
+    }
+
     /// <summary>Whether the principal is the store's root, which no ACL keeps from an object.</summary>
     public static bool IsRoot(Principal who, AccessState state) =>
         who.IsUnlimitedAccount && who.Account == state.RootAccount;
 
     /// <summary>Returns null if policies and ACLs must be evaluated.</summary>
     private static AccessReason? Find(Principal who, in Ask ask, in Facts facts, AccessState state) =>
-        ask.Action.StartsWith(OperatorActions.Prefix, StringComparison.Ordinal) ? FindForOperator(who, ask.Action)
+        ask.Action.StartsWith(OperatorAction.Prefix, StringComparison.Ordinal)
+            ? FindForOperator(who, OperatorRight.Operate)
         : ask.Action.StartsWith(HandleActions.Prefix, StringComparison.Ordinal) ? FindForHandle(who.Kind, ask.Action)
         : PolicyRules.NeedsTrust(ask.Action, facts)
             ? (who.IsOfAccount || who.Kind == PrincipalKind.WebIdentity ? null : AccessReason.None)
@@ -42,13 +51,10 @@ public static class AccessRules
         : who.IsOfAccount || who.Kind == PrincipalKind.Anonymous ? null
         : AccessReason.None;
 
-    private static AccessReason FindForOperator(Principal who, string action)
-    {
-        var needed = OperatorActions.RightFor(action);
-        return needed == OperatorRight.None ? AccessReason.Public
-            : who.Kind == PrincipalKind.Operator && who.Right >= needed ? AccessReason.Operator
-            : AccessReason.None;
-    }
+    private static AccessReason FindForOperator(Principal who, OperatorRight needed) =>
+        needed == OperatorRight.None ? AccessReason.Public
+        : who.Kind == PrincipalKind.Operator && who.Right >= needed ? AccessReason.Operator
+        : AccessReason.None;
 
     private static AccessReason FindForHandle(PrincipalKind kind, string action) =>
         HandleActions.IsPublic(action) ? AccessReason.Public

@@ -4,7 +4,7 @@ using Ambry.Access;
 namespace Ambry.Admin;
 
 /// <summary>
-/// Maps each admin route to its action in <see cref="OperatorActions"/>. A test checks that every route has a row.
+/// The action names of the routes that are not typed operations yet.
 /// </summary>
 internal static class AdminActions
 {
@@ -82,6 +82,6 @@ internal static class AdminActions
     public static string Of(string method, string template)
     {
         string route = $"{method} {template}";
-        return All.GetValueOrDefault(route, OperatorActions.Prefix + route);
+        return All.GetValueOrDefault(route, OperatorAction.Prefix + route);
     }
 }

@@ -1,5 +1,4 @@
 using Ambry.Access;
-using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Admin;
 
@@ -9,8 +8,6 @@ namespace Ambry.Admin;
 /// <param name="Template">A path; {} matches any one segment.</param>
 internal sealed record AdminRoute(string Method, string Template, Func<AdminCall, Task> Answer)
 {
-    private readonly string[] _names = Template.Split('/');
-
     /// <summary>The maximum request body size.</summary>
     public long BodyBytesMax { get; init; }
 
@@ -18,38 +15,16 @@ internal sealed record AdminRoute(string Method, string Template, Func<AdminCall
     public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The action to authorize.</summary>
-    public Ask Ask { get; } = new(AdminActions.Of(Method, Template), Resource.Store);
+    public OperatorAction Action => new(AdminActions.Of(Method, Template), Right);
 
     /// <summary>The right that the route requires.</summary>
-    public OperatorRight Right => OperatorActions.RightFor(Ask.Action);
-
-    /// <summary>Matches a path against the template and extracts the placeholder values.</summary>
-    public bool Matches(string path, out string[] names)
+    public OperatorRight Right => (Method, Template) switch
     {
-        names = [];
-        string[] given = path.Split('/');
-        if (given.Length != _names.Length)
-        {
-            return false;
-        }
+        ("GET", "/health/live" or "/health/ready" or "/health/read") => OperatorRight.None,
+        ("GET", "/metrics") => OperatorRight.Metrics,
 
-        var found = new List<string>();
-        for (int i = 0; i < given.Length; i++)
-        {
-            if (_names[i] == "{}" && given[i].Length > 0)
-            {
-                found.Add(given[i]);
-            }
-            else if (_names[i] != given[i])
-            {
-                return false;
-            }
-        }
-
-        names = [.. found];
-        return true;
-    }
-
-    public bool Takes(string method) =>
-        method == Method || (HttpMethods.IsGet(Method) && HttpMethods.IsHead(method));
+        // A backup and an export contain keys. The check reveals whether a folder exists, anywhere on the node.
+        ("GET", not ("/mapping/backup" or "/kms/export" or "/disks/check")) => OperatorRight.Read,
+        _ => OperatorRight.Operate,
+    };
 }

@@ -29,9 +29,9 @@ internal static class HealthRoutes
             return call.LineAsync(StatusCodes.Status200OK, "ready");
         }
 
-        var why = new Ask(OperatorActions.GetHealthReason, Resource.Store);
+        var why = new OperatorAction("ambry:GetHealthReason", OperatorRight.Read);
         bool mayKnow = phase is not null
-            || AccessRules.Decide(call.Caller, why, default, AccessState.Empty).Grant is not null;
+            || AccessRules.DecideOperation(call.Caller, why).Grant is not null;
         return call.LineAsync(StatusCodes.Status503ServiceUnavailable, mayKnow ? cause : "unready");
     }
 }

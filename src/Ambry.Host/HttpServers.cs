@@ -17,7 +17,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace Ambry.Host;
 
-/// <summary>Kestrel servers without the framework's configuration sources, routing and signal handling.</summary>
+/// <summary>Kestrel servers without the framework's configuration sources and signal handling.</summary>
 internal static class HttpServers
 {
     /// <summary>
@@ -44,7 +44,8 @@ internal static class HttpServers
         ListenerCertificate? certificate = null,
         ConnectionLimits? places = null,
         ILoggerProvider? logOutput = null,
-        bool? sendsDirectly = null)
+        bool? sendsDirectly = null,
+        bool hasRouting = false)
     {
         bool isDirect = (sendsDirectly ?? DirectSend.IsOn) && certificate is null;
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -67,31 +68,16 @@ internal static class HttpServers
             // because no handler blocks a thread.
             sockets.UnsafePreferInlineScheduling = true;
         });
-        builder.Logging.AddSimpleConsole(console =>
+        if (hasRouting)
         {
-            console.SingleLine = true;
-            console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
-            console.UseUtcTimestamp = true;
-        });
-        builder.Services.RemoveAll<ILoggerProvider>();
-        builder.Services.AddSingleton<ConsoleLoggerProvider>();
-        builder.Services.AddSingleton(
-            services => logOutput ?? new PlainLoggers(services.GetRequiredService<ConsoleLoggerProvider>()));
-        builder.Logging.SetMinimumLevel(level);
-        builder.Logging.AddFilter(AuditLog.Category, AuditLog.Level);
+            builder.Services.AddRoutingCore();
+        }
 
-        // The Gateway logs bad requests itself, so suppress the framework's messages.
-        builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
-
-        // Otherwise the framework creates an unused scope and activity per request. The Gateway logs requests.
-        builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
-
-        // StartAsync's caller reports a failed start in one line.
-        builder.Logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>();
 
         // DrainAsync sets the limit, and has to know whether it was reached.
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan);
+        AddLogging(builder, level, logOutput);
         return builder.Build();
     }
 
@@ -165,6 +151,31 @@ internal static class HttpServers
         }
 
         return !passed.IsCancellationRequested;
+    }
+
+    private static void AddLogging(WebApplicationBuilder builder, LogLevel level, ILoggerProvider? logOutput)
+    {
+        builder.Logging.AddSimpleConsole(console =>
+        {
+            console.SingleLine = true;
+            console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
+            console.UseUtcTimestamp = true;
+        });
+        builder.Services.RemoveAll<ILoggerProvider>();
+        builder.Services.AddSingleton<ConsoleLoggerProvider>();
+        builder.Services.AddSingleton(
+            services => logOutput ?? new PlainLoggers(services.GetRequiredService<ConsoleLoggerProvider>()));
+        builder.Logging.SetMinimumLevel(level);
+        builder.Logging.AddFilter(AuditLog.Category, AuditLog.Level);
+
+        // The Gateway logs bad requests itself, so suppress the framework's messages.
+        builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
+
+        // Otherwise the framework creates an unused scope and activity per request. The Gateway logs requests.
+        builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
+
+        // StartAsync's caller reports a failed start in one line.
+        builder.Logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
     }
 
     private static StartupException InUse(ListenAddress address, string option, Exception cause) =>

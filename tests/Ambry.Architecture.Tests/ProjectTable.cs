@@ -97,12 +97,15 @@ internal static class ProjectTable
             UsesAspNet = true,
         },
 
+        // Shared with ambryctl. Access, for actions and rights; ClusterMap, for the encodings of text files.
+        new("Admin.Api", ["Access", "ClusterMap"], []),
+
         // The components that an operator inspects and changes.
         new(
             "Admin",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Replication", "Router", "Metadata",
-                "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node",
+                "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node", "Admin.Api",
             ],
             [])
         {
@@ -113,7 +116,7 @@ internal static class ProjectTable
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
-                "Identity", "Configuration", "Node", "Admin",
+                "Identity", "Configuration", "Node", "Admin.Api", "Admin",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {
@@ -135,7 +138,7 @@ internal static class ProjectTable
     /// one goes through its admin listener. And the cluster map, which the operator writes.
     /// </summary>
     public static readonly string[] ControlReferences =
-        ["Protocol", "Disks", "Log", "Store", "ClusterMap", "Replication"];
+        ["Protocol", "Disks", "Log", "Store", "ClusterMap", "Replication", "Access", "Admin.Api"];
 
     /// <summary>Whether a package is in a list whose names may end in a star.</summary>
     public static bool Allows(IEnumerable<string> allowed, string package) => allowed.Any(name =>

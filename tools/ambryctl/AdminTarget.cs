@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.Control.Access;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
@@ -39,6 +40,31 @@ internal sealed class AdminTarget : IDisposable
         string? bearer = ClusterOptions.TokenOf(parsed) ?? LocalToken.TryFind(address.Host, address.Port);
         return new AdminTarget(address, new AdminClient(AdminLink.Of(parsed, bearer, [text])), io);
     }
+
+    /// <summary>Runs an operation, and returns its response also as the server wrote it, for `--json`.</summary>
+    /// <exception cref="IOException">It failed. The verb then ends with the cause and exit code 1.</exception>
+    public async Task<(TResponse Value, string Text)> CallAsync<TRequest, TResponse>(
+        AdminOperation<TRequest, TResponse> operation, TRequest request, CancellationToken token)
+        where TRequest : class
+        where TResponse : class
+    {
+        AdminAnswer answer = await Client.SendAsync(Address, operation, request, token);
+        return (Read(operation, answer), answer.Text);
+    }
+
+    /// <summary>Runs an operation and prints its line.</summary>
+    /// <inheritdoc cref="CallAsync"/>
+    public async Task PrintAsync<TRequest>(
+        AdminOperation<TRequest, TextLine> operation, TRequest request, CancellationToken token)
+        where TRequest : class => await _io.Output.WriteLineAsync((await CallAsync(operation, request, token)).Text);
+
+    /// <summary>Returns the response in an answer, for a caller that had to see the status first.</summary>
+    /// <inheritdoc cref="CallAsync"/>
+    public TResponse Read<TRequest, TResponse>(AdminOperation<TRequest, TResponse> operation, AdminAnswer answer)
+        where TRequest : class
+        where TResponse : class => answer.IsSuccess
+        ? answer.TryRead<TResponse>() ?? throw new IOException($"{Address}: its answer is no response to {operation}")
+        : throw new IOException($"{Address}: {answer.Problem}");
 
     /// <summary>Returns the body on success; otherwise prints the error and returns null.</summary>
     public async Task<byte[]?> TrySendAsync(HttpMethod method, string pathAndQuery, CancellationToken token) =>

@@ -19,6 +19,7 @@ internal static class CompactCommand
         Description = "The result is JSON with or without this option.",
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

@@ -1,12 +1,6 @@
 using System.CommandLine;
+using System.Reflection;
 using Ambry.Control.Access;
-using Ambry.Control.Buckets;
-using Ambry.Control.Certificates;
-using Ambry.Control.Cluster;
-using Ambry.Control.Credentials;
-using Ambry.Control.Encryption;
-using Ambry.Control.MetadataStore;
-using Ambry.Control.Policies;
 using Ambry.Host;
 
 namespace Ambry.Control;
@@ -27,25 +21,17 @@ internal static class ControlLine
     {
         var root = new RootCommand("Operates Ambry.S3: a node through its admin listener, files where they lie.")
         {
-            HealthCommand.Create(io),
-            CompactCommand.Create(io),
-            DumpCommand.Create(io),
-            VerifyCommand.Create(io),
-            ClusterCommand.Create(io),
-            DiskCommand.Create(io),
-            MetadataCommand.Create(io),
-            UserCommand.Create(io),
-            QuotaCommand.Create(io),
-            UsageCommand.Create(io, "usage"),
-            CredentialCommand.Create(io, "credential"),
-            SessionCommand.Create(io),
-            AccessCommand.Create(io),
-            LifecycleCommand.Create(io),
-            KmsCommand.Create(io),
-            CorsCommand.Create(io),
-            CertificateCommand.Create(io),
             AdminLink.Ca,
         };
+        var verbs = typeof(ControlLine).Assembly.GetTypes()
+            .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
+            .Where(method => method.IsDefined(typeof(TopLevelVerbAttribute)))
+            .Select(method => (Command)method.Invoke(null, [io])!);
+        foreach (Command verb in verbs.OrderBy(verb => verb.Name, StringComparer.Ordinal))
+        {
+            root.Subcommands.Add(verb);
+        }
+
         io.Result.AddOptionTo(root);
         return root;
     }

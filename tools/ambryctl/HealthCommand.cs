@@ -22,6 +22,7 @@ internal static class HealthCommand
         DefaultValueFactory = _ => 0,
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("health", "Check whether a node is ready; exit 0 when it is, 1 when not.")

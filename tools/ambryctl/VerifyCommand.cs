@@ -21,6 +21,7 @@ internal static class VerifyCommand
         Description = "One JSON object for all of it.",
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

@@ -14,17 +14,6 @@ namespace Ambry.Gateway.Authorization;
 /// <param name="Context">The condition keys of the imagined request.</param>
 public sealed record AccessQuestion(string User, string Action, string Resource, ConditionValues Context);
 
-/// <param name="Cause">The clause that follows "allowed" or "denied".</param>
-/// <param name="Settings">The inputs other than statements: owner, public access block and ACLs.</param>
-public sealed record AccessExplanation(
-    string Principal,
-    string Action,
-    string Resource,
-    bool IsAllowed,
-    string Cause,
-    IReadOnlyList<StatementResult> Statements,
-    IReadOnlyList<string> Settings);
-
 /// <summary>Decides an imagined request with the gateway's own rules and caches, for operators. Thread safe.</summary>
 public sealed class AccessExplainer
 {

@@ -29,12 +29,15 @@ internal static class AdminEndpoint
     /// <param name="certificate">Null for a listener without TLS.</param>
     public static WebApplication Create(
         ListenAddress address, LogLevel level, ListenerCertificate? certificate = null) =>
-        HttpServers.Create(address, Limit, level, certificate, Places);
+        HttpServers.Create(address, Limit, level, certificate, Places, hasRouting: true);
 
-    public static void Serve(WebApplication app, IReadOnlyList<AdminRoute> routes, AdminAccess access)
+    public static void Serve(
+        WebApplication app, AdminDispatcher dispatcher, IReadOnlyList<AdminRoute> oldRoutes, AdminAccess access)
     {
         var logs = app.Services.GetRequiredService<ILoggerFactory>();
-        app.Run(new AdminServer(routes, access, RefusalLog.Create(Places.Listener, app, logs).Note, logs).AnswerAsync);
+        var server = new AdminServer(dispatcher, access, RefusalLog.Create(Places.Listener, app, logs).Note, logs);
+        server.MapTo(app);
+        server.MapOldRoutes(app, oldRoutes);
     }
 
     private static void Limit(KestrelServerOptions kestrel)

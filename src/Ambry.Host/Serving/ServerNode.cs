@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using Ambry.Admin;
 using Ambry.Admin.Jobs;
 using Ambry.Configuration;
 using Ambry.Disks;
@@ -19,6 +20,7 @@ using Ambry.Node.Fences;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Peers;
 using Ambry.Node.Workers;
+using Ambry.Objects.Lifecycle;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Server;
@@ -30,7 +32,7 @@ namespace Ambry.Host.Serving;
 /// The components of one process: always the cluster map, and, by role, a storage node, a metadata store, and a router
 /// with the S3 gateway. Stop all requests before Dispose, which closes them top down.
 /// </summary>
-internal sealed class ServerNode : IAsyncDisposable
+internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 {
     public const string LockFile = "lock";
 
@@ -87,6 +89,14 @@ internal sealed class ServerNode : IAsyncDisposable
 
     /// <summary>Null when this process serves no S3 clients.</summary>
     public LateGateway? Gateway { get; private set; }
+
+    public bool ServesS3 => Gateway is not null;
+
+    public S3Gateway? S3 => Gateway?.S3?.Gateway;
+
+    public LifecycleServices? Lifecycle => Gateway?.S3?.Lifecycle;
+
+    public ConsistencyJobs? Consistency => Gateway?.S3?.Consistency;
 
     /// <summary>Null until the S3 gateway is open, or without one.</summary>
     public NodeKms? Kms { get; private set; }

@@ -81,7 +81,9 @@ internal sealed class ServerProcess(ServerOptions options)
         using var metrics = new MetricsText();
         using var telemetry = TelemetryExport.TryStart(options.Variables, logger);
         AdminAccess access = await OpenAccessAsync(stop);
-        AdminEndpoint.Serve(admin, ServerRoutes.Create(readiness, () => node, metrics), access);
+        var view = new ProcessView(readiness, metrics, TimeProvider.System);
+        var operations = new AdminDispatcher(AdminHandler.FindAll(), view, logs);
+        AdminEndpoint.Serve(admin, operations, ServerRoutes.Create(readiness, () => node, metrics), access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
         {
@@ -92,6 +94,7 @@ internal sealed class ServerProcess(ServerOptions options)
         var meters = admin.Services.GetRequiredService<IMeterFactory>();
         await using (node = await ServerNode.OpenAsync(options, Layer, logs, meters, stop))
         {
+            view.Opened = node;
             if (options is { IsDev: true, AdminTokens: [] })
             {
                 AdminTokenSetting generated = await AdminTokenFile.FindAsync(options.DataFolder, stop);

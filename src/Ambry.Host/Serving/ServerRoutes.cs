@@ -19,15 +19,8 @@ internal static class ServerRoutes
             .. LifecycleRoutes.Create(() => node()?.Gateway?.S3?.Lifecycle, () => node()?.Jobs),
             .. KmsRoutes.Create(() => node()?.Kms, () => node()?.Jobs),
             .. JobRoutes.Create(() => node()?.Jobs, TimeProvider.System),
-            .. CredentialRoutes.Create(
-                () => node()?.MetadataStore.Settings, () => node()!.Seal, () => node()?.Iam, TimeProvider.System),
-            .. AccessFileRoutes.Create(() => node()?.Iam),
             BucketRoutes.Create(() => node()?.MetadataStore.Store),
-            .. UserRoutes.Create(() => node()?.MetadataStore.Store, () => node()!.Seal, TimeProvider.System),
-            ExplainRoute.Create(() => node()?.Gateway?.S3?.Gateway.Explainer),
-            .. SessionRoutes.Create(() => node()?.Iam),
             StatusRoute.Create(node),
-            .. QuotaRoutes.Create(() => node()?.MetadataStore.Store, TimeProvider.System),
             CompactRoute.Create(async token =>
                 readiness.Reason is null && node() is { } open ? await open.TryCompactAsync(token) : null),
             .. StorageRoutes.Create(() => node()?.Storage),

@@ -1,10 +1,13 @@
 using System.Net;
+using Ambry.Access;
 using Ambry.Admin;
+using Ambry.Admin.Api;
+using Ambry.Admin.Metrics;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Access;
 
@@ -12,10 +15,12 @@ namespace Ambry.Integration.Tests.Access;
 internal sealed class AdminListener : IAsyncDisposable
 {
     private readonly WebApplication _app;
+    private readonly MetricsText _metrics;
 
-    private AdminListener(WebApplication app, string? scheme)
+    private AdminListener(WebApplication app, MetricsText metrics, string? scheme)
     {
         _app = app;
+        _metrics = metrics;
         Port = new Uri(app.Urls.Single()).Port;
         Url = new Uri($"{scheme ?? "http"}://127.0.0.1:{Port}");
         Client = new HttpClient { BaseAddress = Url };
@@ -28,19 +33,26 @@ internal sealed class AdminListener : IAsyncDisposable
     public HttpClient Client { get; }
 
     public static async Task<AdminListener> StartAsync(
-        IReadOnlyList<AdminTokenSetting>? tokens = null, ListenerCertificate? certificate = null)
+        IReadOnlyList<AdminTokenSetting>? tokens = null,
+        ListenerCertificate? certificate = null,
+        params AdminHandler[] more)
     {
         var address = new ListenAddress("127.0.0.1", 0) { IsSecure = certificate is not null };
         WebApplication app = AdminEndpoint.Create(address, LogLevel.None, certificate);
-        AdminRoute[] routes =
+        AdminHandler[] handlers =
         [
-            .. HealthRoutes.Create(new ReadinessState(), () => null, () => null),
-            Route("GET", "/metrics"), Route("GET", "/users"), Route("POST", "/users"), Route("DELETE", "/users/{}"),
-            Route("GET", "/mapping/backup"),
+            Echo("GET /metrics", OperatorRight.Metrics), Echo("GET /mapping/backup", OperatorRight.Operate),
+            Echo(AccountApi.List), Echo(AccountApi.Create), Echo(AccountApi.Delete), .. more,
         ];
-        AdminEndpoint.Serve(app, routes, await AdminAccess.OpenAsync(address, tokens ?? [], default));
+        var metrics = new MetricsText();
+        var view = new ProcessView(new ReadinessState(), metrics, TimeProvider.System);
+        AdminEndpoint.Serve(
+            app,
+            new AdminDispatcher(handlers, view, NullLoggerFactory.Instance),
+            [.. HealthRoutes.Create(view.Readiness, () => null, () => null)],
+            await AdminAccess.OpenAsync(address, tokens ?? [], default));
         await app.StartAsync();
-        return new AdminListener(app, certificate is null ? null : "https");
+        return new AdminListener(app, metrics, certificate is null ? null : "https");
     }
 
     public async Task<(HttpStatusCode Status, string Text)> AskAsync(
@@ -65,9 +77,14 @@ internal sealed class AdminListener : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
+        _metrics.Dispose();
         await _app.DisposeAsync();
     }
 
-    private static AdminRoute Route(string method, string path) =>
-        new(method, path, call => call.LineAsync(StatusCodes.Status200OK, call.Caller.Name));
+    /// <summary>Answers an operation with the name of its caller.</summary>
+    private static AdminHandler Echo(AdminOperation operation) =>
+        new(operation, (call, _) => Task.FromResult(new AdminResult(AdminStatus.Ok, new TextLine(call.Caller.Name))));
+
+    private static AdminHandler Echo(string route, OperatorRight right) =>
+        Echo(new AdminOperation<NoRequest, TextLine>(route, "ambry:Echo", right, ""));
 }

@@ -9,6 +9,15 @@ public sealed class AccessRulesTests
 {
     private static readonly AccessState State = new("root");
 
+    private static readonly OperatorAction[] Declared =
+    [
+        new("ambry:GetHealth", OperatorRight.None),
+        new("ambry:GetMetrics", OperatorRight.Metrics),
+        new("ambry:GetHealthReason", OperatorRight.Read),
+        new("ambry:ListUsers", OperatorRight.Read),
+        new("ambry:BackUpMapping", OperatorRight.Operate),
+    ];
+
     [Theory]
     [InlineData("root", "ann", AccessReason.Root)]
     [InlineData("root", null, AccessReason.Root)]
@@ -84,6 +93,9 @@ public sealed class AccessRulesTests
         typeof(ObjectPath).GetProperties().ShouldAllBe(property => property.SetMethod!.IsAssembly);
     }
 
-    private static Decision Decide(Principal who, string action, string? owner) => AccessRules.Decide(
-        who, new Ask(action, new Resource("bucket", "key"u8.ToArray())), new Facts(owner), State);
+    private static Decision Decide(Principal who, string action, string? owner) =>
+        Array.Find(Declared, declared => declared.Name == action) is { } known
+            ? AccessRules.DecideOperation(who, known)
+            : AccessRules.Decide(
+                who, new Ask(action, new Resource("bucket", "key"u8.ToArray())), new Facts(owner), State);
 }

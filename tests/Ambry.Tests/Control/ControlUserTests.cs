@@ -17,7 +17,10 @@ public sealed class ControlUserTests : IAsyncDisposable
     {
         ControlRun run = await RunAsync(
             "200 OK",
-            """{ "id": "ann", "accountId": "111122223333", "accessKey": "AKX", "secretKey": "sss" }""",
+            """
+            { "id": "ann", "name": "Ann", "email": "a@b.example", "accountId": "111122223333",
+              "accessKey": "AKX", "secretKey": "sss" }
+            """,
             "add", "--id", "ann", "--name", "Ann", "--email", "a@b.example", "--access-key", "AKX",
             "--secret-key", "sss");
 

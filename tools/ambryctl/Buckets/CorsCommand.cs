@@ -24,6 +24,7 @@ internal static class CorsCommand
         Required = true,
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("cors", "Which web pages may use a bucket.");

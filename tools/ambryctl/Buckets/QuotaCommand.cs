@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text.Json;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.Buckets;
@@ -19,34 +19,39 @@ internal static class QuotaCommand
         HelpName = "COUNT",
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var set = new Command("set", "Replace a quota. A limit that is left out is lifted.")
         {
             UsageCommand.Bucket, UsageCommand.User, Bytes, Objects, AdminTarget.Admin, ClusterOptions.Token,
         };
-        set.SetAction((parsed, token) => ChangeAsync(parsed, io, ReadLimits(parsed), token));
+        set.SetAction((parsed, token) => (parsed.GetValue(Bytes), parsed.GetValue(Objects)) switch
+        {
+            (null, null) => throw new UsageException("give --bytes, --objects or both"),
+            var (bytes, objects) => ChangeAsync(
+                parsed, io, QuotaApi.SetForBucket, QuotaApi.SetForAccount, name => new(name, bytes, objects), token),
+        });
         var remove = new Command("remove", "Remove a quota.")
         {
             UsageCommand.Bucket, UsageCommand.User, AdminTarget.Admin, ClusterOptions.Token,
         };
-        remove.SetAction((parsed, token) => ChangeAsync(parsed, io, limits: null, token));
+        remove.SetAction((parsed, token) => ChangeAsync(
+            parsed, io, QuotaApi.RemoveForBucket, QuotaApi.RemoveForAccount, name => new(name), token));
         return new Command("quota", "Hard limits for a bucket, or for all buckets of an owner.")
         {
             set, remove, UsageCommand.Create(io, "show"),
         };
     }
 
-    private static byte[] ReadLimits(ParseResult parsed)
-    {
-        var limits = new { bytes = parsed.GetValue(Bytes), objects = parsed.GetValue(Objects) };
-        return limits is { bytes: null, objects: null }
-            ? throw new UsageException("give --bytes, --objects or both")
-            : JsonSerializer.SerializeToUtf8Bytes(limits);
-    }
-
-    private static async Task<int> ChangeAsync(
-        ParseResult parsed, ControlStreams io, byte[]? limits, CancellationToken token)
+    private static async Task<int> ChangeAsync<TRequest>(
+        ParseResult parsed,
+        ControlStreams io,
+        AdminOperation<TRequest, TextLine> forBucket,
+        AdminOperation<TRequest, TextLine> forAccount,
+        Func<string, TRequest> request,
+        CancellationToken token)
+        where TRequest : class
     {
         (string kind, string name) = (parsed.GetValue(UsageCommand.Bucket), parsed.GetValue(UsageCommand.User)) switch
         {
@@ -55,22 +60,9 @@ internal static class QuotaCommand
             _ => throw new UsageException("give either --bucket or --user"),
         };
         using AdminTarget target = AdminTarget.Of(parsed, io);
-        if (await UsageCommand.ReadAsync(target, io, token) is null)
-        {
-            return ControlLine.Failed;
-        }
-
-        string path = $"/{kind}s/{Uri.EscapeDataString(name)}/quota";
-        AdminAnswer answer = limits is null
-            ? await target.Client.SendAsync(HttpMethod.Delete, target.Address, path, token)
-            : await target.Client.PostAsync(target.Address, path, limits, token);
-        if (await target.TakeAsync(answer) is null)
-        {
-            return ControlLine.Failed;
-        }
-
+        await UsageCommand.ReadAsync(target, io, token);
+        await target.PrintAsync(kind == "bucket" ? forBucket : forAccount, request(name), token);
         io.Result.Set(kind, name);
-        await io.Output.WriteLineAsync(answer.Text);
         return 0;
     }
 }

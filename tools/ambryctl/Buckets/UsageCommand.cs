@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Control.Credentials;
 
@@ -17,6 +18,9 @@ internal static class UsageCommand
         HelpName = "ID",
     };
 
+    [TopLevelVerb]
+    public static Command Create(ControlStreams io) => Create(io, "usage");
+
     public static Command Create(ControlStreams io, string name)
     {
         var command = new Command(name, "Show bytes, objects and quotas. The first call counts the existing data.")
@@ -27,42 +31,31 @@ internal static class UsageCommand
         return command;
     }
 
-    /// <summary>Reads the report, after counting if necessary. Prints a failure and returns null.</summary>
-    public static async Task<byte[]?> ReadAsync(AdminTarget target, ControlStreams io, CancellationToken token)
+    /// <summary>Reads the report, after counting if necessary.</summary>
+    public static async Task<UsageList> ReadAsync(AdminTarget target, ControlStreams io, CancellationToken token)
     {
-        AdminAnswer answer = await target.Client.GetAsync(target.Address, "/usage", token);
+        AdminAnswer answer = await target.Client.SendAsync(target.Address, QuotaApi.GetUsage, new NoRequest(), token);
         if (answer.Status != HttpStatusCode.Conflict)
         {
-            return await target.TakeAsync(answer);
+            return target.Read(QuotaApi.GetUsage, answer);
         }
 
         do
         {
             await io.Error.WriteLineAsync("counting the existing objects");
-            answer = await target.Client.SendAsync(HttpMethod.Post, target.Address, "/usage/count", token);
+            answer = await target.Client.SendAsync(target.Address, QuotaApi.CountUsage, new NoRequest(), token);
+            target.Read(QuotaApi.CountUsage, answer);
         }
         while (answer.Status == HttpStatusCode.Accepted);
-        return await target.TakeAsync(answer) is null
-            ? null
-            : await target.TrySendAsync(HttpMethod.Get, "/usage", token);
+        return (await target.CallAsync(QuotaApi.GetUsage, new NoRequest(), token)).Value;
     }
 
     private static async Task<int> ShowAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
     {
         using AdminTarget target = AdminTarget.Of(parsed, io);
-        if (await ReadAsync(target, io, token) is not { } body)
-        {
-            return ControlLine.Failed;
-        }
-
-        if (KeyOptions.Parse<Report>(body) is not { Buckets: not null, Owners: not null } report)
-        {
-            await target.FailAsync("its answer is no usage report");
-            return ControlLine.Failed;
-        }
-
+        UsageList report = await ReadAsync(target, io, token);
         (string? bucket, string? user) = (parsed.GetValue(Bucket), parsed.GetValue(User));
-        report = new Report([.. report.Buckets.Where(IsWanted)], [.. report.Owners.Where(IsWanted)]);
+        report = new UsageList([.. report.Buckets.Where(IsWanted)], [.. report.Accounts.Where(IsWanted)]);
         if (bucket is not null && report.Buckets.Count == 0)
         {
             await target.FailAsync($"there is no bucket {bucket}");
@@ -70,20 +63,22 @@ internal static class UsageCommand
         }
 
         await (parsed.GetValue(KeyOptions.Json)
-            ? io.Output.WriteLineAsync(JsonSerializer.Serialize(report, JsonSerializerOptions.Web))
+            ? io.Output.WriteLineAsync(JsonSerializer.Serialize(report, AdminJson.Of(typeof(UsageList))))
             : ToTable(report).PrintAsync(io.Output));
         return 0;
 
-        bool IsWanted(Line line) => (bucket is null || line.Bucket == bucket) && (user is null || line.Owner == user);
+        bool IsWanted(ListedUsage line) =>
+            (bucket is null || line.Bucket == bucket) && (user is null || line.Account == user);
     }
 
-    private static TextTable ToTable(Report report)
+    private static TextTable ToTable(UsageList report)
     {
         var table = new TextTable("OWNER", "BUCKET", "SIZE", "QUOTA", "OBJECTS", "QUOTA");
-        foreach (Line line in report.Owners.Concat(report.Buckets).OrderBy(line => line.Owner, StringComparer.Ordinal))
+        var lines = report.Accounts.Concat(report.Buckets);
+        foreach (ListedUsage line in lines.OrderBy(line => line.Account, StringComparer.Ordinal))
         {
             table.Add(
-                line.Owner,
+                line.Account,
                 line.Bucket ?? "(all)",
                 Formats.Bytes(line.Bytes),
                 line.Quota.Bytes is { } bytes ? Formats.Bytes(bytes) : "-",
@@ -93,10 +88,4 @@ internal static class UsageCommand
 
         return table;
     }
-
-    private sealed record Report(IReadOnlyList<Line> Buckets, IReadOnlyList<Line> Owners);
-
-    private sealed record Line(string? Bucket, string Owner, long Bytes, long Objects, Limits Quota);
-
-    private readonly record struct Limits(long? Bytes, long? Objects);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using Ambry.Admin.Api;
 using Ambry.Control.Access;
 using Ambry.Protocol;
 
@@ -48,6 +49,30 @@ internal sealed class AdminClient : IDisposable
         if (!string.IsNullOrEmpty(link.Bearer))
         {
             _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", link.Bearer);
+        }
+    }
+
+    /// <summary>Sends the request of an operation, with the operation's timeout.</summary>
+    public Task<AdminAnswer> SendAsync<TRequest, TResponse>(
+        DataNodeId admin, AdminOperation<TRequest, TResponse> operation, TRequest request, CancellationToken token)
+        where TRequest : class
+        where TResponse : class
+    {
+        (string target, string? header, byte[]? body) = RequestCodec.Encode(operation, request);
+        return SendAsync(admin, target, new HttpMethod(operation.Method), operation.Timeout, Prepare, token);
+
+        void Prepare(HttpRequestMessage message)
+        {
+            if (header is not null)
+            {
+                message.Headers.TryAddWithoutValidation(operation.Header!, header);
+            }
+
+            if (body is not null)
+            {
+                message.Content = new ByteArrayContent(body);
+                message.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
+            }
         }
     }
 
@@ -190,6 +215,13 @@ internal readonly record struct AdminAnswer(HttpStatusCode? Status, byte[] Body,
     public bool IsSuccess => Status is { } status && (int)status is >= 200 and < 300;
 
     public string Text => System.Text.Encoding.UTF8.GetString(Body).Trim();
+
+    /// <summary>Returns the body as the response of an operation, whatever the status; null if it is none.</summary>
+    public T? TryRead<T>()
+        where T : class => (T?)(
+        typeof(T) == typeof(TextLine) ? new TextLine(Text)
+        : typeof(T) == typeof(Download) ? Download.Of(Body)
+        : AdminJson.TryRead(Body, typeof(T)));
 
     /// <summary>A one-line description of the failure.</summary>
     public string Problem

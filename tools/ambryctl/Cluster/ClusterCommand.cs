@@ -5,6 +5,7 @@ namespace Ambry.Control.Cluster;
 /// <summary>`ambryctl cluster`: the verbs about the cluster map.</summary>
 internal static class ClusterCommand
 {
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

@@ -1,6 +1,5 @@
 using System.CommandLine;
-using System.Text;
-using System.Text.Json;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
 
@@ -26,6 +25,9 @@ internal static class CredentialCommand
         HelpName = "ID",
     };
 
+    [TopLevelVerb]
+    public static Command Create(ControlStreams io) => Create(io, "credential");
+
     public static Command Create(ControlStreams io, string name)
     {
         var command = new Command(
@@ -33,10 +35,9 @@ internal static class CredentialCommand
             "Access keys of S3 clients, beside the root key. Every gateway takes a change over within a second.");
         command.Subcommands.Add(CreateKey(io));
         command.Subcommands.Add(List(io));
-        command.Subcommands.Add(Change(io, "enable", "Let a key be used again.", HttpMethod.Post, "/enable"));
-        command.Subcommands.Add(
-            Change(io, "disable", "Refuse a key until it is enabled.", HttpMethod.Post, "/disable"));
-        command.Subcommands.Add(Change(io, "delete", "Forget a key for good.", HttpMethod.Delete, ""));
+        command.Subcommands.Add(Change(io, "enable", "Let a key be used again.", AccessKeyApi.Enable));
+        command.Subcommands.Add(Change(io, "disable", "Refuse a key until it is enabled.", AccessKeyApi.Disable));
+        command.Subcommands.Add(Change(io, "delete", "Forget a key for good.", AccessKeyApi.Delete));
         command.Subcommands.Add(Seal(io));
         return command;
     }
@@ -53,17 +54,7 @@ internal static class CredentialCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (await target.TrySendAsync(HttpMethod.Post, "/credentials/seal", token) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            if (KeyOptions.Parse<SealAnswer>(body) is not { KeyId: not null, Unreadable: not null } done)
-            {
-                await target.FailAsync("its answer is no report");
-                return ControlLine.Failed;
-            }
-
+            (SealedKeys done, _) = await target.CallAsync(AccessKeyApi.Seal, new NoRequest(), token);
             io.Result.Set("keyId", done.KeyId);
             io.Result.Set("sealed", done.Sealed);
             io.Result.Set("unreadable", done.Unreadable);
@@ -89,29 +80,14 @@ internal static class CredentialCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            var wanted = new
-            {
-                Note = parsed.GetValue(Note),
-                User = parsed.GetValue(User),
-                AccessKey = parsed.GetValue(KeyOptions.AccessKey),
-                SecretKey = await KeyOptions.ReadSecretAsync(parsed, io),
-            };
-            byte[] json = JsonSerializer.SerializeToUtf8Bytes(wanted, KeyOptions.Web);
-            AdminAnswer answer = await target.Client.PostAsync(target.Address, "/credentials", json, token);
-            if (await target.TakeAsync(answer) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            if (KeyOptions.Parse<NewKey>(body) is not { AccessKey: not null, SecretKey: not null } made)
-            {
-                await target.FailAsync("its answer is no key");
-                return ControlLine.Failed;
-            }
-
-            await io.Output.WriteLineAsync(parsed.GetValue(KeyOptions.Json)
-                ? Encoding.UTF8.GetString(body).Trim()
-                : made.Text);
+            var wanted = new CreateAccessKeyRequest(
+                parsed.GetValue(Note),
+                parsed.GetValue(User),
+                parsed.GetValue(KeyOptions.AccessKey),
+                await KeyOptions.ReadSecretAsync(parsed, io));
+            (CreatedAccessKey made, string json) = await target.CallAsync(AccessKeyApi.Create, wanted, token);
+            await io.Output.WriteLineAsync(
+                parsed.GetValue(KeyOptions.Json) ? json : KeyOptions.Describe(made.AccessKey, made.SecretKey));
             return 0;
         });
         return command;
@@ -130,42 +106,26 @@ internal static class CredentialCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (await target.TrySendAsync(HttpMethod.Get, "/credentials", token) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            if (KeyOptions.Parse<KeyList>(body) is not { Credentials: not null } list)
-            {
-                await target.FailAsync("its answer is no list of keys");
-                return ControlLine.Failed;
-            }
-
-            if (parsed.GetValue(KeyOptions.Json))
-            {
-                await io.Output.WriteAsync(Encoding.UTF8.GetString(body));
-                return 0;
-            }
-
+            (AccessKeyList list, string json) = await target.CallAsync(AccessKeyApi.List, new NoRequest(), token);
             bool showsUse = parsed.GetValue(lastUsed);
             string[] useTitles = showsUse ? ["LAST USED", "SERVICE"] : [];
             var table = new TextTable(["ACCESS KEY", "USER", "STATE", "CREATED", .. useTitles, "NOTE"]);
-            foreach (KnownKey key in list.Credentials)
+            foreach (ListedAccessKey key in list.Keys)
             {
                 string state = key.IsEnabled ? "enabled" : "disabled";
-                string user = $"{key.User ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
+                string user = $"{key.Account ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
                 string[] use = showsUse ? [Formats.Time(key.LastUsedAt), key.LastUsedService ?? "-"] : [];
                 table.Add([key.AccessKey, user, state, Formats.Time(key.CreatedAt), .. use, key.Note]);
             }
 
-            await table.PrintAsync(io.Output);
+            await (parsed.GetValue(KeyOptions.Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
             return 0;
         });
         return command;
     }
 
     private static Command Change(
-        ControlStreams io, string name, string description, HttpMethod method, string suffix)
+        ControlStreams io, string name, string description, AdminOperation<AccessKeyRequest, TextLine> operation)
     {
         var command = new Command(name, description)
         {
@@ -174,30 +134,10 @@ internal static class CredentialCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            string path = $"/credentials/{Uri.EscapeDataString(parsed.GetValue(Key)!)}{suffix}";
-            if (await target.TrySendAsync(method, path, token) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
+            await target.PrintAsync(operation, new AccessKeyRequest(parsed.GetValue(Key)!), token);
             io.Result.Set("accessKey", parsed.GetValue(Key)!);
-            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(body).Trim());
             return 0;
         });
         return command;
     }
-
-    private sealed record SealAnswer(string? KeyId, int Sealed, IReadOnlyList<string>? Unreadable);
-
-    private sealed record KeyList(IReadOnlyList<KnownKey>? Credentials);
-
-    private sealed record KnownKey(
-        string AccessKey,
-        string? User,
-        string? IamUser,
-        bool IsEnabled,
-        DateTimeOffset CreatedAt,
-        string Note,
-        DateTimeOffset? LastUsedAt = null,
-        string? LastUsedService = null);
 }

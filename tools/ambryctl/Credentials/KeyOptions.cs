@@ -41,6 +41,9 @@ internal static class KeyOptions
         return secret;
     }
 
+    public static string Describe(string accessKey, string secretKey) =>
+        $"access key  {accessKey}\nsecret key  {secretKey}";
+
     /// <summary>Null for an unexpected response, most likely an HTML page.</summary>
     public static T? Parse<T>(byte[] json)
         where T : class
@@ -54,10 +57,4 @@ internal static class KeyOptions
             return null;
         }
     }
-}
-
-/// <summary>A key that was just made.</summary>
-internal sealed record NewKey(string? AccessKey, string? SecretKey)
-{
-    public string Text => $"access key  {AccessKey}\nsecret key  {SecretKey}";
 }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.Credentials;
@@ -18,6 +18,7 @@ internal static class SessionCommand
         Description = "Every session of the store, by replacing the key of session tokens.",
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var revoke = new Command("revoke", "End the sessions that stem from an identity or key; new ones can start.")
@@ -34,19 +35,16 @@ internal static class SessionCommand
         revoke.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            string? name = parsed.GetValue(Name);
-            string path = name is null ? "/sessions/revoke-all" : $"/sessions/revoke?of={Uri.EscapeDataString(name)}";
-            if (await target.TrySendAsync(HttpMethod.Post, path, token) is not { } reply)
+            if (parsed.GetValue(Name) is { } name)
             {
-                return ControlLine.Failed;
-            }
-
-            if (name is not null)
-            {
+                await target.PrintAsync(SessionApi.Revoke, new RevokeSessionsRequest(name), token);
                 io.Result.Set("name", name);
             }
+            else
+            {
+                await target.PrintAsync(SessionApi.RevokeAll, new NoRequest(), token);
+            }
 
-            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(reply).TrimEnd());
             return 0;
         });
         return new Command("session", "Temporary credentials from STS.") { revoke };

@@ -1,6 +1,5 @@
 using System.CommandLine;
-using System.Text;
-using System.Text.Json;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.Credentials;
@@ -43,6 +42,7 @@ internal static class UserCommand
         HelpName = "ID",
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(
@@ -66,32 +66,18 @@ internal static class UserCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            var wanted = new
-            {
-                Id = parsed.GetValue(NewId),
-                Name = parsed.GetValue(Name),
-                Email = parsed.GetValue(Email),
-                AccountId = parsed.GetValue(AccountId),
-                AccessKey = parsed.GetValue(KeyOptions.AccessKey),
-                SecretKey = await KeyOptions.ReadSecretAsync(parsed, io),
-            };
-            byte[] json = JsonSerializer.SerializeToUtf8Bytes(wanted, KeyOptions.Web);
-            AdminAnswer answer = await target.Client.PostAsync(target.Address, "/users", json, token);
-            if (await target.TakeAsync(answer) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            if (KeyOptions.Parse<KnownUser>(body) is not { Id: not null } made
-                || KeyOptions.Parse<NewKey>(body) is not { AccessKey: not null, SecretKey: not null } key)
-            {
-                await target.FailAsync("its answer is no user");
-                return ControlLine.Failed;
-            }
-
+            var wanted = new CreateAccountRequest(
+                parsed.GetValue(NewId),
+                parsed.GetValue(Name),
+                parsed.GetValue(Email),
+                parsed.GetValue(AccountId),
+                parsed.GetValue(KeyOptions.AccessKey),
+                await KeyOptions.ReadSecretAsync(parsed, io));
+            (CreatedAccount made, string json) = await target.CallAsync(AccountApi.Create, wanted, token);
             await io.Output.WriteLineAsync(parsed.GetValue(KeyOptions.Json)
-                ? Encoding.UTF8.GetString(body).Trim()
-                : $"user        {made.Id}\naccount id  {made.AccountId}\n{key.Text}");
+                ? json
+                : $"user        {made.Id}\naccount id  {made.AccountId}\n"
+                    + KeyOptions.Describe(made.AccessKey, made.SecretKey));
             return 0;
         });
         return command;
@@ -106,36 +92,15 @@ internal static class UserCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (await target.TrySendAsync(HttpMethod.Get, "/users", token) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            if (KeyOptions.Parse<UserList>(body) is not { Users: not null } list)
-            {
-                await target.FailAsync("its answer is no list of users");
-                return ControlLine.Failed;
-            }
-
-            if (parsed.GetValue(KeyOptions.Json))
-            {
-                await io.Output.WriteAsync(Encoding.UTF8.GetString(body));
-                return 0;
-            }
-
+            (AccountList list, string json) = await target.CallAsync(AccountApi.List, new NoRequest(), token);
             var table = new TextTable("ID", "NAME", "E-MAIL", "ACCOUNT ID", "KEYS", "BUCKETS");
-            foreach (KnownUser user in list.Users)
+            foreach (ListedAccount one in list.Accounts)
             {
                 table.Add(
-                    user.Id ?? "",
-                    user.Name ?? "",
-                    user.Email ?? "",
-                    user.AccountId ?? "",
-                    $"{user.AccessKeys?.Count ?? 0}",
-                    $"{user.Buckets?.Count ?? 0}");
+                    one.Id, one.Name, one.Email, one.AccountId, $"{one.AccessKeys.Count}", $"{one.Buckets.Count}");
             }
 
-            await table.PrintAsync(io.Output);
+            await (parsed.GetValue(KeyOptions.Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
             return 0;
         });
         return command;
@@ -150,29 +115,11 @@ internal static class UserCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            string heir = parsed.GetValue(BucketsTo) is { Length: > 0 } given
-                ? $"?bucketsTo={Uri.EscapeDataString(given)}"
-                : "";
-            string path = $"/users/{Uri.EscapeDataString(parsed.GetValue(Id)!)}{heir}";
-            if (await target.TrySendAsync(HttpMethod.Delete, path, token) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            io.Result.Set("id", parsed.GetValue(Id)!);
-            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(body).Trim());
+            var request = new DeleteAccountRequest(parsed.GetValue(Id)!, parsed.GetValue(BucketsTo));
+            await target.PrintAsync(AccountApi.Delete, request, token);
+            io.Result.Set("id", request.Id);
             return 0;
         });
         return command;
     }
-
-    private sealed record UserList(IReadOnlyList<KnownUser>? Users);
-
-    private sealed record KnownUser(
-        string? Id,
-        string? Name,
-        string? Email,
-        string? AccountId,
-        IReadOnlyList<string>? AccessKeys,
-        IReadOnlyList<string>? Buckets);
 }

@@ -25,6 +25,7 @@ internal static class KmsCommand
         DefaultValueFactory = _ => 30,
     };
 
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         Command create = Change(io, "create", "Create a key. Run 'kms export' or a backup afterwards.");

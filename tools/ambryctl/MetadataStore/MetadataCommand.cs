@@ -5,6 +5,7 @@ namespace Ambry.Control.MetadataStore;
 /// <summary>`ambryctl mapping`: the verbs for the metadata store, which maps keys to blobs.</summary>
 internal static class MetadataCommand
 {
+    [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

@@ -5,6 +5,7 @@ namespace Ambry.Control.Policies;
 /// <summary>`ambryctl access`: the verbs for permissions.</summary>
 internal static class AccessCommand
 {
+    [TopLevelVerb]
     public static Command Create(ControlStreams io) => new("access", "Permissions, and IAM entities as code.")
     {
         ExplainCommand.Create(io), AccessFileCommand.CreatePlan(io), AccessFileCommand.CreateApply(io),

@@ -1,5 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
+using Ambry.Access;
+using Ambry.Access.Policies;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
 
@@ -45,16 +48,10 @@ internal static class ExplainCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            var query = new[] { User, Action, Resource }.Select(option => Parameter(option, parsed.GetValue(option)!))
-                .Concat((parsed.GetValue(Context) ?? []).Select(value => Parameter(Context, value)));
-            string path = $"/access/explain?{string.Join('&', query)}";
-            if (await target.TrySendAsync(HttpMethod.Get, path, token) is not { } reply)
-            {
-                return ControlLine.Failed;
-            }
-
-            var explanation = JsonSerializer.Deserialize<JsonElement>(reply);
-            foreach (JsonProperty field in explanation.EnumerateObject())
+            var request = new ExplainAccessRequest(
+                parsed.GetValue(User)!, parsed.GetValue(Action)!, parsed.GetValue(Resource)!, parsed.GetValue(Context));
+            (AccessExplanation explanation, string json) = await target.CallAsync(AccessApi.Explain, request, token);
+            foreach (JsonProperty field in JsonElement.Parse(json).EnumerateObject())
             {
                 io.Result.Set(field.Name, field.Value);
             }
@@ -69,32 +66,23 @@ internal static class ExplainCommand
         return command;
     }
 
-    private static string Parameter(Option option, string value) =>
-        $"{option.Name.TrimStart('-')}={Uri.EscapeDataString(value)}";
-
-    private static IEnumerable<string> Describe(JsonElement all)
+    private static IEnumerable<string> Describe(AccessExplanation all)
     {
-        yield return $"{(Is(all, "isAllowed") ? "allowed" : "denied")} {Text(all, "cause")}";
-        yield return $"  {Text(all, "principal")} {Text(all, "action")} {Text(all, "resource")}";
-        foreach (JsonElement setting in all.GetProperty("settings").EnumerateArray())
+        yield return $"{(all.IsAllowed ? "allowed" : "denied")} {all.Cause}";
+        yield return $"  {all.Principal} {all.Action} {all.Resource}";
+        foreach (string setting in all.Settings)
         {
             yield return $"  {setting}";
         }
 
-        var policies = all.GetProperty("statements").EnumerateArray()
-            .GroupBy(one => $"{Text(one, "source")} {Text(one, "policyName")}".TrimEnd());
-        foreach (var policy in policies)
+        foreach (var policy in all.Statements.GroupBy(one => $"{one.Source} {one.PolicyName}".TrimEnd()))
         {
             yield return policy.Key;
-            foreach (JsonElement one in policy)
+            foreach (StatementResult one in policy)
             {
-                string name = $"{Text(one, "number")} {(Is(one, "isDeny") ? "Deny" : "Allow")} {Text(one, "sid")}";
-                yield return $"{(Is(one, "applies") ? '*' : ' ')} {name.TrimEnd()}: {Text(one, "detail")}";
+                string name = $"{one.Number} {(one.IsDeny ? "Deny" : "Allow")} {one.Sid}";
+                yield return $"{(one.Applies ? '*' : ' ')} {name.TrimEnd()}: {one.Detail}";
             }
         }
     }
-
-    private static bool Is(JsonElement element, string field) => element.GetProperty(field).GetBoolean();
-
-    private static string Text(JsonElement element, string field) => element.GetProperty(field).ToString();
 }

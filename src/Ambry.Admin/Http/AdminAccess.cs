@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Admin;
 
 /// <summary>
-/// Authorizes admin requests by the right of their token. On a loopback-only listener without configured tokens, admits
-/// any request whose Host names this machine. Thread safe.
+/// Identifies the caller of an admin request by its token. On a loopback-only listener without configured tokens,
+/// admits any request whose Host names this machine. Thread safe.
 /// </summary>
 /// <param name="opensToThisMachine">Whether local callers need no token.</param>
 internal sealed class AdminAccess(bool opensToThisMachine)
@@ -36,23 +36,8 @@ internal sealed class AdminAccess(bool opensToThisMachine)
     public static Principal ToOperator(string name, OperatorRight right) =>
         new(PrincipalKind.Operator, "", name) { Right = right };
 
-    /// <summary>Returns the caller and the reason for denying it the route; the reason is null when allowed.</summary>
-    public async ValueTask<(Principal Caller, Refusal? Fault)> DecideAsync(
-        HttpContext context, AdminRoute route, ILogger logger)
-    {
-        if (route.Right != OperatorRight.None && IsFromPage(context.Request, route))
-        {
-            return (Principal.Anonymous, Refusal.WebPage);
-        }
-
-        (Principal caller, Refusal? fault) = await IdentifyAsync(context, logger);
-        return AccessRules.Decide(caller, route.Ask, default, AccessState.Empty).Grant is null
-            ? (caller, fault ?? Refusal.TooLittle)
-            : (caller, null);
-    }
-
     /// <summary>Returns the caller and its authentication error, which is null for an operator.</summary>
-    private async ValueTask<(Principal Caller, Refusal? Fault)> IdentifyAsync(HttpContext context, ILogger logger)
+    public async ValueTask<(Principal Caller, Refusal? Fault)> IdentifyAsync(HttpContext context, ILogger logger)
     {
         string shown = context.Request.Headers.Authorization.ToString();
         bool isToken = shown.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase);
@@ -76,8 +61,8 @@ internal sealed class AdminAccess(bool opensToThisMachine)
     /// Detects requests made by web pages, which are rejected. A mutating request carries an Origin. The browser
     /// marks a plain load as cross-site; such loads could still keep the node busy.
     /// </summary>
-    private static bool IsFromPage(HttpRequest request, AdminRoute route) =>
-        (request.Headers.Origin.Count > 0 && !HttpMethods.IsGet(route.Method))
+    public static bool IsFromPage(HttpRequest request, string method) =>
+        (request.Headers.Origin.Count > 0 && !HttpMethods.IsGet(method))
         || (request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site"
             && request.Headers["Sec-Fetch-Mode"] != "navigate");
 }

@@ -1,3 +1,5 @@
+using System.Net;
+using Ambry.Access;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Admin;
@@ -14,17 +16,12 @@ internal sealed class AuditLog(ILoggerFactory logs)
 
     private readonly ILogger _logger = logs.CreateLogger(Category);
 
-    public void Note(AdminCall call)
-    {
-        var (request, response) = (call.Context.Request, call.Context.Response);
-        string what = call.Note is { } note ? $": {note}" : "";
-        string end = call.Context.RequestAborted.IsCancellationRequested ? ", cut off" : "";
+    public void Note(Principal caller, IPAddress? address, string request, int status, string? note, bool isCutOff) =>
         Log.OperatorActed(
             _logger,
-            call.Caller.Name,
-            call.Context.Connection.RemoteIpAddress?.ToString() ?? "an unknown address",
-            $"{request.Method} {request.Path.ToUriComponent()}{request.QueryString.Value}",
-            response.StatusCode,
-            what + end);
-    }
+            caller.Name,
+            address?.ToString() ?? "an unknown address",
+            request,
+            status,
+            (note is null ? "" : $": {note}") + (isCutOff ? ", cut off" : ""));
 }

@@ -1,0 +1,67 @@
+using System.Text.Json.Serialization;
+using Ambry.Access;
+
+namespace Ambry.Admin.Api;
+
+/// <summary>The accounts beside the root account. Routes, actions and `ambryctl user` call them users.</summary>
+public static class AccountApi
+{
+    public static readonly AdminOperation<NoRequest, AccountList> List = new(
+        "GET /users", "ambry:ListUsers", OperatorRight.Read, "Lists the accounts with their access keys and buckets.")
+    {
+        Page = "users.md",
+    };
+
+    public static readonly AdminOperation<CreateAccountRequest, CreatedAccount> Create = new(
+        "POST /users",
+        "ambry:CreateUser",
+        OperatorRight.Operate,
+        "Creates an account with an access key, whose secret is returned only once.")
+    {
+        BodyBytesMax = AdminOperation.SmallBodyBytesMax,
+        Malformed = AdminError.Invalid("the body has to be a JSON object with any of the texts id, name, email, "
+            + "accountId, accessKey, secretKey, or empty"),
+    };
+
+    public static readonly AdminOperation<DeleteAccountRequest, TextLine> Delete = new(
+        "DELETE /users/{id}",
+        "ambry:DeleteUser",
+        OperatorRight.Operate,
+        "Removes an account and its keys, and gives its buckets to another account.");
+}
+
+public sealed record AccountList([property: JsonPropertyName("users")] IReadOnlyList<ListedAccount> Accounts);
+
+/// <param name="Id">The canonical id, which S3 shows for an owner.</param>
+/// <param name="AccountId">The 12 digits by which policies name the account.</param>
+public sealed record ListedAccount(
+    string Id,
+    string Name,
+    string Email,
+    string AccountId,
+    DateTimeOffset CreatedAt,
+    IReadOnlyList<string> AccessKeys,
+    IReadOnlyList<string> Buckets);
+
+/// <summary>The server generates the ids and keys that are absent or empty.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+public sealed record CreateAccountRequest(
+    string? Id, string? Name, string? Email, string? AccountId, string? AccessKey, string? SecretKey)
+{
+    public override string ToString() => $"{nameof(CreateAccountRequest)} {Id}";
+}
+
+public sealed record CreatedAccount(
+    string Id, string Name, string Email, string AccountId, string AccessKey, string SecretKey)
+{
+    public override string ToString() => $"{nameof(CreatedAccount)} {Id}";
+}
+
+/// <param name="BucketsTo">Without it, an account that owns buckets is not removed.</param>
+public sealed record DeleteAccountRequest(string Id, string? BucketsTo);
+
+[JsonSerializable(typeof(AccountList))]
+[JsonSerializable(typeof(CreateAccountRequest))]
+[JsonSerializable(typeof(CreatedAccount))]
+[JsonSerializable(typeof(DeleteAccountRequest))]
+internal sealed partial class AccountJson : JsonSerializerContext;

@@ -1,0 +1,98 @@
+using Ambry.Admin.Api;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Secrets;
+using Ambry.Metadata;
+
+namespace Ambry.Admin.Handlers;
+
+internal static class AccessKeyHandlers
+{
+    public static readonly AdminHandler List = AdminHandler.Of(AccessKeyApi.List, async (call, _) =>
+    {
+        IamServices? iam = call.Process.Node.Iam;
+        IReadOnlyList<CredentialRecord> keys = await ServiceOf(call).ListAsync(call.Token);
+        var pending = keys.ToDictionary(key => key.AccessKey, key => iam?.Keys.Uses.FindPending(key.AccessKey));
+        Dictionary<string, KeyUse> stored = await KeyUseLog.ListStoredAsync(call.Process.Store.Settings, call.Token);
+        return new AccessKeyList([.. keys.Select(key => ToListed(
+            key, KeyUse.LatestOf(key, stored.GetValueOrDefault(key.AccessKey), pending[key.AccessKey]), iam))]);
+    });
+
+    public static readonly AdminHandler Create = AdminHandler.Of(AccessKeyApi.Create, async (call, request) =>
+    {
+        CredentialService service = ServiceOf(call);
+        string owner = Given(request.Account) ?? UserService.RootName;
+        var wanted = new NewCredential(Given(request.AccessKey), Given(request.SecretKey))
+        {
+            UserId = owner == UserService.RootName ? null : owner,
+            Note = request.Note ?? "",
+        };
+        if (wanted.Fault is { } fault)
+        {
+            return AdminError.Invalid(fault);
+        }
+
+        IamServices? iam = call.Process.Node.Iam;
+        (CredentialRecord? key, ServiceResult answer) = owner.Split('/', 2) switch
+        {
+            [_, _] when iam is null => (null, new ServiceResult(AccessHandlers.NoIam)),
+            [var account, var user] => await new UserKeys(iam!).CreateNamedAsync(account, user, wanted, call.Token),
+            _ => await service.CreateAsync(wanted, call.Token),
+        };
+        if (key is null)
+        {
+            return ToError(answer);
+        }
+
+        call.Note = $"access key {key.AccessKey} of {owner}";
+        return new CreatedAccessKey(key.AccessKey, key.SecretKey);
+    });
+
+    public static readonly AdminHandler Enable = AdminHandler.Of(AccessKeyApi.Enable, async (call, request) =>
+        Confirm(request, "enabled", await ServiceOf(call).EnableAsync(request.Key, isEnabled: true, call.Token)));
+
+    public static readonly AdminHandler Disable = AdminHandler.Of(AccessKeyApi.Disable, async (call, request) =>
+        Confirm(request, "disabled", await ServiceOf(call).EnableAsync(request.Key, isEnabled: false, call.Token)));
+
+    public static readonly AdminHandler Delete = AdminHandler.Of(AccessKeyApi.Delete, async (call, request) =>
+        Confirm(request, "deleted", await ServiceOf(call).DeleteAsync(request.Key, call.Token)));
+
+    public static readonly AdminHandler Seal = AdminHandler.Of(AccessKeyApi.Seal, async (call, _) =>
+    {
+        var sealing = new SecretSealing(call.Process.Store.Settings, call.Process.Node.Seal);
+        SealReport report = await sealing.RunAsync(call.Token);
+        return report.Fault is { } fault
+            ? AdminError.Conflict(fault)
+            : new SealedKeys(report.KeyId, report.Sealed, report.Unreadable);
+    });
+
+    /// <summary>An empty field counts as absent.</summary>
+    public static string? Given(string? text) => text is "" ? null : text;
+
+    public static AdminError ToError(ServiceResult failure) =>
+        new(failure.IsTemporary ? AdminStatus.Unavailable : AdminStatus.Conflict, failure.Fault!);
+
+    private static CredentialService ServiceOf(AdminContext call) =>
+        new(call.Process.Store.Settings, call.Process.Node.Seal, call.Process.Time);
+
+    private static ListedAccessKey ToListed(CredentialRecord key, KeyUse? use, IamServices? iam) => new(
+        key.AccessKey,
+        key.UserId ?? UserService.RootName,
+        key.IamUserId is { } id
+            ? iam?.Keys.Iam.FindAccount(key.UserId ?? iam.Keys.Iam.Root.Id)?.FindById<IamUser>(id)?.Name ?? id
+            : null,
+        key.IsEnabled,
+        key.CreatedAt,
+        key.Note,
+        use?.At,
+        use?.Service);
+
+    private static AdminResult<TextLine> Confirm(AccessKeyRequest request, string done, MetadataError error) =>
+        error switch
+        {
+            MetadataError.None => new TextLine($"{request.Key} {done}"),
+            MetadataError.NoSuchKey => AdminError.NotFound("there is no such access key"),
+            _ => ToError(ServiceResult.Of(error)),
+        };
+}

@@ -1,0 +1,47 @@
+using Ambry.Admin.Api;
+using Ambry.Identity.Accounts;
+using static Ambry.Admin.Handlers.AccessKeyHandlers;
+
+namespace Ambry.Admin.Handlers;
+
+internal static class AccountHandlers
+{
+    public static readonly AdminHandler List = AdminHandler.Of(AccountApi.List, async (call, _) =>
+        new AccountList([.. (await ServiceOf(call).ListAsync(call.Token)).Select(ToListed)]));
+
+    public static readonly AdminHandler Create = AdminHandler.Of(AccountApi.Create, async (call, request) =>
+    {
+        UserService service = ServiceOf(call);
+        var wanted = new NewUser(Given(request.Id), Given(request.AccountId), request.Name ?? "", request.Email ?? "");
+        var wantedKey = new NewCredential(Given(request.AccessKey), Given(request.SecretKey));
+        if ((wanted.Fault ?? wantedKey.Fault) is { } fault)
+        {
+            return AdminError.Invalid(fault);
+        }
+
+        (UserRecord? made, CredentialRecord? key, ServiceResult answer) =
+            await service.AddAsync(wanted, wantedKey, call.Token);
+        if (made is null || key is null)
+        {
+            return ToError(answer);
+        }
+
+        call.Note = $"user {made.Id} with access key {key.AccessKey}";
+        return new CreatedAccount(made.Id, made.Name, made.Email, made.AccountId, key.AccessKey, key.SecretKey);
+    });
+
+    public static readonly AdminHandler Delete = AdminHandler.Of(AccountApi.Delete, async (call, request) =>
+    {
+        ServiceResult answer = await ServiceOf(call).RemoveAsync(request.Id, Given(request.BucketsTo), call.Token);
+        return answer.Fault is null ? new TextLine($"{request.Id} removed") : ToError(answer);
+    });
+
+    private static UserService ServiceOf(AdminContext call) =>
+        new(call.Process.Store.Settings, call.Process.Store, call.Process.Node.Seal, call.Process.Time);
+
+    private static ListedAccount ToListed(UserHoldings account)
+    {
+        UserRecord user = account.User;
+        return new(user.Id, user.Name, user.Email, user.AccountId, user.CreatedAt, account.AccessKeys, account.Buckets);
+    }
+}

@@ -1,0 +1,53 @@
+using Ambry.Admin.Jobs;
+using Ambry.Gateway;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Secrets;
+using Ambry.Node.Cluster;
+using Ambry.Node.Credentials;
+using Ambry.Node.Fences;
+using Ambry.Node.MetadataStore;
+using Ambry.Objects.Lifecycle;
+using Ambry.Server;
+
+namespace Ambry.Admin;
+
+/// <summary>The components of an open node. One is null while it starts, and where the node lacks its role.</summary>
+internal interface INodeComponents
+{
+    ClusterMapStore Maps { get; }
+
+    SharedClusterMap? SharedMap { get; }
+
+    NodeFence Fence { get; }
+
+    ProcessMetadata MetadataStore { get; }
+
+    SecretSeal Seal { get; }
+
+    AdminJobs Jobs { get; }
+
+    StorageNode? Storage { get; }
+
+    MetadataMaintenance? Maintenance { get; }
+
+    /// <summary>Whether the node has an S3 gateway, which may still be starting.</summary>
+    bool ServesS3 { get; }
+
+    S3Gateway? S3 { get; }
+
+    IamServices? Iam { get; }
+
+    NodeKms? Kms { get; }
+
+    LifecycleServices? Lifecycle { get; }
+
+    ConsistencyJobs? Consistency { get; }
+
+    string? Fault { get; }
+
+    string? WriteFault { get; }
+
+    IReadOnlyList<string> Warnings { get; }
+
+    Task<CompactionRound?> TryCompactAsync(CancellationToken token);
+}

@@ -1,0 +1,50 @@
+using Ambry.Admin.Api;
+using Ambry.Admin.Metrics;
+using Ambry.Configuration;
+using Ambry.Metadata;
+
+namespace Ambry.Admin;
+
+/// <summary>
+/// What admin operations see of their process, from before its node opens. Asking for a component that is not there
+/// throws <see cref="AdminException"/>: with 503 while it starts, and with the given error where the node lacks the
+/// role. Thread safe.
+/// </summary>
+internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics, TimeProvider time)
+{
+    private static readonly AdminError Starting = AdminError.Unavailable("starting");
+
+    private static readonly AdminError NoStore =
+        AdminError.NotFound("no metadata store here: it is starting, or this process neither has nor asks one");
+
+    private volatile INodeComponents? _node;
+
+    public ReadinessState Readiness { get; } = readiness;
+
+    public MetricsText Metrics { get; } = metrics;
+
+    public TimeProvider Time { get; } = time;
+
+    /// <summary>Null until the node is open.</summary>
+    public INodeComponents? Opened
+    {
+        get => _node;
+        set => _node = value;
+    }
+
+    public INodeComponents Node => _node ?? throw new AdminException(Starting);
+
+    public ShardedMetadataStore Store => StoreOr(NoStore);
+
+    public ShardedMetadataStore StoreOr(AdminError absent) =>
+        Require(Node.MetadataStore.Store, Node.MetadataStore.Place != MetadataPlace.None, absent);
+
+    /// <summary>Returns a component that only S3 gateways have.</summary>
+    /// <param name="absent">The line of the 404 elsewhere.</param>
+    public T OfGateway<T>(Func<INodeComponents, T?> component, string absent)
+        where T : class => Require(component(Node), Node.ServesS3, AdminError.NotFound(absent));
+
+    private static T Require<T>(T? component, bool hasRole, AdminError absent)
+        where T : class =>
+        component ?? throw new AdminException(hasRole ? absent with { Code = AdminStatus.Unavailable } : absent);
+}

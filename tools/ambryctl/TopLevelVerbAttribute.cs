@@ -1,0 +1,7 @@
+namespace Ambry.Control;
+
+/// <summary>
+/// Marks a public static method that creates a first word of `ambryctl` from the <see cref="ControlStreams"/>.
+/// </summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class TopLevelVerbAttribute : Attribute;
