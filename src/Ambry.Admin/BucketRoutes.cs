@@ -43,7 +43,7 @@ internal static class BucketRoutes
         {
             try
             {
-                await AllowUploadsAsync(call, metadataStore, origins);
+                await AllowUploadsAsync(call, new BucketOperations(metadataStore, TimeProvider.System), origins);
             }
             catch (IOException fault)
             {
@@ -52,35 +52,28 @@ internal static class BucketRoutes
         }
     }
 
-    private static async Task AllowUploadsAsync(AdminCall call, IMetadataStore metadataStore, string[] origins)
+    private static async Task AllowUploadsAsync(AdminCall call, BucketOperations buckets, string[] origins)
     {
         string name = call.Names[0];
-        if (await metadataStore.FindBucketAsync(name, call.Token) is not { } bucket)
+        if ((await buckets.FindBucketAsync(name, call.Token)).Value is not { } bucket)
         {
             await call.NotFoundAsync($"there is no bucket {name}");
             return;
         }
 
-        ReadOnlyMemory<byte>? present = await metadataStore.FindBucketSettingAsync(
-            bucket, BucketSettingNames.Cors, call.Token);
-        if (BrowserUploads.Allow(present, origins) is not { } rules)
+        ObjectError error = await BrowserUploads.AllowAsync(buckets, bucket, origins, call.Token);
+        await (error switch
         {
-            await call.LineAsync(StatusCodes.Status409Conflict, $"{name} has as many CORS rules as it may: remove one");
-            return;
-        }
-
-        BucketResult set = await metadataStore.SetBucketSettingAsync(
-            bucket, BucketSettingNames.Cors, rules, call.Token);
-        await (set.Error switch
-        {
-            MetadataError.None => call.LineAsync(
+            ObjectError.None => call.LineAsync(
                 StatusCodes.Status200OK, $"{name}: pages of {string.Join(", ", origins)} may upload"),
-            MetadataError.NoSuchBucket => call.NotFoundAsync($"there is no bucket {name} any more"),
-            MetadataError.TooLarge => call.LineAsync(
+            ObjectError.NoSuchBucket => call.NotFoundAsync($"there is no bucket {name} any more"),
+            ObjectError.InvalidBucketState => call.LineAsync(
+                StatusCodes.Status409Conflict, $"{name} has as many CORS rules as it may: remove one"),
+            ObjectError.TooLarge => call.LineAsync(
                 StatusCodes.Status409Conflict, $"the settings of {name} are as long as they may be"),
             _ => call.LineAsync(
                 StatusCodes.Status503ServiceUnavailable,
-                $"the metadata store cannot answer just now ({set.Error}); try again"),
+                $"the metadata store cannot answer just now ({error}); try again"),
         });
     }
 

@@ -1,4 +1,6 @@
-using Ambry.Gateway.Operations;
+using Ambry.Gateway.Documents;
+using Ambry.Metadata;
+using Ambry.Objects;
 using Ambry.S3.CrossOrigin;
 
 namespace Ambry.Gateway;
@@ -30,10 +32,24 @@ public static class BrowserUploads
     }
 
     /// <summary>
+    /// Adds the origins for an operator, whom no bucket policy binds. Returns InvalidBucketState when the bucket is at
+    /// its rule limit.
+    /// </summary>
+    /// <exception cref="IOException">The present rules cannot be read.</exception>
+    public static async Task<ObjectError> AllowAsync(
+        IBucketStore store, BucketRecord bucket, IReadOnlyList<string> origins, CancellationToken token)
+    {
+        var cors = new CorsDocument(store);
+        return Allow(await cors.FindStoredAsync(bucket, token), origins) is { } rules
+            ? (await cors.StoreAsync(bucket.Ref, rules, token)).Error
+            : ObjectError.InvalidBucketState;
+    }
+
+    /// <summary>
     /// Returns the bucket's CORS document with these upload origins added; null when the bucket is at its rule limit.
     /// </summary>
     /// <param name="present">The bucket's current document; null for none.</param>
-    public static ReadOnlyMemory<byte>? Allow(ReadOnlyMemory<byte>? present, IReadOnlyList<string> origins)
+    internal static ReadOnlyMemory<byte>? Allow(ReadOnlyMemory<byte>? present, IReadOnlyList<string> origins)
     {
         var rules = present is { } document ? CorsConfiguration.Parse(document).Rules : [];
         var before = rules.Where(rule => rule.Id == RuleId).SelectMany(rule => rule.Origins);
@@ -42,7 +58,7 @@ public static class BrowserUploads
         // Goes first, so that a read-only rule does not hide the headers that an upload needs.
         var all = new CorsConfiguration([uploads with { Id = RuleId }, .. rules.Where(rule => rule.Id != RuleId)]);
         return all.Rules.Count <= CorsConfiguration.RulesMax
-            ? BucketDocuments.ToBytes(all)
+            ? BucketDocument.ToBytes(all)
             : (ReadOnlyMemory<byte>?)null;
     }
 }

@@ -52,7 +52,7 @@ internal static class ObjectErrorMap
     /// <summary>
     /// Returns the outcome's value, or throws its error with extras that name the requested resource.
     /// </summary>
-    public static T Require<T>(this Outcome<T> outcome, S3Call call)
+    public static T Require<T>(this Outcome<T> outcome, OperationCall call)
         where T : class
     {
         if (outcome.Error != ObjectError.None)
@@ -64,12 +64,12 @@ internal static class ObjectErrorMap
     }
 
     /// <summary>For sub-resources that a delete marker refuses with 405, also as the newest version.</summary>
-    public static StoredObject RequireNoMarker(this Outcome<StoredObject> found, S3Call call) =>
+    public static StoredObject RequireNoMarker(this Outcome<StoredObject> found, OperationCall call) =>
         found is { Error: ObjectError.NoSuchKey, Value: { Version.IsDeleteMarker: true } marker }
             ? throw ToException(ObjectError.DeleteMarker, call, marker)
             : found.Require(call);
 
-    public static void Require(this ObjectError error, S3Call call)
+    public static void Require(this ObjectError error, OperationCall call)
     {
         if (error != ObjectError.None)
         {
@@ -78,7 +78,7 @@ internal static class ObjectErrorMap
     }
 
     /// <param name="marker">The delete marker found instead of the requested object.</param>
-    public static Exception ToException(ObjectError error, S3Call call, StoredObject? marker = null)
+    public static Exception ToException(ObjectError error, OperationCall call, StoredObject? marker = null)
     {
         if (error == ObjectError.InvalidVersionId)
         {
@@ -95,7 +95,7 @@ internal static class ObjectErrorMap
             };
     }
 
-    private static KeyValuePair<string, string>[] Extras(ObjectError error, S3Call call) => error switch
+    private static KeyValuePair<string, string>[] Extras(ObjectError error, OperationCall call) => error switch
     {
         ObjectError.NoSuchBucket or ObjectError.BucketExists or ObjectError.BucketNotEmpty =>
             [new("BucketName", call.BucketName)],
@@ -108,7 +108,7 @@ internal static class ObjectErrorMap
         _ => [],
     };
 
-    private static string FailedCondition(S3Call call) =>
+    private static string FailedCondition(OperationCall call) =>
         call.Header("If-Match") is not null ? "If-Match"
             : call.Header("If-None-Match") is not null ? "If-None-Match"
             : "x-amz-if-match-*";

@@ -1,61 +1,66 @@
+using System.Text;
 using Ambry.Access;
-using Ambry.Access.Policies;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Documents;
+using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
 using Ambry.Objects;
+using Ambry.S3.Errors;
+using Ambry.S3.Operations;
 
 namespace Ambry.Gateway;
 
 /// <summary>Creates buckets for the root account without a request. Thread safe.</summary>
-public sealed class RootBuckets(IObjectStore store, GatewayOptions options, TimeProvider time)
+public sealed class RootBuckets
 {
+    private readonly IBucketStore _store;
+    private readonly InProcessCalls _calls;
+    private readonly PolicyDocument _policies;
+    private readonly GatewayOptions _options;
+
+    internal RootBuckets(IBucketStore store, InProcessCalls calls, PolicyDocument policies, GatewayOptions options)
+    {
+        (_store, _calls, _policies, _options) = (store, calls, policies, options);
+    }
+
     /// <summary>Creates a bucket and its policy atomically. An existing bucket stays as it is.</summary>
     /// <param name="name">A valid bucket name.</param>
-    /// <param name="policy">A policy that names no account or user; null for none.</param>
+    /// <param name="policy">Null for none.</param>
     /// <returns>Why the bucket was not created; null when it exists now.</returns>
     public async Task<string?> EnsureAsync(string name, string? policy, CancellationToken token)
     {
-        if ((await store.FindBucketAsync(name, token)).Error == ObjectError.None)
+        if ((await _store.FindBucketAsync(name, token)).Error == ObjectError.None)
         {
             return null;
         }
 
-        var request = new CreateBucketRequest(name, options.OwnerId, options.Region)
+        var root = Requester.Worker(new Principal(PrincipalKind.Account, _options.OwnerId, _options.OwnerDisplayName));
+        try
         {
-            Settings = CreateBucketHandler.DefaultSettings(options),
-        };
-        if (policy is not null)
-        {
-            if (!Policy.TryParseForBucket(policy, name, out var parsed, out var fault))
-            {
-                return fault;
-            }
-
-            if (await FindObstacleAsync(parsed, token) is { } obstacle)
-            {
-                return obstacle;
-            }
-
-            request = request with
-            {
-                Settings = [.. request.Settings, new(BucketSettingNames.Policy, PolicyCodec.Write(parsed, []))],
-            };
+            var error = await _calls.RunAsync(
+                root, new(S3OperationKind.CreateBucket, name), call => CreateAsync(call, policy), token);
+            return error is ObjectError.None or ObjectError.BucketExists ? null : error.ToString();
         }
-
-        var error = (await store.CreateBucketAsync(request, token)).Error;
-        return error is ObjectError.None or ObjectError.BucketExists ? null : error.ToString();
+        catch (S3Exception refusal)
+        {
+            // Nothing else denies the root account a new bucket.
+            return refusal.Error == S3Errors.AccessDenied
+                ? "the account's public access block forbids public policies"
+                : refusal.Message;
+        }
     }
 
-    /// <summary>Applies the rules of PutBucketPolicy.</summary>
-    private async Task<string?> FindObstacleAsync(Policy policy, CancellationToken token)
+    private async Task<ObjectError> CreateAsync(InProcessCall call, string? policy)
     {
-        var block = await new AccountBlocks(store, time).ReadAsync(options.OwnerId, token) ?? default;
-        if (policy.IsPublic && block.HasFlag(PublicAccessBlock.BlockPublicPolicy))
+        var settings = CreateBucketHandler.DefaultSettings(_options);
+        if (policy is not null)
         {
-            return "the account's public access block forbids public policies";
+            var bucket = AccessTarget.Unowned(new Resource(call.BucketName, Key: default));
+            var value = await _policies.AdmitAsync(call, bucket, Encoding.UTF8.GetBytes(policy));
+            settings.Add(new(BucketSettingNames.Policy, value));
         }
 
-        var error = await store.RequireUpgradeAsync(token);
-        return error == ObjectError.None ? null : error.ToString();
+        var request = new CreateBucketRequest(call.BucketName, call.Owner, _options.Region) { Settings = settings };
+        return (await _store.CreateBucketAsync(request, call.Aborted)).Error;
     }
 }

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Ambry.Gateway.Authorization;
-using Ambry.Gateway.Lifecycle;
+using Ambry.Gateway.Documents;
+using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
@@ -30,7 +31,7 @@ public sealed class S3Gateway : IDisposable
     private readonly Meter _meter = new("Ambry.Gateway");
     private readonly GatewayMetrics _metrics;
     private readonly Cors _cors;
-    private readonly LifecycleSchedules _lifecycle;
+    private readonly LifecycleRulesDocument _lifecycle;
     private readonly SignatureVerifier _verifier;
     private readonly SignatureVerifier _discoveryVerifier;
     private readonly RefusedProofs _refusals;
@@ -56,8 +57,6 @@ public sealed class S3Gateway : IDisposable
         _options = options;
         _logger = loggers.CreateLogger<S3Gateway>();
         _metrics = new GatewayMetrics(_meter);
-        _cors = new Cors(store, options.Cors);
-        _lifecycle = new LifecycleSchedules(store, options.LifecycleDay);
         _verifier = new SignatureVerifier(credentials, time, options.Region, options.Signatures);
         _discoveryVerifier = options.AllowsRegionDiscovery
             ? new(credentials, time, options.Region, options.Signatures with { AcceptsAnyRegion = true })
@@ -70,8 +69,14 @@ public sealed class S3Gateway : IDisposable
         var blocks = new AccountBlocks(store, time);
         var buckets = new BucketAccessCache(store, blocks, _owners.Acls, _logger, options.AccessCacheBytes);
         Explainer = new AccessExplainer(store, credentials, buckets, options, time);
-        _authorizer = new Authorizer(store, buckets, _refusals, options);
-        _handlers = new OperationHandlers(store, blocks, buckets, options, time);
+        var rules = new ObjectRules(store, blocks, buckets, options, time);
+        _cors = new Cors(store, rules.Cors, options.Cors);
+        _lifecycle = rules.Lifecycle;
+        _authorizer = new Authorizer(store, buckets, rules.Encryption.Document, _refusals, options);
+        _handlers = new OperationHandlers(store, blocks, rules, options, time);
+        var calls = new InProcessCalls(ids, _owners, _permissions, _authorizer, _audit, options, time);
+        InProcess = new InProcessS3(store, calls, rules, options, time);
+        RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
         _errors = new ErrorResponses(options, call =>
         {
             ApplyStandardHeaders(call);
@@ -80,6 +85,10 @@ public sealed class S3Gateway : IDisposable
     }
 
     public AccessExplainer Explainer { get; }
+
+    public InProcessS3 InProcess { get; }
+
+    public RootBuckets RootBuckets { get; }
 
     /// <summary>Lends the gateway's signature check, logs and metrics to one request of IAM or STS.</summary>
     public ServiceRequest BeginServiceRequest(HttpContext context)
@@ -176,7 +185,9 @@ public sealed class S3Gateway : IDisposable
 
             await _authorizer.CheckAsync(call);
             UnsupportedHeaders.Check(call.Operation, call.Request, call.Target);
-            await _lifecycle.LoadAsync(call);
+
+            // Read before the handler runs, so that a completed write cannot fail for the sake of a header.
+            call.Lifecycle = call.Target.IsObject ? await _lifecycle.FindAsync(call.Approved, call.Aborted) : null;
         }
 
         call.AuthorizedAt = _time.GetTimestamp();
@@ -184,20 +195,13 @@ public sealed class S3Gateway : IDisposable
         {
             await _handlers.HandleAsync(call);
         }
-        catch (S3Exception gone) when (gone.Error == S3Errors.NoSuchBucket)
+        catch (S3Exception fault) when (Authorizer.MayReplace(fault))
         {
-            await _authorizer.CheckGoneAsync(call);
+            await _authorizer.ReplaceFaultAsync(call, fault);
             throw;
         }
-        catch (S3Exception fault) when (Authorizer.HideAbsence(call, fault) is { } denial)
-        {
-            throw denial;
-        }
 
-        if (call.Operation.ChangesAccess)
-        {
-            _audit.NoteAccessChanged(call);
-        }
+        _audit.NoteCompleted(call);
     }
 
     private static S3Operation Resolve(S3Call call)

@@ -3,12 +3,15 @@ using Ambry.Metadata;
 namespace Ambry.Objects;
 
 /// <summary>Creates, configures, lists and deletes buckets. Thread safe.</summary>
-internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock clock, IQuotas? quotas)
+/// <param name="quotas">Null if usage cannot be read.</param>
+public sealed class BucketOperations(IMetadataStore metadata, TimeProvider time, IQuotas? quotas = null) : IBucketStore
 {
+    private readonly ObjectClock _clock = new(time);
+
     public async ValueTask<Outcome<BucketRecord>> CreateBucketAsync(
         CreateBucketRequest request, CancellationToken token)
     {
-        var seed = new BucketSeed(request.Name, request.Owner, request.Region, ShardCount: 0, clock.Now());
+        var seed = new BucketSeed(request.Name, request.Owner, request.Region, ShardCount: 0, _clock.Now());
         var result = await metadata.CreateBucketAsync(
             seed with { Settings = seed.Settings.AddRange(request.Settings) }, token);
         return new Outcome<BucketRecord>(ObjectErrorMap.From(result.Error), result.Bucket);
@@ -75,6 +78,9 @@ internal sealed class BucketOperations(IMetadataStore metadata, ObjectClock cloc
             ? result.Bucket
             : ObjectErrorMap.From(result.Error);
     }
+
+    public async ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) =>
+        ObjectErrorMap.From(await metadata.RequireUpgradeAsync(token));
 
     /// <summary>
     /// Aborts the uploads of an otherwise empty bucket. Returns false if it is not empty, or if uploads remain at the

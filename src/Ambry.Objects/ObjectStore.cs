@@ -38,7 +38,7 @@ public sealed class ObjectStore : IObjectStore
     {
         var clock = new ObjectClock(time);
         var locks = new LockClock(time, logger);
-        _buckets = new BucketOperations(metadata, clock, quotas);
+        _buckets = new BucketOperations(metadata, time, quotas);
         _reads = new ObjectReads(metadata, router, logger);
         var pending = new PendingBlobs(metadata, router, clock, logger, options ?? new ObjectStoreOptions());
         var shared = new SharedBlobs(metadata, clock, logger);
@@ -175,5 +175,5 @@ public sealed class ObjectStore : IObjectStore
         StoredObject found, ObjectLock change, bool bypassesGovernance, CancellationToken token) =>
         _writes.SetLockAsync(found, change, bypassesGovernance, token);
 
-    public ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) => _writes.RequireUpgradeAsync(token);
+    public ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) => _buckets.RequireUpgradeAsync(token);
 }

@@ -114,9 +114,6 @@ internal sealed class ObjectWrites(
         return StoredObject.OutcomeOf(found.Path, bucket, result);
     }
 
-    public async ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) =>
-        ObjectErrorMap.From(await metadata.RequireUpgradeAsync(token));
-
     public async ValueTask<Outcome<StoredObject>> DeleteObjectAsync(
         ObjectPath path, DeleteObjectRequest request, CancellationToken token)
     {

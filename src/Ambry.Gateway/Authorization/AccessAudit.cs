@@ -14,8 +14,13 @@ internal sealed class AccessAudit(ILoggerFactory loggers, GatewayOptions options
 
     private readonly ILogger _logger = loggers.CreateLogger(Category);
 
-    public void NoteAccessChanged(S3Call call)
+    public void NoteCompleted(OperationCall call)
     {
+        if (!call.Operation.ChangesAccess)
+        {
+            return;
+        }
+
         var resource = call.ApprovedName is not { } bucket ? $"the account {call.Owner}"
             : call.Target.IsObject ? $"{bucket}/{call.Target.KeyText}"
             : bucket;
@@ -23,7 +28,7 @@ internal sealed class AccessAudit(ILoggerFactory loggers, GatewayOptions options
     }
 
     /// <summary>Clean-up code always sends the bypass header, so only a retention that still bound counts.</summary>
-    public void NoteDeleted(S3Call call, Outcome<StoredObject> deleted)
+    public void NoteDeleted(OperationCall call, Outcome<StoredObject> deleted)
     {
         if (deleted is { Error: ObjectError.None, Value: { } removed }
             && ObjectLock.Of(removed.Version).Retention is { IsCompliance: false } retention
@@ -34,7 +39,7 @@ internal sealed class AccessAudit(ILoggerFactory loggers, GatewayOptions options
     }
 
     /// <param name="before">The version as it was before the change.</param>
-    public void NoteLockChanged(S3Call call, StoredObject before, ObjectLock change)
+    public void NoteLockChanged(OperationCall call, StoredObject before, ObjectLock change)
     {
         var old = ObjectLock.Of(before.Version);
         if (old.LegalHold == true && change.LegalHold == false)
@@ -50,9 +55,9 @@ internal sealed class AccessAudit(ILoggerFactory loggers, GatewayOptions options
     private static string Show(StoredObject stored) =>
         $"{stored.Path.Bucket.Name}/{Encoding.UTF8.GetString(stored.Path.Key.Span)}, version {stored.VersionId}";
 
-    private void NoteBypass(S3Call call, StoredObject stored) => Log.RetentionBypassed(
+    private void NoteBypass(OperationCall call, StoredObject stored) => Log.RetentionBypassed(
         _logger, call.Ids.RequestId, call.AccessKey, AddressOf(call), call.OperationName, Show(stored));
 
-    private string AddressOf(S3Call call) =>
-        ClientOrigin.Of(call.Http, options.TrustedProxies).Address?.ToString() ?? "an unknown address";
+    private string AddressOf(OperationCall call) =>
+        call.FindOrigin(options).Address?.ToString() ?? "an unknown address";
 }

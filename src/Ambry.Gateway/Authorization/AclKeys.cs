@@ -13,7 +13,7 @@ namespace Ambry.Gateway.Authorization;
 /// </summary>
 internal static class AclKeys
 {
-    public static AttributeValue Find(S3Call call, in AccessTarget target, string header)
+    public static AttributeValue Find(OperationCall call, in AccessTarget target, string header)
     {
         var bucketOwner = target.Bucket?.Owner ?? call.Owner;
         var stored = target.Stored?.FindAcl(target.Access, bucketOwner);
@@ -41,7 +41,7 @@ internal static class AclKeys
         }
     }
 
-    private static AttributeValue OfRequest(S3Call call, string header, string bucketOwner)
+    private static AttributeValue OfRequest(OperationCall call, string header, string bucketOwner)
     {
         var isUpload = OperationKeys.IsUpload(call);
         if (!isUpload && call.Operation.Kind is not (CreateBucket or PutBucketAcl or PutObjectAcl))

@@ -10,7 +10,8 @@ namespace Ambry.Gateway.Authorization;
 /// <summary>
 /// The condition keys for the attributes of the version that a write stores, for one decision. Not thread safe.
 /// </summary>
-internal sealed class AttributeKeys(S3Call call, AccessTarget target, RequestKeys request, GatewayOptions options)
+internal sealed class AttributeKeys(
+    OperationCall call, AccessTarget target, RequestKeys request, GatewayOptions options)
 {
     private const string Prefix = "s3:";
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Access;
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
@@ -16,7 +17,11 @@ namespace Ambry.Gateway.Authorization;
 /// from the cache; only a miss causes a look-up.
 /// </summary>
 internal sealed class Authorizer(
-    IObjectStore store, BucketAccessCache buckets, RefusedProofs refusals, GatewayOptions options)
+    IObjectStore store,
+    BucketAccessCache buckets,
+    EncryptionDocument encryption,
+    RefusedProofs refusals,
+    GatewayOptions options)
 {
     private const string ExpectedOwner = "x-amz-expected-bucket-owner";
     private const string ExpectedSourceOwner = "x-amz-source-expected-bucket-owner";
@@ -24,7 +29,7 @@ internal sealed class Authorizer(
 
     /// <summary>Authorizes the request and records the authorized buckets and objects in the call.</summary>
     /// <exception cref="S3Exception">AccessDenied or NoSuchBucket, also for a copy source.</exception>
-    public async ValueTask CheckAsync(S3Call call)
+    public async ValueTask CheckAsync(OperationCall call)
     {
         var kind = call.Operation.Kind;
         var isOfService = call.Operation.Level == S3Level.Service;
@@ -82,8 +87,32 @@ internal sealed class Authorizer(
         }
     }
 
+    /// <summary>Whether a fault reports an absence. Others need not be caught and thrown again.</summary>
+    public static bool MayReplace(S3Exception fault) => fault.Error == S3Errors.NoSuchBucket
+        || fault.Error == S3Errors.NoSuchKey || fault.Error == S3Errors.NoSuchVersion;
+
+    /// <summary>Throws the error that replaces the fault of an authorized operation, if there is one.</summary>
+    /// <exception cref="S3Exception">
+    /// AccessDenied for an absence that the caller may not learn. ServiceUnavailable if another bucket has taken the
+    /// name of an authorized one, so that SDKs retry and are authorized again.
+    /// </exception>
+    public async ValueTask ReplaceFaultAsync(OperationCall call, S3Exception fault)
+    {
+        if (fault.Error == S3Errors.NoSuchBucket
+            && (await IsAnewAsync(call, call.Bucket)
+                || (HasSource(call) && await IsAnewAsync(call, call.Source.Path.Bucket))))
+        {
+            throw new S3Exception(S3Errors.ServiceUnavailable);
+        }
+
+        if (HideAbsence(call, fault) is { } denial)
+        {
+            throw denial;
+        }
+    }
+
     /// <summary>Returns the AccessDenied that replaces a 404 for a caller that may not list the bucket.</summary>
-    public static S3Exception? HideAbsence(S3Call call, S3Exception fault) =>
+    private static S3Exception? HideAbsence(OperationCall call, S3Exception fault) =>
         fault.Error != S3Errors.NoSuchKey && fault.Error != S3Errors.NoSuchVersion ? null
         : HasSource(call) ? call.Permissions.HideAbsence(call, call.Source.Target)
         : call.Operation.Kind == S3OperationKind.RenameObject ? call.Permissions.HideAbsence(
@@ -91,30 +120,16 @@ internal sealed class Authorizer(
         : ConcernsExistingObject(call) ? call.Permissions.HideAbsence(call, call.TargetFor(call.Target.Key))
         : null;
 
-    /// <summary>
-    /// Repeats the look-up after an authorized bucket has disappeared. A bucket with the same name was created since,
-    /// or through a gateway that was ahead of this one, and the request is not authorized for it.
-    /// </summary>
-    /// <exception cref="S3Exception">ServiceUnavailable, so that SDKs retry and are authorized again.</exception>
-    public async ValueTask CheckGoneAsync(S3Call call)
-    {
-        if (await IsAnewAsync(call, call.Bucket)
-            || (HasSource(call) && await IsAnewAsync(call, call.Source.Path.Bucket)))
-        {
-            throw new S3Exception(S3Errors.ServiceUnavailable);
-        }
-    }
+    private static bool HasSource(OperationCall call) => call.Operation.Header == CopySource.HeaderName;
 
-    private static bool HasSource(S3Call call) => call.Operation.Header == CopySource.HeaderName;
-
-    private async ValueTask<bool> IsAnewAsync(S3Call call, BucketRef approved) =>
+    private async ValueTask<bool> IsAnewAsync(OperationCall call, BucketRef approved) =>
         (await store.FindBucketAsync(approved.Name, call.Aborted)).Value is { } present && present.Ref != approved;
 
-    private static bool ConcernsExistingObject(S3Call call) =>
+    private static bool ConcernsExistingObject(OperationCall call) =>
         call.Target.IsObject && !OperationKeys.IsUpload(call)
         && call.Operation is not ({ Selector: "uploadId" } or { Kind: S3OperationKind.RenameObject });
 
-    private async ValueTask PrefetchDocumentAsync(S3Call call)
+    private async ValueTask PrefetchDocumentAsync(OperationCall call)
     {
         if (OperationKeys.NeedsDocument(call)
             && (call.Access.HasAcls || Permissions.HasPolicies(call.Caller, call.Access)))
@@ -125,12 +140,11 @@ internal sealed class Authorizer(
     }
 
     /// <summary>Reads the inputs of the attributes that the request would store without naming them.</summary>
-    private async ValueTask<AccessTarget> AddAttributesAsync(S3Call call, AccessTarget target)
+    private async ValueTask<AccessTarget> AddAttributesAsync(OperationCall call, AccessTarget target)
     {
-        if (call.Operation.Method is "PUT" or "POST" && target.Bucket!.HasSetting(BucketSettingNames.Encryption))
+        if (call.Operation.Method is "PUT" or "POST" && encryption.IsSet(target.Bucket!))
         {
-            call.Permissions.KeysOf(call).EncryptionDocument =
-                await store.FindBucketSettingAsync(target.Bucket, BucketSettingNames.Encryption, call.Aborted);
+            call.Permissions.KeysOf(call).DefaultEncryption = await encryption.FindAsync(target.Bucket!, call.Aborted);
         }
 
         return call.Operation switch
@@ -147,7 +161,7 @@ internal sealed class Authorizer(
     }
 
     /// <summary>Requires the right to read the object that a condition tests.</summary>
-    private async ValueTask RequireReadAsync(S3Call call, AccessTarget target)
+    private async ValueTask RequireReadAsync(OperationCall call, AccessTarget target)
     {
         var isDelete = call.Operation.Kind == S3OperationKind.DeleteObject;
         target = target with { VersionId = isDelete ? target.VersionId : null, Stored = null };
@@ -164,7 +178,7 @@ internal sealed class Authorizer(
         }
     }
 
-    private async ValueTask<NamedSource> CheckSourceAsync(S3Call call)
+    private async ValueTask<NamedSource> CheckSourceAsync(OperationCall call)
     {
         var source = CopySource.Parse(call.Header(CopySource.HeaderName) ?? string.Empty);
         var bucket = source.Bucket == call.BucketName
@@ -181,14 +195,15 @@ internal sealed class Authorizer(
     }
 
     /// <summary>Anonymous callers do not learn which buckets exist.</summary>
-    private BucketRecord RequireBucket(S3Call call, string name, Outcome<BucketRecord> found) =>
+    private BucketRecord RequireBucket(OperationCall call, string name, Outcome<BucketRecord> found) =>
         found.Error != ObjectError.NoSuchBucket ? found.Require(call)
         : call.Caller.IsOfAccount ? throw new S3Exception(S3Errors.NoSuchBucket) { Extras = [new("BucketName", name)] }
         : throw Count(call, new S3Exception(S3Errors.AccessDenied));
 
     /// <summary>Requires all permissions and returns the first grant, which is for the resource itself.</summary>
     /// <param name="found">The existing object, if the decision depends on it.</param>
-    private ValueTask<Grant> RequireAsync(S3Call call, AccessTarget target, Outcome<StoredObject>? found, bool ofSource)
+    private ValueTask<Grant> RequireAsync(
+        OperationCall call, AccessTarget target, Outcome<StoredObject>? found, bool ofSource)
     {
         target = target with { Version = found?.Value?.Version };
         var decision = call.Permissions.DecideOperation(call, target, ofSource, out var action);
@@ -197,7 +212,12 @@ internal sealed class Authorizer(
 
     /// <summary>Throws AccessDenied, or NoSuchKey for a read whose caller could learn that from a listing.</summary>
     private async ValueTask<Grant> RefuseAsync(
-        S3Call call, AccessTarget target, Outcome<StoredObject>? found, Decision decision, string action, bool ofSource)
+        OperationCall call,
+        AccessTarget target,
+        Outcome<StoredObject>? found,
+        Decision decision,
+        string action,
+        bool ofSource)
     {
         var isRead = ofSource || (call.Request.Method is "GET" or "HEAD" && ConcernsExistingObject(call));
         if (isRead && target.Bucket is not null && !decision.IsExplicitDeny
@@ -213,9 +233,9 @@ internal sealed class Authorizer(
         throw Count(call, Permissions.Deny(call, action, target, decision.Denial));
     }
 
-    private S3Exception Count(S3Call call, S3Exception denial)
+    private S3Exception Count(OperationCall call, S3Exception denial)
     {
-        if (call.Authentication.Credential is null)
+        if (call.Caller.Kind == PrincipalKind.Anonymous)
         {
             refusals.Add(accessKey: null, address: null, S3Errors.AccessDenied);
         }
@@ -224,7 +244,7 @@ internal sealed class Authorizer(
     }
 
     /// <summary>Rejects the requests that S3 rejects whatever a policy allows.</summary>
-    private static void CheckCaller(S3Call call, BucketRecord bucket)
+    private static void CheckCaller(OperationCall call, BucketRecord bucket)
     {
         if (call.Operation.Selector == "policy" && call.Owner != bucket.Owner && !call.Permissions.IsRoot(call.Caller))
         {
@@ -243,7 +263,7 @@ internal sealed class Authorizer(
     }
 
     /// <summary>An S3 Control request works on the caller's own account only.</summary>
-    private static void CheckAccount(S3Call call)
+    private static void CheckAccount(OperationCall call)
     {
         if (call.Operation.ControlPath is not null
             && !call.Owners.IsNamed(call.Owner, call.Header(S3ControlRows.AccountHeader) ?? ""))
@@ -252,7 +272,7 @@ internal sealed class Authorizer(
         }
     }
 
-    private static void CheckExpected(S3Call call, BucketRecord bucket, string expectation)
+    private static void CheckExpected(OperationCall call, BucketRecord bucket, string expectation)
     {
         if (call.Header(expectation) is { } expected && !call.Owners.IsNamed(bucket.Owner, expected))
         {

@@ -12,7 +12,7 @@ internal static class ConditionReads
 {
     public static string ActionFor(string? versionId) => versionId is null ? "s3:GetObject" : "s3:GetObjectVersion";
 
-    public static bool AreIn(S3Call call) => call.Operation.Kind switch
+    public static bool AreIn(OperationCall call) => call.Operation.Kind switch
     {
         PutObject or PostObject or CopyObject or CreateMultipartUpload or CompleteMultipartUpload =>
             IsTag(call.Header("If-Match")),

@@ -11,7 +11,7 @@ namespace Ambry.Gateway.Authorization;
 /// </summary>
 /// <param name="ofBucket">Null if the bucket has no default, or if it does not apply to this write.</param>
 internal sealed class EncryptionKeys(
-    S3Call call, AccessTarget target, EncryptionConfiguration? ofBucket, GatewayOptions options)
+    OperationCall call, AccessTarget target, EncryptionConfiguration? ofBucket, GatewayOptions options)
 {
     private const string Algorithm = EncryptionHeaders.Name;
     private const string KeyId = Algorithm + "-aws-kms-key-id";

@@ -10,13 +10,13 @@ namespace Ambry.Gateway.Authorization;
 internal static class ObjectPermissions
 {
     /// <summary>Finds the requested version. If its ACL or tags decided, returns the one that was authorized.</summary>
-    public static ValueTask<Outcome<StoredObject>> FindTargetAsync(this IObjectStore store, S3Call call) =>
+    public static ValueTask<Outcome<StoredObject>> FindTargetAsync(this IObjectStore store, OperationCall call) =>
         call.Prefetched?.Target is { } found
             ? new(found)
             : store.FindObjectAsync(call.Path, call.VersionId, call.Aborted);
 
     /// <summary>Whether a response may show the number of the version's tags.</summary>
-    public static bool MayReadTags(S3Call call, ObjectVersion version)
+    public static bool MayReadTags(OperationCall call, ObjectVersion version)
     {
         var action = call.VersionId is null ? "s3:GetObjectTagging" : "s3:GetObjectVersionTagging";
         var target = call.TargetFor(call.Target.Key) with { VersionId = call.VersionId, Version = version };
@@ -24,10 +24,10 @@ internal static class ObjectPermissions
     }
 
     /// <summary>The source of a copy may have been replaced since the request was authorized.</summary>
-    public static void RequireSource(S3Call call, ObjectVersion version) =>
+    public static void RequireSource(OperationCall call, ObjectVersion version) =>
         RequireOfSource(call, version, "s3:GetObject", "s3:GetObjectVersion");
 
-    public static void RequireCopiedTags(S3Call call, ObjectVersion source)
+    public static void RequireCopiedTags(OperationCall call, ObjectVersion source)
     {
         if (source.Tags.Count > 0)
         {
@@ -38,7 +38,7 @@ internal static class ObjectPermissions
 
     /// <summary>A rename deletes the old key and publishes its content and attributes under the new one.</summary>
     /// <param name="version">Null if it is absent or does not affect the decision.</param>
-    public static ObjectPath RequireRename(S3Call call, ReadOnlyMemory<byte> key, ObjectVersion? version)
+    public static ObjectPath RequireRename(OperationCall call, ReadOnlyMemory<byte> key, ObjectVersion? version)
     {
         var source = call.TargetFor(key) with { Version = version };
         call.Permissions.Require(call, "s3:GetObject", source);
@@ -54,14 +54,14 @@ internal static class ObjectPermissions
     /// <summary>
     /// An append reveals the size and the checksum of the existing content, and writes under its attributes.
     /// </summary>
-    public static void RequireAppend(S3Call call, ObjectVersion version)
+    public static void RequireAppend(OperationCall call, ObjectVersion version)
     {
         call.Permissions.Require(call, "s3:GetObject", call.TargetFor(call.Target.Key) with { Version = version });
         RequireKept(call, version);
     }
 
     /// <summary>For tags or an ACL that the source got during its rename, which can no longer fail.</summary>
-    public static bool MayKeep(S3Call call, ObjectVersion version)
+    public static bool MayKeep(OperationCall call, ObjectVersion version)
     {
         try
         {
@@ -75,7 +75,7 @@ internal static class ObjectPermissions
     }
 
     /// <summary>The public access block treats an ACL that a write keeps like one that it names.</summary>
-    public static void RequireUnblocked(S3Call call, in AccessTarget target)
+    public static void RequireUnblocked(OperationCall call, in AccessTarget target)
     {
         if (target.Access.Block.HasFlag(PublicAccessBlock.BlockPublicAcls)
             && target.Stored?.FindAcl(target.Access, target.Bucket!.Owner) is { IsPublic: true })
@@ -85,7 +85,7 @@ internal static class ObjectPermissions
     }
 
     /// <summary>Writing under existing attributes needs the same rights as writing with these attributes.</summary>
-    private static void RequireKept(S3Call call, ObjectVersion version)
+    private static void RequireKept(OperationCall call, ObjectVersion version)
     {
         var target = call.TargetFor(call.Target.Key) with { Stored = StoredAttributes.Of(version) };
         call.Permissions.Require(call, "s3:PutObject", target);
@@ -101,12 +101,12 @@ internal static class ObjectPermissions
         }
     }
 
-    private static void RequireOfSource(S3Call call, ObjectVersion version, string action, string ofVersion) =>
+    private static void RequireOfSource(OperationCall call, ObjectVersion version, string action, string ofVersion) =>
         call.Permissions.Require(
             call, call.Source.VersionId is null ? action : ofVersion, call.Source.Target with { Version = version });
 
     /// <summary>Copied tags must pass the conditions that tags in the request would have to pass.</summary>
-    private static void RequireTags(S3Call call, ObjectVersion source)
+    private static void RequireTags(OperationCall call, ObjectVersion source)
     {
         if (!Permissions.HasPolicies(call.Caller, call.Access))
         {

@@ -12,7 +12,7 @@ namespace Ambry.Gateway.Authorization;
 /// The condition keys that come from the arguments of an operation. A key has a value only if the operation obeys the
 /// argument; otherwise a client could satisfy a condition with a header that has no effect. Not thread safe.
 /// </summary>
-internal sealed class OperationKeys(S3Call call, TimeProvider time)
+internal sealed class OperationKeys(OperationCall call, TimeProvider time)
 {
     private const string Prefix = "s3:";
 
@@ -34,14 +34,14 @@ internal sealed class OperationKeys(S3Call call, TimeProvider time)
         FlatDocument.Parse(Document, call.Operation.Kind == PutObjectRetention ? "Retention" : "LegalHold");
 
     /// <summary>Whether the request sets the attributes of a new object.</summary>
-    public static bool IsUpload(S3Call call) =>
+    public static bool IsUpload(OperationCall call) =>
         call.Operation.Kind is PutObject or PostObject or CopyObject or CreateMultipartUpload;
 
     /// <summary>
     /// Whether the body is read before the decision: it holds condition keys, or a slow body would let the ACL that
     /// decided become outdated.
     /// </summary>
-    public static bool NeedsDocument(S3Call call) => call.Operation.Kind
+    public static bool NeedsDocument(OperationCall call) => call.Operation.Kind
         is CreateBucket or PutObjectTagging or PutObjectRetention or PutObjectLegalHold or PutObjectAcl or PutBucketAcl;
 
     public ConditionValue Find(ConditionKey key) => (key.Name, call.Operation.Kind) switch

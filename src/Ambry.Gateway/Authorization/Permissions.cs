@@ -18,7 +18,7 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
     public static bool HasPolicies(Principal who, BucketAccess access) =>
         access.Policy is not null || (who.IsOfAccount && !who.IsUnlimitedAccount);
 
-    public static S3Exception Deny(S3Call call, string action, in AccessTarget target, Denial denial) => new(
+    public static S3Exception Deny(OperationCall call, string action, in AccessTarget target, Denial denial) => new(
         S3Errors.AccessDenied,
         Denials.Explain(
             call.Caller,
@@ -28,9 +28,9 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
 
     public bool IsRoot(Principal who) => AccessRules.IsRoot(who, _state);
 
-    public RequestKeys KeysOf(S3Call call) => call.Keys ??= new RequestKeys(call, options, time);
+    public RequestKeys KeysOf(OperationCall call) => call.Keys ??= new RequestKeys(call, options, time);
 
-    public Decision Decide(S3Call call, string action, in AccessTarget target)
+    public Decision Decide(OperationCall call, string action, in AccessTarget target)
     {
         var ask = new Ask(action, target.Resource);
         var facts = target.ToFacts(context: null, OperationKeys.IsUpload(call));
@@ -54,7 +54,7 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
 
     /// <summary>Returns the first denial among the operation's permissions, or else the first grant.</summary>
     /// <param name="action">The action that was denied.</param>
-    public Decision DecideOperation(S3Call call, in AccessTarget target, bool ofSource, out string action)
+    public Decision DecideOperation(OperationCall call, in AccessTarget target, bool ofSource, out string action)
     {
         Decision? first = null;
         var asks = call.Operation.Asks;
@@ -79,14 +79,14 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
     }
 
     /// <exception cref="S3Exception">AccessDenied.</exception>
-    public Grant Require(S3Call call, string action, in AccessTarget target)
+    public Grant Require(OperationCall call, string action, in AccessTarget target)
     {
         var decision = Decide(call, action, target);
         return decision.Grant ?? throw Deny(call, action, target, decision.Denial);
     }
 
     /// <summary>Returns AccessDenied unless the caller could learn from a listing that the key is absent.</summary>
-    public S3Exception? HideAbsence(S3Call call, in AccessTarget target)
+    public S3Exception? HideAbsence(OperationCall call, in AccessTarget target)
     {
         const string List = "s3:ListBucket";
         var bucket = new AccessTarget(target.Bucket, target.Access, target.Resource with { Key = default })
@@ -97,7 +97,7 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
     }
 
     /// <summary>Like a canned ACL, a grant to the writer or the bucket's owner needs no right of its own.</summary>
-    private static bool IsNeeded(S3Call call, S3Ask ask, in AccessTarget target) => ask.When is null
+    private static bool IsNeeded(OperationCall call, S3Ask ask, in AccessTarget target) => ask.When is null
         || (ask.When(call.Request.Headers)
             && !(ask.Action == "s3:PutObjectAcl" && AclHeaders.GrantsOnlyTo(
                 call.Request.Headers, call.Target.Query, call.Caller.CanonicalId, target.Bucket!.Owner)));

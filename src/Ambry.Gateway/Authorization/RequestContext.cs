@@ -4,8 +4,8 @@ using Ambry.Gateway.Pipeline;
 namespace Ambry.Gateway.Authorization;
 
 /// <summary>The condition keys of one decision, computed when a statement reads them. Not thread safe.</summary>
-internal sealed class RequestContext(S3Call call, AccessTarget target, RequestKeys request, GatewayOptions options)
-    : IRequestContext
+internal sealed class RequestContext(
+    OperationCall call, AccessTarget target, RequestKeys request, GatewayOptions options) : IRequestContext
 {
     private AttributeKeys? _attributes;
 

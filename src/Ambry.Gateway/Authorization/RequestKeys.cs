@@ -1,9 +1,7 @@
-using System.Security.Authentication;
 using Ambry.Access;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Operations;
 using Ambry.S3.Xml;
-using Microsoft.AspNetCore.Connections.Features;
 
 namespace Ambry.Gateway.Authorization;
 
@@ -11,7 +9,7 @@ namespace Ambry.Gateway.Authorization;
 /// The state that the decisions of one request share: its budget, and the condition keys that do not depend on a
 /// resource. Each key is computed once, because the budget does not count the parsing of headers. Not thread safe.
 /// </summary>
-internal sealed class RequestKeys(S3Call call, GatewayOptions options, TimeProvider time)
+internal sealed class RequestKeys(OperationCall call, GatewayOptions options, TimeProvider time)
 {
     private Dictionary<string, ConditionValue>? _found;
 
@@ -21,14 +19,11 @@ internal sealed class RequestKeys(S3Call call, GatewayOptions options, TimeProvi
     public ResourceBatch? Batch { get; set; }
 
     /// <summary>The bucket's encryption setting, if the request writes a version.</summary>
-    public ReadOnlyMemory<byte>? EncryptionDocument { get; set; }
-
-    public EncryptionConfiguration? DefaultEncryption =>
-        field ??= EncryptionDocument is { } document ? EncryptionConfiguration.Parse(document) : null;
+    public EncryptionConfiguration? DefaultEncryption { get; set; }
 
     private OperationKeys Operation => field ??= new OperationKeys(call, time);
 
-    private ClientOrigin Origin => ClientOrigin.Of(call.Http, options.TrustedProxies);
+    private ClientOrigin Origin => call.FindOrigin(options);
 
     public ConditionValue Find(ConditionKey key)
     {
@@ -51,21 +46,12 @@ internal sealed class RequestKeys(S3Call call, GatewayOptions options, TimeProvi
         "aws:securetransport" => Origin.IsSecure,
         "aws:currenttime" => time.GetUtcNow(),
         "aws:epochtime" => time.GetUtcNow().ToUnixTimeSeconds().ToString(),
-        "aws:referer" => (string?)call.Http.Request.Headers.Referer,
-        "aws:useragent" => (string?)call.Http.Request.Headers.UserAgent,
+        "aws:referer" or "aws:useragent" => call.FindTransportKey(key.Name),
         "aws:requestedregion" => options.Region,
-        "s3:tlsversion" => Origin.IsForwarded ? null : TlsVersion(),
+        "s3:tlsversion" => Origin.IsForwarded ? null : call.FindTransportKey(key.Name),
         "s3:x-amz-content-sha256" => call.Authentication.PayloadHash,
         "s3:authtype" or "s3:signatureversion" or "s3:signatureage" => OfSignature(key.Name),
         _ => Operation.Find(key),
-    };
-
-    private string? TlsVersion() => call.Http.Features.Get<ITlsHandshakeFeature>()?.Protocol switch
-    {
-        null => null,
-        SslProtocols.Tls13 => "1.3",
-        SslProtocols.Tls12 => "1.2",
-        _ => "1.0",
     };
 
     private string? OfSignature(string key)

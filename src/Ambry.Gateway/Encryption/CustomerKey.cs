@@ -15,7 +15,7 @@ internal sealed class CustomerKey(byte[] bytes, string md5)
     public string Md5 => md5;
 
     /// <summary>Null if none of the three headers is present.</summary>
-    public static CustomerKey? Read(S3Call call, string prefix, GatewayOptions options)
+    public static CustomerKey? Read(OperationCall call, string prefix, GatewayOptions options)
     {
         string? algorithm = call.Header(prefix + "algorithm")?.Trim();
         string? key = call.Header(prefix + "key");
@@ -25,7 +25,7 @@ internal sealed class CustomerKey(byte[] bytes, string md5)
             return null;
         }
 
-        if (!options.AllowsCustomerKeysWithoutTls && !ClientOrigin.Of(call.Http, options.TrustedProxies).IsSecure)
+        if (!options.AllowsCustomerKeysWithoutTls && !call.FindOrigin(options).IsSecure)
         {
             throw EncryptionHeaders.Invalid(prefix + "key", "A customer-provided key requires a secure connection.");
         }

@@ -25,7 +25,7 @@ internal readonly record struct EncryptionHeaders(
     };
 
     /// <summary>Allocates nothing for a request without such headers.</summary>
-    public static EncryptionHeaders Read(S3Call call, GatewayOptions options)
+    public static EncryptionHeaders Read(OperationCall call, GatewayOptions options)
     {
         if (!HasAny(call))
         {
@@ -61,27 +61,26 @@ internal readonly record struct EncryptionHeaders(
         new(S3Errors.InvalidArgument, message) { Extras = [new("ArgumentName", header)] };
 
     /// <summary>Reports an object's encryption. An error response clears these headers.</summary>
-    public void Answer(S3Call call, Envelope envelope, GatewayOptions options)
+    public void Answer(OperationCall call, Envelope envelope, GatewayOptions options)
     {
-        var response = call.Http.Response.Headers;
         if (envelope.Kind == EncryptionKind.Customer)
         {
-            response[CustomerKey.TargetPrefix + "algorithm"] = "AES256";
-            response[CustomerKey.TargetPrefix + "key-MD5"] = Customer?.Md5;
+            call.Answer(CustomerKey.TargetPrefix + "algorithm", "AES256");
+            call.Answer(CustomerKey.TargetPrefix + "key-MD5", Customer?.Md5);
             return;
         }
 
-        response[Name] = envelope.Kind == EncryptionKind.S3 ? "AES256" : "aws:kms";
+        call.Answer(Name, envelope.Kind == EncryptionKind.S3 ? "AES256" : "aws:kms");
         if (envelope.Kind == EncryptionKind.Kms)
         {
-            response[KeyId] = $"arn:aws:kms:{options.Region}:{options.AccountId}:key/{envelope.KeyName}";
-            response[BucketKeyEnabled] = envelope.HasBucketKey ? "true" : null;
-            response[Context] = Managed is { Context.Length: > 0 } ? envelope.Context : null;
+            call.Answer(KeyId, $"arn:aws:kms:{options.Region}:{options.AccountId}:key/{envelope.KeyName}");
+            call.Answer(BucketKeyEnabled, envelope.HasBucketKey ? "true" : null);
+            call.Answer(Context, Managed is { Context.Length: > 0 } ? envelope.Context : null);
         }
     }
 
     /// <summary>Refuses misspelt and misplaced headers: ignoring one would store plaintext.</summary>
-    private static bool HasAny(S3Call call)
+    private static bool HasAny(OperationCall call)
     {
         foreach (var parameter in call.Target.Query.AsSpan())
         {
@@ -106,7 +105,7 @@ internal readonly record struct EncryptionHeaders(
     private static bool IsAboutEncryption(string name) => name.StartsWith(Name, StringComparison.OrdinalIgnoreCase)
         || name.StartsWith("x-amz-copy-source-server-side-encryption", StringComparison.OrdinalIgnoreCase);
 
-    private static Envelope? ReadManaged(S3Call call, GatewayOptions options)
+    private static Envelope? ReadManaged(OperationCall call, GatewayOptions options)
     {
         string? algorithm = call.Header(Name)?.Trim();
         string? keyId = call.Header(KeyId)?.Trim();

@@ -7,13 +7,13 @@ namespace Ambry.Gateway.Encryption;
 internal static class KeyArns
 {
     /// <summary>The numbers of the store's root, of the bucket's account and of the caller's.</summary>
-    public static IEnumerable<string> AccountsOf(S3Call call, string bucketOwner, GatewayOptions options) =>
+    public static IEnumerable<string> AccountsOf(OperationCall call, string bucketOwner, GatewayOptions options) =>
         new[] { options.AccountId, call.Owners.Find(bucketOwner)?.AccountId, call.Caller.AccountNumber }
             .OfType<string>()
             .Distinct();
 
     /// <exception cref="S3Exception">The key id is an ARN with further fields or of another account.</exception>
-    public static void Check(S3Call call, string? keyId, GatewayOptions options)
+    public static void Check(OperationCall call, string? keyId, GatewayOptions options)
     {
         if (keyId?.Split(':') is ["arn", "aws", "kms", .. var fields]
             && fields is not ([_] or [_, "", _])

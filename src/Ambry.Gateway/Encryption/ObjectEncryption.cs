@@ -1,6 +1,6 @@
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Ambry.Access;
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -11,18 +11,18 @@ namespace Ambry.Gateway.Encryption;
 
 /// <summary>
 /// S3's rules for server-side encryption: chooses the kind for a write, checks a request against an existing object or
-/// upload, obtains the data key and sets the response headers. Thread safe.
+/// upload, obtains the data key and reports the encryption. Thread safe.
 /// </summary>
 internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions options)
 {
-    // An entry lives as long as the store caches the document.
-    private readonly ConditionalWeakTable<byte[], EncryptionConfiguration> _configurations = [];
+    /// <summary>The descriptor of the buckets' default encryption.</summary>
+    public EncryptionDocument Document => field ??= new EncryptionDocument(store, this);
 
     private IKeyService Keys => options.Keys
         ?? throw new S3Exception(S3Errors.NotImplemented, "This gateway has no key service.");
 
     /// <summary>Generates the key of a new object or upload, as the headers or else the bucket ask.</summary>
-    public async ValueTask<DataKey> CreateKeyAsync(S3Call call)
+    public async ValueTask<DataKey> CreateKeyAsync(OperationCall call)
     {
         var headers = EncryptionHeaders.Read(call, options);
         EncryptionConfiguration? bucket = await FindConfigurationAsync(call, headers);
@@ -44,7 +44,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     }
 
     /// <summary>Tries a bucket's new default, so that a wrong key id fails now instead of at every upload.</summary>
-    public async ValueTask CheckAsync(S3Call call, EncryptionConfiguration configuration)
+    public async ValueTask CheckAsync(OperationCall call, EncryptionConfiguration configuration)
     {
         if (DefaultOf(configuration) is { } envelope)
         {
@@ -53,7 +53,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     }
 
     /// <summary>Unwraps the key of an upload or object to add content, which cannot change the encryption.</summary>
-    public async ValueTask<DataKey> ContinueAsync(S3Call call, IReadOnlyList<VersionField> fields)
+    public async ValueTask<DataKey> ContinueAsync(OperationCall call, IReadOnlyList<VersionField> fields)
     {
         var headers = EncryptionHeaders.Read(call, options);
         Envelope? envelope = CheckSame(call, headers, fields);
@@ -69,7 +69,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     /// For completing an upload or listing its parts. These need a customer's key if the upload has a checksum
     /// algorithm, because a checksum confirms a guess of the plaintext.
     /// </summary>
-    public void DescribeUpload(S3Call call, UploadRecord upload)
+    public void DescribeUpload(OperationCall call, UploadRecord upload)
     {
         DescribeUpload(call, upload.Fields);
         if (upload.ChecksumAlgorithm is not null && LacksCustomerKey(call, upload.Fields))
@@ -82,11 +82,11 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     }
 
     /// <summary>Whether the request may neither see nor test the checksums of this upload or object.</summary>
-    public bool LacksCustomerKey(S3Call call, IReadOnlyList<VersionField> fields) =>
+    public bool LacksCustomerKey(OperationCall call, IReadOnlyList<VersionField> fields) =>
         Envelope.Of(fields)?.Kind == EncryptionKind.Customer && EncryptionHeaders.Read(call, options).Customer is null;
 
     /// <summary>Checks a customer's key only if the request has one.</summary>
-    public void DescribeUpload(S3Call call, IReadOnlyList<VersionField> fields)
+    public void DescribeUpload(OperationCall call, IReadOnlyList<VersionField> fields)
     {
         var headers = EncryptionHeaders.Read(call, options);
         Envelope? envelope = CheckSame(call, headers, fields);
@@ -97,20 +97,20 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     }
 
     /// <summary>For reading attributes, which needs a customer's key but no master key.</summary>
-    public void Describe(S3Call call, StoredObject source)
+    public void Describe(OperationCall call, StoredObject source)
     {
         (Envelope? envelope, CustomerKey? customer) = CheckRead(call, source);
         UnwrapWithCustomerKey(envelope, customer, S3Errors.AccessDenied);
     }
 
     /// <summary>The data key for reading the content; null for plaintext.</summary>
-    public ValueTask<byte[]?> UnlockAsync(S3Call call, StoredObject source)
+    public ValueTask<byte[]?> UnlockAsync(OperationCall call, StoredObject source)
     {
         (Envelope? envelope, CustomerKey? customer) = CheckRead(call, source);
         return UnwrapAsync(call, envelope, customer, S3Errors.AccessDenied);
     }
 
-    public async ValueTask<DataKey> UnlockCopySourceAsync(S3Call call, StoredObject source)
+    public async ValueTask<DataKey> UnlockCopySourceAsync(OperationCall call, StoredObject source)
     {
         var envelope = Envelope.Of(source.Version.Fields);
         CustomerKey? customer = EncryptionHeaders.Read(call, options).SourceCustomer;
@@ -121,7 +121,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     /// The key of a copy that shares its source's bytes; null if they must be rewritten. Only the same master key
     /// allows sharing, because the blob keeps its first envelope, and the old master key would still open the copy.
     /// </summary>
-    public async ValueTask<DataKey?> TryShareAsync(S3Call call, DataKey source, DataKey target)
+    public async ValueTask<DataKey?> TryShareAsync(OperationCall call, DataKey source, DataKey target)
     {
         var headers = EncryptionHeaders.Read(call, options);
         if (!HasSameKey(source.Envelope, target.Envelope)
@@ -156,15 +156,15 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
         };
 
     /// <summary>As at AWS, a public bucket does not open objects under a KMS key to everybody.</summary>
-    private static void RequireSignature(S3Call call, Envelope envelope)
+    private static void RequireSignature(OperationCall call, Envelope envelope)
     {
-        if (envelope.Kind == EncryptionKind.Kms && call.Authentication.Credential is null)
+        if (envelope.Kind == EncryptionKind.Kms && call.Caller.Kind == PrincipalKind.Anonymous)
         {
             throw EncryptionHeaders.Invalid("Authorization", "Objects under a KMS key require a signed request.");
         }
     }
 
-    private (Envelope? Envelope, CustomerKey? Customer) CheckRead(S3Call call, StoredObject source)
+    private (Envelope? Envelope, CustomerKey? Customer) CheckRead(OperationCall call, StoredObject source)
     {
         var headers = EncryptionHeaders.Read(call, options);
         return headers.Managed is null
@@ -172,7 +172,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
             : throw new S3Exception(S3Errors.InvalidRequest, $"A read does not take {EncryptionHeaders.Name}.");
     }
 
-    private Envelope? CheckSame(S3Call call, EncryptionHeaders headers, IReadOnlyList<VersionField> fields)
+    private Envelope? CheckSame(OperationCall call, EncryptionHeaders headers, IReadOnlyList<VersionField> fields)
     {
         var envelope = Envelope.Of(fields);
         if (headers.Managed is not null && !HasSameKey(headers.Managed, envelope))
@@ -180,7 +180,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
             throw new S3Exception(S3Errors.InvalidRequest, "The encryption differs from that of the upload or object.");
         }
 
-        if (envelope is not null && !call.IsKeptAlive)
+        if (envelope is not null)
         {
             headers.Answer(call, envelope, options);
         }
@@ -188,7 +188,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
         return envelope;
     }
 
-    private async ValueTask<DataKey> WrapAsync(S3Call call, Envelope envelope, byte[] key, CustomerKey? customer)
+    private async ValueTask<DataKey> WrapAsync(OperationCall call, Envelope envelope, byte[] key, CustomerKey? customer)
     {
         RequireSignature(call, envelope);
         byte[] wrapped = customer is null
@@ -199,7 +199,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     }
 
     private async ValueTask<byte[]?> UnwrapAsync(
-        S3Call call, Envelope? envelope, CustomerKey? customer, S3Error wrongKey)
+        OperationCall call, Envelope? envelope, CustomerKey? customer, S3Error wrongKey)
     {
         byte[]? key = UnwrapWithCustomerKey(envelope, customer, wrongKey);
         if (key is not null || envelope is null)
@@ -212,20 +212,11 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     }
 
     /// <exception cref="S3Exception">AccessDenied if the bucket blocks the request's customer key.</exception>
-    private async ValueTask<EncryptionConfiguration?> FindConfigurationAsync(S3Call call, EncryptionHeaders headers)
+    private async ValueTask<EncryptionConfiguration?> FindConfigurationAsync(
+        OperationCall call, EncryptionHeaders headers)
     {
-        if (!call.Approved.HasSetting(BucketSettingNames.Encryption)
-            || await store.FindBucketSettingAsync(call.Approved, BucketSettingNames.Encryption, call.Aborted)
-                is not { } document)
-        {
-            return null;
-        }
-
-        EncryptionConfiguration configuration =
-            MemoryMarshal.TryGetArray(document, out var bytes) && bytes.Count == bytes.Array!.Length
-                ? _configurations.GetValue(bytes.Array, static whole => EncryptionConfiguration.Parse(whole))
-                : EncryptionConfiguration.Parse(document);
-        return headers.Customer is not null && configuration.BlockedType == "SSE-C"
+        EncryptionConfiguration? configuration = await Document.FindAsync(call.Approved, call.Aborted);
+        return headers.Customer is not null && configuration?.BlockedType == "SSE-C"
             ? throw new S3Exception(S3Errors.AccessDenied, "This bucket blocks uploads with customer-provided keys.")
             : configuration;
     }

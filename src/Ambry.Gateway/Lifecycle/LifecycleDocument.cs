@@ -1,4 +1,4 @@
-using Ambry.Gateway.Operations;
+using Ambry.Gateway.Documents;
 using Ambry.Objects.Lifecycle;
 using Ambry.S3.Errors;
 using Ambry.S3.Xml;
@@ -64,7 +64,7 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
         return new(xml with { Children = [.. xml.All("Rule")] }, xml.Require(MinimumSizeElement).Text);
     }
 
-    internal ReadOnlyMemory<byte> ToStored() => BucketDocuments.ToBytes(
+    internal ReadOnlyMemory<byte> ToStored() => BucketDocument.ToBytes(
         Xml with { Children = [.. Xml.Children, new XmlTree(MinimumSizeElement, MinimumSize, [])] });
 
     private static XmlTree WithId(XmlTree rule, string id) => rule["ID"] is { Text.Length: > 0 }

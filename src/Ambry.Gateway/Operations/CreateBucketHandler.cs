@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -33,7 +34,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
     public static List<KeyValuePair<string, ReadOnlyMemory<byte>>> DefaultSettings(GatewayOptions options) =>
         options.DefaultOwnership == OwnershipControls.Default
             ? []
-            : [new(BucketSettingNames.Ownership, BucketDocuments.ToBytes(options.DefaultOwnership))];
+            : [new(BucketSettingNames.Ownership, BucketDocument.ToBytes(options.DefaultOwnership))];
 
     public async Task HandleAsync(S3Call call)
     {
@@ -49,7 +50,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
             if (wanted.Tags.Count > 0)
             {
                 call.Permissions.Require(call, "s3:TagResource", target);
-                settings.Add(new(BucketSettingNames.Tagging, BucketDocuments.ToBytes(new Tagging(wanted.Tags))));
+                settings.Add(new(BucketSettingNames.Tagging, BucketDocument.ToBytes(new Tagging(wanted.Tags))));
             }
         }
 
@@ -81,7 +82,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
         if (call.Header(OwnershipControls.HeaderName) is { } header)
         {
             controls = OwnershipControls.ParseHeader(header);
-            settings = [new(BucketSettingNames.Ownership, BucketDocuments.ToBytes(controls))];
+            settings = [new(BucketSettingNames.Ownership, BucketDocument.ToBytes(controls))];
         }
 
         if (settings.Count > 0)

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -15,7 +16,7 @@ internal sealed class GetBucketPolicyStatusHandler(IObjectStore store) : IOperat
     public async Task HandleAsync(S3Call call)
     {
         (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
-        var policy = call.Access.Policy ?? throw BucketDocuments.Absent(call, S3Errors.NoSuchBucketPolicy);
+        var policy = call.Access.Policy ?? throw BucketDocument.Absent(call, S3Errors.NoSuchBucketPolicy);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, new PolicyStatusDocument(policy.IsPublic));
     }
 }

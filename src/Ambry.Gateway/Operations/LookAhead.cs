@@ -12,7 +12,7 @@ namespace Ambry.Gateway.Operations;
 internal static class LookAhead
 {
     /// <summary>Throws when the bucket is missing or the condition fails already.</summary>
-    public static async ValueTask CheckAsync(IObjectStore store, S3Call call, WriteConditions conditions)
+    public static async ValueTask CheckAsync(IObjectStore store, OperationCall call, WriteConditions conditions)
     {
         if (conditions.IsEmpty)
         {

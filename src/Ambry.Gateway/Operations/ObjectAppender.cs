@@ -22,10 +22,10 @@ internal sealed class ObjectAppender(IObjectStore store, TimeProvider time, Obje
     private const string OffsetHeader = "x-amz-write-offset-bytes";
     private const string SizeHeader = "x-amz-object-size";
 
-    public static bool IsAsked(S3Call call) => call.Header(OffsetHeader) is not null;
+    public static bool IsAsked(OperationCall call) => call.Header(OffsetHeader) is not null;
 
     /// <summary>Whether the request appends at an offset other than 0, so that it cannot create an object.</summary>
-    public static bool Extends(S3Call call) => call.Operation.Kind == S3OperationKind.PutObject
+    public static bool Extends(OperationCall call) => call.Operation.Kind == S3OperationKind.PutObject
         && call.Header(OffsetHeader).AsSpan().ContainsAnyInRange('1', '9');
 
     /// <summary>Null when there is no object yet, and one may be created.</summary>

@@ -62,7 +62,7 @@ internal static class ObjectHeaders
     }
 
     /// <summary>The request's override of a header, else the stored value; null when neither exists.</summary>
-    public static string? Find(S3Call call, StoredObject source, string name) =>
+    public static string? Find(OperationCall call, StoredObject source, string name) =>
         call.Parameter($"response-{name.ToLowerInvariant()}")
         ?? source.Version.Headers.Where(header => header.Key == name).Select(header => header.Value).FirstOrDefault();
 

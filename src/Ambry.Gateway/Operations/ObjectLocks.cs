@@ -13,7 +13,7 @@ internal static class ObjectLocks
 {
     /// <summary>Adds the lock that a write asks for. The store adds the bucket's default retention.</summary>
     public static IReadOnlyList<VersionField> WithLock(
-        this IReadOnlyList<VersionField> fields, S3Call call, TimeProvider time)
+        this IReadOnlyList<VersionField> fields, OperationCall call, TimeProvider time)
     {
         CheckQuery(call);
         var (mode, until) = (call.Header(LockValues.ModeHeader), call.Header(LockValues.UntilHeader));
@@ -30,23 +30,23 @@ internal static class ObjectLocks
     }
 
     /// <summary>Sets the lock headers that the caller may read.</summary>
-    public static void Answer(S3Call call, ObjectVersion version)
+    public static void Answer(OperationCall call, ObjectVersion version)
     {
         var found = ObjectLock.Of(version);
         if (found.Retention is { } retention && MayRead(call, version, "s3:GetObjectRetention"))
         {
-            call.Http.Response.Headers[LockValues.ModeHeader] = LockValues.FormatMode(retention.IsCompliance);
-            call.Http.Response.Headers[LockValues.UntilHeader] = LockValues.FormatDate(retention.Until);
+            call.Answer(LockValues.ModeHeader, LockValues.FormatMode(retention.IsCompliance));
+            call.Answer(LockValues.UntilHeader, LockValues.FormatDate(retention.Until));
         }
 
         if (found.LegalHold is { } isOn && MayRead(call, version, "s3:GetObjectLegalHold"))
         {
-            call.Http.Response.Headers[LockValues.LegalHoldHeader] = LockValues.FormatHold(isOn);
+            call.Answer(LockValues.LegalHoldHeader, LockValues.FormatHold(isOn));
         }
     }
 
     /// <summary>Finds the version of a lock operation.</summary>
-    public static async Task<StoredObject> FindAsync(IObjectStore store, S3Call call)
+    public static async Task<StoredObject> FindAsync(IObjectStore store, OperationCall call)
     {
         var found = await store.FindTargetAsync(call);
         if (found.Error != ObjectError.NoSuchBucket)
@@ -85,7 +85,7 @@ internal static class ObjectLocks
     }
 
     /// <summary>Parameters count as headers only in a presigned URL, and a lock must not be dropped silently.</summary>
-    private static void CheckQuery(S3Call call)
+    private static void CheckQuery(OperationCall call)
     {
         foreach (var parameter in call.Target.Query.AsSpan())
         {
@@ -97,7 +97,7 @@ internal static class ObjectLocks
         }
     }
 
-    private static void RequireEnabled(S3Call call)
+    private static void RequireEnabled(OperationCall call)
     {
         if (BucketLock.Of(call.Approved) is null)
         {
@@ -105,7 +105,7 @@ internal static class ObjectLocks
         }
     }
 
-    private static bool MayRead(S3Call call, ObjectVersion version, string action)
+    private static bool MayRead(OperationCall call, ObjectVersion version, string action)
     {
         var target = call.TargetFor(call.Target.Key) with { VersionId = call.VersionId, Version = version };
         return call.Permissions.Decide(call, action, target).Grant is not null;

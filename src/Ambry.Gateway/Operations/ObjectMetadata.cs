@@ -21,10 +21,10 @@ internal sealed record ObjectMetadata(
     private static readonly string[] SystemHeaders =
         ["Content-Type", "Cache-Control", "Content-Disposition", ContentEncoding, "Content-Language", "Expires"];
 
-    public static ObjectMetadata Read(S3Call call, int userMetadataBytesMax) =>
+    public static ObjectMetadata Read(OperationCall call, int userMetadataBytesMax) =>
         new(StoredClass.Apply(call, WebsiteRedirect.Add(call, ReadSystem(call))), ReadUser(call, userMetadataBytesMax));
 
-    private static List<KeyValuePair<string, string>> ReadSystem(S3Call call)
+    private static List<KeyValuePair<string, string>> ReadSystem(OperationCall call)
     {
         var headers = new List<KeyValuePair<string, string>>();
         foreach (var name in SystemHeaders)
@@ -51,7 +51,7 @@ internal sealed record ObjectMetadata(
         return headers;
     }
 
-    private static List<KeyValuePair<string, string>> ReadUser(S3Call call, int bytesMax)
+    private static List<KeyValuePair<string, string>> ReadUser(OperationCall call, int bytesMax)
     {
         SortedDictionary<string, string>? metadata = null;
         foreach (var field in call.Request.Headers.AsSpan())

@@ -6,7 +6,7 @@ namespace Ambry.Gateway.Operations;
 /// Streams and hashes the bytes of a stored object. Forward only, asynchronous only, one reader at a time; owns the
 /// reader.
 /// </summary>
-internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, ObjectHashes hashes) : Stream
+internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, ObjectHashes? hashes) : Stream
 {
     private ReadOnlyMemory<byte> _block;
     private long _position;
@@ -45,7 +45,7 @@ internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, 
 
         var count = Math.Min(buffer.Length, _block.Length);
         _block[..count].CopyTo(buffer);
-        hashes.Append(_block.Span[..count]);
+        hashes?.Append(_block.Span[..count]);
         _position += count;
 
         // The caller may wait for memory next, so offer the rest of the block for reclaiming.

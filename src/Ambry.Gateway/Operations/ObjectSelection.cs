@@ -15,7 +15,7 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
     private static readonly string[] Refreshed = ["Cache-Control", "Expires"];
 
     /// <summary>Evaluates conditions, part number and range, in this order.</summary>
-    public static ObjectSelection Of(S3Call call, StoredObject source, TimeProvider time)
+    public static ObjectSelection Of(OperationCall call, StoredObject source, TimeProvider time)
     {
         CheckConditions(call, source, time);
         var range = call.Header("Range");
@@ -31,7 +31,7 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
     }
 
     /// <exception cref="S3Exception">NotModified or PreconditionFailed.</exception>
-    public static void CheckConditions(S3Call call, StoredObject source, TimeProvider time)
+    public static void CheckConditions(OperationCall call, StoredObject source, TimeProvider time)
     {
         var version = source.Version;
         switch (ReadConditions.Evaluate(call.Request.Headers, version.ETag, version.LastModified, time.GetUtcNow()))
@@ -47,7 +47,7 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
     }
 
     // The headers that RFC 9110, section 15.4.5, requires in a 304. Caches refresh their copy with them.
-    private static IEnumerable<KeyValuePair<string, string>> Validators(S3Call call, StoredObject source)
+    private static IEnumerable<KeyValuePair<string, string>> Validators(OperationCall call, StoredObject source)
     {
         yield return new("ETag", $"\"{source.Version.ETag}\"");
         yield return new("Last-Modified", S3Dates.FormatHttp(source.Version.LastModified));
@@ -60,7 +60,7 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
         }
     }
 
-    private static ObjectSelection OfRange(S3Call call, StoredObject source, string? range)
+    private static ObjectSelection OfRange(OperationCall call, StoredObject source, string? range)
     {
         if (!IfRange.Permits(call.Header("If-Range"), source.Version.ETag, source.Version.LastModified))
         {

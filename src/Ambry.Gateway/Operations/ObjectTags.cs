@@ -16,12 +16,12 @@ internal static class ObjectTags
 
     /// <summary>An empty header counts as absent: some clients always send one.</summary>
     /// <exception cref="S3Exception">InvalidArgument, InvalidTag or BadRequest.</exception>
-    public static IReadOnlyList<KeyValuePair<string, string>> Read(S3Call call) =>
+    public static IReadOnlyList<KeyValuePair<string, string>> Read(OperationCall call) =>
         call.Header(TaggingHeader.Name) is { } header ? TaggingHeader.Parse(header) : [];
 
     /// <summary>Reads a form's tags from its XML tagging field or from the field equivalent to the header.</summary>
     /// <exception cref="S3Exception">As <see cref="Read"/>, or MalformedXML.</exception>
-    public static IReadOnlyList<KeyValuePair<string, string>> ReadForm(S3Call call, PostForm form)
+    public static IReadOnlyList<KeyValuePair<string, string>> ReadForm(OperationCall call, PostForm form)
     {
         if (form["tagging"] is not { Length: > 0 } document)
         {
@@ -43,7 +43,7 @@ internal static class ObjectTags
     /// <exception cref="S3Exception">MethodNotAllowed for a delete marker, also where it is the newest version.
     /// </exception>
     public static async Task<StoredObject> ReplaceAsync(
-        IObjectStore store, S3Call call, IReadOnlyList<KeyValuePair<string, string>> tags)
+        IObjectStore store, OperationCall call, IReadOnlyList<KeyValuePair<string, string>> tags)
     {
         var tagged = await store.SetTagsAsync(call.Path, call.VersionId, tags, call.Aborted);
         return tagged.RequireNoMarker(call);
@@ -51,7 +51,7 @@ internal static class ObjectTags
 
     /// <summary>The tags that a copy gets in place of its source's; null when it keeps those.</summary>
     /// <exception cref="S3Exception">As <see cref="Read"/>.</exception>
-    public static IReadOnlyList<KeyValuePair<string, string>>? ReadReplacement(S3Call call) =>
+    public static IReadOnlyList<KeyValuePair<string, string>>? ReadReplacement(OperationCall call) =>
         call.Header(DirectiveHeader) switch
         {
             null or "COPY" => null,

@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Ambry.Gateway.Authorization;
-using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -14,40 +13,28 @@ internal sealed class OperationHandlers
     private readonly UnbuiltOperation _unbuilt;
 
     public OperationHandlers(
-        IObjectStore store,
-        AccountBlocks accounts,
-        BucketAccessCache buckets,
-        GatewayOptions options,
-        TimeProvider time)
+        IObjectStore store, AccountBlocks accounts, ObjectRules rules, GatewayOptions options, TimeProvider time)
     {
-        var encryption = new ObjectEncryption(store, options);
+        var encryption = rules.Encryption;
         var veeam = new VeeamObjects(store, time);
         IOperationHandler[] handlers =
         [
             .. OfAccess(store, accounts, options),
-            .. OfWrites(store, options, time, encryption, new SettingChanges(store, buckets)),
+            .. OfWrites(store, options, time, rules),
+            .. rules.Documents.Values.SelectMany(document =>
+                document.Operations.Select(row => new BucketDocumentHandler(row, document, options))),
             new AbortMultipartUploadHandler(store),
             new CorsPreflightHandler(),
             new CreateBucketHandler(store, accounts, options),
             new DeleteBucketHandler(store),
-            new DeleteBucketCorsHandler(store),
-            new DeleteBucketLifecycleHandler(store),
-            new DeleteBucketEncryptionHandler(store),
-            new DeleteBucketTaggingHandler(store),
             new DeleteObjectHandler(store),
             new DeleteObjectTaggingHandler(store),
             new DeleteObjectsHandler(store, options),
-            new GetBucketCorsHandler(store),
-            new GetBucketLifecycleConfigurationHandler(store),
             new GetBucketLocationHandler(store, options),
-            new GetBucketTaggingHandler(store),
-            new GetBucketVersioningHandler(store),
             new GetObjectHandler(store, time, encryption, veeam),
             new GetObjectAttributesHandler(store, time, encryption),
-            new GetObjectLockConfigurationHandler(store),
             new GetObjectRetentionHandler(store),
             new GetObjectLegalHoldHandler(store),
-            new GetBucketEncryptionHandler(store),
             new GetObjectTaggingHandler(store),
             new HeadBucketHandler(store, options),
             new HeadObjectHandler(store, time, encryption, veeam),
@@ -57,12 +44,6 @@ internal sealed class OperationHandlers
             new ListObjectsHandler(store),
             new ListObjectsV2Handler(store),
             new ListPartsHandler(store, encryption),
-            new PutBucketCorsHandler(store, options),
-            new PutBucketEncryptionHandler(store, options, encryption),
-            new PutBucketLifecycleConfigurationHandler(store),
-            new PutBucketTaggingHandler(store, options),
-            new PutBucketVersioningHandler(store, options),
-            new PutObjectLockConfigurationHandler(store, options),
             new PutObjectRetentionHandler(store, options, time),
             new PutObjectLegalHoldHandler(store, options),
             new PutObjectTaggingHandler(store, options),
@@ -80,39 +61,26 @@ internal sealed class OperationHandlers
         : _unbuilt.HandleAsync(call);
 
     private static IOperationHandler[] OfWrites(
-        IObjectStore store,
-        GatewayOptions options,
-        TimeProvider time,
-        ObjectEncryption encryption,
-        SettingChanges changes) =>
+        IObjectStore store, GatewayOptions options, TimeProvider time, ObjectRules rules) =>
     [
-        new CompleteMultipartUploadHandler(store, options, time, encryption),
-        new CopyObjectHandler(store, options, time, encryption, changes),
-        new CreateMultipartUploadHandler(store, options, time, encryption),
-        new PostObjectHandler(store, options, time, encryption, changes),
-        new PutObjectHandler(store, options, time, encryption, changes),
-        new UploadPartHandler(store, encryption),
-        new UploadPartCopyHandler(store, time, encryption),
+        new CompleteMultipartUploadHandler(store, options, time, rules.Encryption),
+        new CopyObjectHandler(store, options, time, rules.Encryption, rules.Changes),
+        new CreateMultipartUploadHandler(store, options, time, rules.Encryption),
+        new PostObjectHandler(store, options, rules.Writer),
+        new PutObjectHandler(store, options, time, rules.Encryption, rules.Writer),
+        new UploadPartHandler(store, rules.Encryption),
+        new UploadPartCopyHandler(store, time, rules.Encryption),
     ];
 
     private static IOperationHandler[] OfAccess(IObjectStore store, AccountBlocks accounts, GatewayOptions options) =>
     [
         new DeleteAccountPublicAccessBlockHandler(accounts),
-        new DeleteBucketOwnershipControlsHandler(store),
-        new DeleteBucketPolicyHandler(store),
-        new DeletePublicAccessBlockHandler(store),
         new GetAccountPublicAccessBlockHandler(accounts),
         new GetBucketAclHandler(),
-        new GetBucketOwnershipControlsHandler(store),
-        new GetBucketPolicyHandler(store),
         new GetBucketPolicyStatusHandler(store),
         new GetObjectAclHandler(store),
-        new GetPublicAccessBlockHandler(store),
         new PutAccountPublicAccessBlockHandler(accounts, options),
         new PutBucketAclHandler(store, options),
-        new PutBucketOwnershipControlsHandler(store, options),
-        new PutBucketPolicyHandler(store, accounts, options),
         new PutObjectAclHandler(store, options),
-        new PutPublicAccessBlockHandler(store, options),
     ];
 }

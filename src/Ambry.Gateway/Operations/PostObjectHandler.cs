@@ -1,5 +1,4 @@
 using System.Text;
-using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
@@ -15,8 +14,7 @@ namespace Ambry.Gateway.Operations;
 /// POST on a bucket: a browser form upload. The file streams into the store like a PUT body and is aborted at the first
 /// byte over the policy's limit.
 /// </summary>
-internal sealed class PostObjectHandler(
-    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption, SettingChanges changes)
+internal sealed class PostObjectHandler(IObjectStore store, GatewayOptions options, ObjectWriter writer)
     : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.PostObject;
@@ -40,17 +38,7 @@ internal sealed class PostObjectHandler(
         };
         await using var body = RequestBody.Open(call, upload.File, rules);
         await LookAhead.CheckAsync(store, call, conditions);
-        var request = new PutObjectRequest(
-            call.BucketOwner,
-            RequestBody.ToContent(body),
-            metadata.Headers,
-            metadata.UserMetadata,
-            conditions.ToCondition())
-        {
-            Tags = tags,
-            Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
-        };
-        request = changes.Follow(call, (await encryption.CreateKeyAsync(call)).Encrypt(request));
+        var request = await writer.PrepareAsync(call, body, metadata, tags, conditions);
         var stored = (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
         await AnswerAsync(call, upload.Form, stored);
     }

@@ -10,7 +10,7 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>PUT on an object: succeeds only after the bytes and the key are durable.</summary>
 internal sealed class PutObjectHandler(
-    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption, SettingChanges changes)
+    IObjectStore store, GatewayOptions options, TimeProvider time, ObjectEncryption encryption, ObjectWriter writer)
     : IOperationHandler
 {
     private readonly ObjectAppender _appender = new(store, time, encryption);
@@ -48,17 +48,7 @@ internal sealed class PutObjectHandler(
         var metadata = ObjectMetadata.Read(call, options.UserMetadataBytesMax);
         var tags = ObjectTags.Read(call);
         await using var body = RequestBody.Open(call, BodyRules.Object);
-        var request = new PutObjectRequest(
-            call.BucketOwner,
-            RequestBody.ToContent(body),
-            metadata.Headers,
-            metadata.UserMetadata,
-            conditions.ToCondition())
-        {
-            Tags = tags,
-            Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
-        };
-        request = changes.Follow(call, (await encryption.CreateKeyAsync(call)).Encrypt(request));
+        var request = await writer.PrepareAsync(call, body, metadata, tags, conditions);
         await AnswerAsync(call, (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call));
     }
 }

@@ -4,7 +4,6 @@ using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Locks;
 using Ambry.S3.Operations;
-using Ambry.S3.Payload;
 using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Operations;
@@ -16,7 +15,7 @@ internal sealed class PutObjectLegalHoldHandler(IObjectStore store, GatewayOptio
 
     public async Task HandleAsync(S3Call call)
     {
-        var body = await BucketDocuments.ReadAsync(store, call, BodyRules.Document, options.SmallDocumentBytesMax);
+        var body = await RequestBody.ReadSmallDocumentAsync(store, call, options);
         var isOn = LockValues.ParseHold(FlatDocument.Parse(body, "LegalHold").GetValueOrDefault("Status"))
             ?? throw new S3Exception(S3Errors.MalformedXML);
         await ObjectLocks.ChangeAsync(store, call, new ObjectLock(LegalHold: isOn), bypasses: false);

@@ -4,7 +4,6 @@ using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Locks;
 using Ambry.S3.Operations;
-using Ambry.S3.Payload;
 using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Operations;
@@ -17,7 +16,7 @@ internal sealed class PutObjectRetentionHandler(IObjectStore store, GatewayOptio
 
     public async Task HandleAsync(S3Call call)
     {
-        var body = await BucketDocuments.ReadAsync(store, call, BodyRules.Document, options.SmallDocumentBytesMax);
+        var body = await RequestBody.ReadSmallDocumentAsync(store, call, options);
         var fields = FlatDocument.Parse(body, "Retention");
         if (fields.GetValueOrDefault("EventHold") is not (null or "" or "OFF"))
         {

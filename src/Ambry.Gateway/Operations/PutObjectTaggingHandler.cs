@@ -1,7 +1,6 @@
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
-using Ambry.S3.Payload;
 using Ambry.S3.Tags;
 using Microsoft.AspNetCore.Http;
 
@@ -14,7 +13,7 @@ internal sealed class PutObjectTaggingHandler(IObjectStore store, GatewayOptions
 
     public async Task HandleAsync(S3Call call)
     {
-        var body = await BucketDocuments.ReadAsync(store, call, BodyRules.Document, options.SmallDocumentBytesMax);
+        var body = await RequestBody.ReadSmallDocumentAsync(store, call, options);
         var tags = Tagging.Parse(body).Tags;
         TagRules.Check(tags, TagOwner.Object);
         var tagged = await ObjectTags.ReplaceAsync(store, call, tags);

@@ -8,17 +8,17 @@ namespace Ambry.Gateway.Operations;
 internal static class RequestBody
 {
     /// <summary>Validates the body's headers and opens the body.</summary>
-    public static S3BodyStream Open(S3Call call, BodyRules rules) => Open(call, call.Http.Request.Body, rules);
+    public static S3BodyStream Open(OperationCall call, BodyRules rules) => Open(call, call.Input, rules);
 
     /// <summary>Validates the body's headers and wraps a stream that holds the body or its payload part.</summary>
-    public static S3BodyStream Open(S3Call call, Stream stream, BodyRules rules)
+    public static S3BodyStream Open(OperationCall call, Stream stream, BodyRules rules)
     {
         call.Body = S3BodyStream.Create(call.Request, call.Authentication, stream, rules);
         return call.Body;
     }
 
     /// <summary>Reads a bounded document whole; empty when there is none.</summary>
-    public static async Task<ReadOnlyMemory<byte>> ReadDocumentAsync(S3Call call, BodyRules rules, int bytesMax)
+    public static async Task<ReadOnlyMemory<byte>> ReadDocumentAsync(OperationCall call, BodyRules rules, int bytesMax)
     {
         rules = rules with { LengthMaxBytes = bytesMax };
         if (call.Prefetched?.Document is { } document)
@@ -30,6 +30,14 @@ internal static class RequestBody
 
         await using var body = Open(call, rules);
         return await S3SmallBody.ReadAsync(body, bytesMax, call.Aborted);
+    }
+
+    /// <summary>Checks that the bucket exists, then reads the document.</summary>
+    public static async Task<ReadOnlyMemory<byte>> ReadSmallDocumentAsync(
+        IObjectStore store, OperationCall call, GatewayOptions options)
+    {
+        (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
+        return await ReadDocumentAsync(call, BodyRules.Document, options.SmallDocumentBytesMax);
     }
 
     /// <summary>Wraps a body as content for the store.</summary>

@@ -14,13 +14,13 @@ internal static class RequestedAcls
 {
     /// <summary>Returns null if no header names an ACL.</summary>
     /// <param name="owner">The owner of the bucket or object that gets the ACL.</param>
-    public static Acl? FromHeaders(S3Call call, in AccessTarget target, string owner) =>
+    public static Acl? FromHeaders(OperationCall call, in AccessTarget target, string owner) =>
         AclHeaders.Parse(call.Request.Headers, call.Target.Query, owner, target.Bucket?.Owner ?? owner) is { } acl
             ? Check(call, target, acl)
             : null;
 
     /// <summary>Reads the argument of PutBucketAcl or PutObjectAcl, which is either headers or a document.</summary>
-    public static async Task<Acl> ReadAsync(S3Call call, string owner, GatewayOptions options)
+    public static async Task<Acl> ReadAsync(OperationCall call, string owner, GatewayOptions options)
     {
         var target = call.TargetFor(call.Target.Key);
         var fromHeaders = FromHeaders(call, target, owner);
@@ -41,7 +41,7 @@ internal static class RequestedAcls
             : throw new S3Exception(S3Errors.AccessDenied, "An ACL cannot change the owner.");
     }
 
-    private static Acl Parse(S3Call call, ReadOnlyMemory<byte> body)
+    private static Acl Parse(OperationCall call, ReadOnlyMemory<byte> body)
     {
         try
         {
@@ -53,7 +53,7 @@ internal static class RequestedAcls
         }
     }
 
-    private static Acl Check(S3Call call, in AccessTarget target, Acl acl)
+    private static Acl Check(OperationCall call, in AccessTarget target, Acl acl)
     {
         if (!target.Access.HasAcls)
         {

@@ -1,10 +1,10 @@
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
-using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Operations;
 
@@ -12,15 +12,15 @@ namespace Ambry.Gateway.Operations;
 /// Applies the object ownership, public access block and encryption settings that a bucket got while the content of a
 /// new version was written. Policies are not evaluated again. Thread safe.
 /// </summary>
-internal sealed class SettingChanges(IObjectStore store, BucketAccessCache buckets)
+internal sealed class SettingChanges(EncryptionDocument encryption, BucketAccessCache buckets)
 {
-    public PutObjectRequest Follow(S3Call call, PutObjectRequest request) =>
+    public PutObjectRequest Follow(OperationCall call, PutObjectRequest request) =>
         request with { Revise = (bucket, fields) => ReviseAsync(call, bucket, fields) };
 
     /// <param name="bucket">The authorized bucket as it is now.</param>
     /// <exception cref="S3Exception">The version must not be stored under the present settings.</exception>
     public async ValueTask<IReadOnlyList<VersionField>> ReviseAsync(
-        S3Call call, BucketRecord bucket, IReadOnlyList<VersionField> fields)
+        OperationCall call, BucketRecord bucket, IReadOnlyList<VersionField> fields)
     {
         if (ReferenceEquals(bucket, call.Approved))
         {
@@ -41,14 +41,14 @@ internal sealed class SettingChanges(IObjectStore store, BucketAccessCache bucke
     }
 
     /// <summary>Stored content cannot change its encryption, but SDKs send it again after a 503.</summary>
-    private async ValueTask CheckEncryptionAsync(S3Call call, BucketRecord bucket, IReadOnlyList<VersionField> fields)
+    private async ValueTask CheckEncryptionAsync(
+        OperationCall call, BucketRecord bucket, IReadOnlyList<VersionField> fields)
     {
-        if (await store.FindBucketSettingAsync(bucket, BucketSettingNames.Encryption, call.Aborted) is not { } document)
+        if (await encryption.FindAsync(bucket, call.Aborted) is not { } configuration)
         {
             return;
         }
 
-        var configuration = EncryptionConfiguration.Parse(document);
         bool isOutdated = Envelope.Of(fields) is { } envelope
             ? envelope.Kind == EncryptionKind.Customer && configuration.BlockedType == "SSE-C"
             : configuration.Algorithm is not null;

@@ -28,7 +28,7 @@ internal static class StoredClass
 
     /// <summary>Returns the headers with their storage class replaced by the requested one.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Apply(
-        S3Call call, IReadOnlyList<KeyValuePair<string, string>> headers)
+        OperationCall call, IReadOnlyList<KeyValuePair<string, string>> headers)
     {
         var asked = call.Header(StorageClasses.HeaderName) ?? StorageClasses.Standard;
         if (asked == Of(headers))

@@ -7,7 +7,8 @@ namespace Ambry.Gateway.Operations;
 internal static class UploadQuery
 {
     /// <summary>An empty id names no upload.</summary>
-    public static string UploadId(S3Call call) => call.Target.Query["uploadId"] ?? string.Empty;
+    public static string UploadId(OperationCall call) => call.Target.Query["uploadId"] ?? string.Empty;
 
-    public static int ReadPartNumber(S3Call call) => PartNumber.Parse(call.Target.Query["partNumber"] ?? string.Empty);
+    public static int ReadPartNumber(OperationCall call) =>
+        PartNumber.Parse(call.Target.Query["partNumber"] ?? string.Empty);
 }

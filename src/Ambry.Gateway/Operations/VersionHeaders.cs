@@ -59,10 +59,9 @@ internal static class VersionHeaders
 
     private static void Set(S3Call call, string name, string? value)
     {
-        // A kept-alive response has already sent its headers.
-        if (value is not null && !call.IsKeptAlive)
+        if (value is not null)
         {
-            call.Http.Response.Headers[name] = value;
+            call.Answer(name, value);
         }
     }
 }

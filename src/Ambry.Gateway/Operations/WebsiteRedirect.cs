@@ -18,11 +18,11 @@ internal static class WebsiteRedirect
 
     /// <summary>Returns the headers with the requested location, if any.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Add(
-        S3Call call, IReadOnlyList<KeyValuePair<string, string>> headers) =>
+        OperationCall call, IReadOnlyList<KeyValuePair<string, string>> headers) =>
         call.Header(HeaderName) is { } location ? [.. headers, new(HeaderName, Checked(location))] : headers;
 
     public static IReadOnlyList<KeyValuePair<string, string>> Replace(
-        S3Call call, IReadOnlyList<KeyValuePair<string, string>> headers) =>
+        OperationCall call, IReadOnlyList<KeyValuePair<string, string>> headers) =>
         Add(call, [.. headers.Where(header => header.Key != HeaderName)]);
 
     private static string Checked(string location) =>

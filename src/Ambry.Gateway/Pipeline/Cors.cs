@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Operations;
 using Ambry.Objects;
 using Ambry.S3.CrossOrigin;
@@ -11,14 +12,12 @@ namespace Ambry.Gateway.Pipeline;
 /// Sets CORS headers, also on errors: without them a page sees only "network error". Uses the bucket's rules, or the
 /// process's rules if the bucket has none. Thread safe.
 /// </summary>
-internal sealed class Cors(IObjectStore store, CorsOptions options)
+internal sealed class Cors(IObjectStore store, CorsDocument document, CorsOptions options)
 {
     private const string Vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
 
     /// <summary>A placeholder for bucket rules that the request does not need to read.</summary>
     private static readonly CorsConfiguration Unread = new([]);
-
-    private readonly ParsedDocuments<CorsConfiguration> _parsed = new(CorsConfiguration.Parse);
 
     /// <summary>The rules of the process; null when it has none.</summary>
     public CorsConfiguration? Default { get; } = options.ToRules();
@@ -29,19 +28,12 @@ internal sealed class Cors(IObjectStore store, CorsOptions options)
     {
         if (name is null
             || (await store.FindBucketAsync(name, token)).Value is not { } bucket
-            || !bucket.HasSetting(BucketSettingNames.Cors))
+            || !document.IsSet(bucket))
         {
             return Default;
         }
 
-        if (!isPage)
-        {
-            return Unread;
-        }
-
-        return await store.FindBucketSettingAsync(bucket, BucketSettingNames.Cors, token) is { } document
-            ? _parsed.Get(document)
-            : Default;
+        return isPage ? await document.FindAsync(bucket, token) ?? Default : Unread;
     }
 
     /// <summary>

@@ -1,91 +1,19 @@
-using Ambry.Access;
+using System.Security.Authentication;
 using Ambry.Gateway.Authorization;
-using Ambry.Gateway.Operations;
-using Ambry.Metadata;
-using Ambry.Objects;
 using Ambry.Objects.Lifecycle;
-using Ambry.S3.Auth;
 using Ambry.S3.CrossOrigin;
-using Ambry.S3.Errors;
-using Ambry.S3.Operations;
-using Ambry.S3.Payload;
-using Ambry.S3.Requests;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>The state of one request, filled in by each pipeline step. Not thread safe: one thread at a time.</summary>
 internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Permissions permissions)
+    : OperationCall(ids, owners, permissions, http.RequestAborted)
 {
-    private S3Request? _request;
-    private S3Target? _target;
-    private S3Operation? _operation;
-    private S3Authentication? _authentication;
-    private BucketRecord? _approved;
-    private ObjectPath? _path;
-    private NamedSource? _source;
-    private FormUpload? _upload;
-
     public HttpContext Http { get; } = http;
 
-    public RequestIds Ids { get; } = ids;
-
-    /// <summary>Resolves owners for display.</summary>
-    public Owners Owners { get; } = owners;
-
-    public Permissions Permissions { get; } = permissions;
-
-    /// <summary>The access settings of the requested bucket.</summary>
-    public BucketAccess Access { get; set; } = BucketAccess.Default;
-
-    public Prefetched? Prefetched { get; set; }
-
-    /// <summary>Null until a policy takes part in a decision.</summary>
-    public RequestKeys? Keys { get; set; }
-
-    /// <summary>Null for a request of IAM or STS.</summary>
-    public AccessAudit? Audit { get; init; }
-
-    public Principal Caller => Authentication.Principal;
-
-    /// <summary>Whether the request is known to belong to the S3 Control API.</summary>
-    public bool IsControl => _request is not null && S3ControlRows.IsControl(_request, Target);
-
-    public CancellationToken Aborted { get; } = http.RequestAborted;
-
-    /// <summary>
-    /// The request as operations see it, with a presigned URL's header parameters restored as headers.
-    /// </summary>
-    public S3Request Request
-    {
-        get => _request ?? throw NotYet(nameof(Request));
-        set => _request = value;
-    }
-
-    public S3Target Target
-    {
-        get => _target ?? throw NotYet(nameof(Target));
-        set => _target = value;
-    }
-
-    public S3Operation Operation
-    {
-        get => _operation ?? throw NotYet(nameof(Operation));
-        set => _operation = value;
-    }
-
-    public S3Authentication Authentication
-    {
-        get => _authentication ?? throw NotYet(nameof(Authentication));
-        set => _authentication = value;
-    }
-
-    /// <summary>Set only for PostObject.</summary>
-    public FormUpload Upload
-    {
-        get => _upload ?? throw NotYet(nameof(Upload));
-        set => _upload = value;
-    }
+    public override Stream Input => Http.Request.Body;
 
     /// <summary>
     /// The CORS rules for this request: the process's rules until the bucket is known. Null for none.
@@ -98,65 +26,8 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
     /// <summary>Null unless the request names an object in a bucket with lifecycle rules.</summary>
     public LifecycleSchedule? Lifecycle { get; set; }
 
-    /// <summary>For the log line of a request that may have failed early.</summary>
-    public string OperationName => _operation?.Name ?? "-";
-
-    /// <summary>The path as sent, for error documents.</summary>
-    public string Resource => _target?.RawPath ?? "/";
-
-    /// <summary>The caller's account.</summary>
-    public string Owner => Authentication.Principal.Account;
-
-    /// <summary>The authorized bucket, as of the time of authorization.</summary>
-    public BucketRecord Approved
-    {
-        get => _approved ?? throw NotYet(nameof(Approved));
-        set => _approved = value;
-    }
-
-    /// <summary>The name of the authorized bucket; null when there is none.</summary>
-    public string? ApprovedName => _approved?.Name;
-
-    /// <summary>The authorized source; set only for a copy.</summary>
-    public NamedSource Source
-    {
-        get => _source ?? throw NotYet(nameof(Source));
-        set => _source = value;
-    }
-
-    /// <summary>
-    /// Identifies the exact authorized bucket to the store. A body may take hours to arrive, and the bucket name may
-    /// belong to another owner by then.
-    /// </summary>
-    public BucketRef Bucket => Approved.Ref;
-
-    /// <summary>The authorized object.</summary>
-    public ObjectPath Path
-    {
-        get => _path ?? throw NotYet(nameof(Path));
-        set => _path = value;
-    }
-
-    /// <summary>The bucket name as sent, for documents and for look-ups before authorization.</summary>
-    public string BucketName => Target.Bucket ?? throw NotYet(nameof(BucketName));
-
-    /// <summary>
-    /// The owner of the bucket. Every version records it, even if its ACL names another owner: a metadata store
-    /// rebuilt from blobs takes a bucket's owner from its objects.
-    /// </summary>
-    public string BucketOwner => Approved.Owner;
-
-    /// <summary>The caller's access key, for the log line of a request that may have failed early.</summary>
-    public string AccessKey => _authentication?.Credential?.AccessKey ?? "-";
-
     /// <summary>The timestamp at which the request was authorized; null until then.</summary>
     public long? AuthorizedAt { get; set; }
-
-    /// <summary>The body, once opened.</summary>
-    public S3BodyStream? Body { get; set; }
-
-    /// <summary>The version asked for; null for the current one.</summary>
-    public string? VersionId => Target.Query["versionId"];
 
     /// <summary>
     /// Whether the response has started, so that only its document can report an error; see <see cref="KeepAlive"/>.
@@ -169,36 +40,29 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
     /// <summary>The returned error code; null on success.</summary>
     public string? ErrorCode { get; set; }
 
-    /// <summary>
-    /// Authorizes an action; null when denied. The pipeline authorizes the resources in the request head; handlers
-    /// authorize those they discover later.
-    /// </summary>
-    public ObjectPath? Ask(string action, ReadOnlyMemory<byte> key) =>
-        Permissions.Decide(this, action, TargetFor(key)).Grant is { } grant ? ObjectPath.Of(grant, Approved) : null;
+    public override ClientOrigin FindOrigin(GatewayOptions options) => ClientOrigin.Of(Http, options.TrustedProxies);
 
-    /// <exception cref="S3Exception">AccessDenied.</exception>
-    public ObjectPath Require(string action, ReadOnlyMemory<byte> key) =>
-        ObjectPath.Of(Permissions.Require(this, action, TargetFor(key)), Approved);
-
-    /// <summary>An object of the authorized bucket, or the bucket itself for an empty key.</summary>
-    public AccessTarget TargetFor(ReadOnlyMemory<byte> key) => new(Approved, Access, new Resource(Approved.Name, key));
-
-    /// <summary>
-    /// A request header; null when absent or empty, because some clients send empty headers for absent ones.
-    /// </summary>
-    public string? Header(string name)
+    public override string? FindTransportKey(string name) => name switch
     {
-        var value = Request.Headers[name];
-        return string.IsNullOrWhiteSpace(value) ? null : value;
+        "aws:referer" => (string?)Http.Request.Headers.Referer,
+        "aws:useragent" => (string?)Http.Request.Headers.UserAgent,
+        _ => TlsVersion(),
+    };
+
+    public override void Answer(string name, string? value)
+    {
+        // A kept-alive response has already sent its headers.
+        if (!IsKeptAlive)
+        {
+            Http.Response.Headers[name] = value;
+        }
     }
 
-    /// <summary>A query parameter; null when absent or empty.</summary>
-    public string? Parameter(string name)
+    private string? TlsVersion() => Http.Features.Get<ITlsHandshakeFeature>()?.Protocol switch
     {
-        var value = Target.Query[name];
-        return string.IsNullOrEmpty(value) ? null : value;
-    }
-
-    private static InvalidOperationException NotYet(string what) =>
-        new($"{what} is asked for before the pipeline has found it.");
+        null => null,
+        SslProtocols.Tls13 => "1.3",
+        SslProtocols.Tls12 => "1.2",
+        _ => "1.0",
+    };
 }

@@ -1,8 +1,6 @@
 using Ambry.Configuration;
 using Ambry.Gateway;
 using Ambry.Host.Serving;
-using Ambry.Objects;
-using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Dev;
 
@@ -10,17 +8,16 @@ namespace Ambry.Host.Dev;
 internal static class StartupBuckets
 {
     /// <exception cref="StartupException">A bucket cannot be created.</exception>
-    public static async Task CreateAsync(S3Options s3, ServerNode node, ILoggerFactory logs, CancellationToken token)
+    public static async Task CreateAsync(S3Options s3, ServerNode node, CancellationToken token)
     {
         if (s3.Buckets.Count == 0)
         {
             return;
         }
 
-        TimeProvider time = TimeProvider.System;
-        var objects = new ObjectStore(
-            node.MetadataStore.Store!, node.Router!, node.Ids, time, logs.CreateLogger<ObjectStore>());
-        var buckets = new RootBuckets(objects, new GatewayOptions { Region = s3.Region }, time);
+        await node.Gateway!.Opening.WaitAsync(token);
+        RootBuckets buckets = node.Gateway.S3?.Gateway.RootBuckets
+            ?? throw new StartupException("the buckets cannot be created: the S3 gateway did not open.");
         foreach (StartupBucket bucket in s3.Buckets)
         {
             if (await buckets.EnsureAsync(bucket.Name, bucket.Policy, token) is { } fault)

@@ -36,7 +36,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     {
         if (options.S3 is { } s3)
         {
-            await StartupBuckets.CreateAsync(s3, node, logs, token);
+            await StartupBuckets.CreateAsync(s3, node, token);
             RequestDelegate gateway = node.Gateway!.InvokeAsync;
             RequestDelegate answer = Middleware is { } first ? context => first(context, gateway) : gateway;
 

@@ -6,7 +6,7 @@ namespace Ambry.S3.Auth;
 /// The verified sender of a request and the state needed to verify its body. Anonymous for an unsigned request.
 /// Immutable.
 /// </summary>
-public sealed class S3Authentication
+public class S3Authentication
 {
     private static readonly HashSet<string> NoHeaders = [];
 
@@ -37,10 +37,10 @@ public sealed class S3Authentication
         SigningKey = [];
     }
 
-    /// <summary>The verified credential; null for an anonymous request.</summary>
+    /// <summary>The verified credential; null if nothing was signed.</summary>
     public S3Credential? Credential { get; }
 
-    public Principal Principal => Credential?.Principal ?? Principal.Anonymous;
+    public virtual Principal Principal => Credential?.Principal ?? Principal.Anonymous;
 
     public PayloadKind PayloadKind { get; }
 
@@ -71,6 +71,15 @@ public sealed class S3Authentication
     /// <summary>The credential scope, date/region/s3/aws4_request.</summary>
     internal string Scope => _signed?.Scope.ToString() ?? "";
 
+    /// <summary>For a caller that this process has authenticated by other means. Its body is plain.</summary>
+    public static S3Authentication Unsigned(Principal principal) => new Known(principal);
+
     public override string ToString() =>
-        $"{Credential?.AccessKey ?? "anonymous"} {PayloadKind}{(IsPresigned ? " presigned" : "")}";
+        $"{Credential?.AccessKey ?? Principal.Name} {PayloadKind}{(IsPresigned ? " presigned" : "")}";
+
+    private sealed class Known(Principal principal)
+        : S3Authentication(credential: null, PayloadKind.Unsigned, "UNSIGNED-PAYLOAD", isPresigned: false)
+    {
+        public override Principal Principal => principal;
+    }
 }

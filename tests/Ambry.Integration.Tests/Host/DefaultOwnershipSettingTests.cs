@@ -53,6 +53,21 @@ public sealed class DefaultOwnershipSettingTests
         (await http.GetStringAsync(new Uri(server.Endpoint, "/media/key"))).ShouldBe("public");
     }
 
+    [Fact]
+    public async Task A_bucket_of_the_start_gets_the_configured_ownership()
+    {
+        await using var server = await AmbryServer.StartAsync(
+            new() { DefaultObjectOwnership = "ObjectWriter", Buckets = { "media" } });
+        using var s3 = new AmazonS3Client(
+            server.AccessKey,
+            server.SecretKey,
+            new AmazonS3Config { ServiceURL = server.ServiceUrl, ForcePathStyle = true });
+
+        var found = await s3.GetBucketOwnershipControlsAsync(new() { BucketName = "media" });
+
+        found.OwnershipControls.Rules.ShouldHaveSingleItem().ObjectOwnership.Value.ShouldBe("ObjectWriter");
+    }
+
     private static ServerOptionsResult ReadFile(string? text)
     {
         string key = text is null ? "" : $", \"defaultObjectOwnership\": \"{text}\"";

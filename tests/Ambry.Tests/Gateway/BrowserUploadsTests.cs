@@ -1,5 +1,5 @@
 using Ambry.Gateway;
-using Ambry.Gateway.Operations;
+using Ambry.Gateway.Documents;
 using Ambry.S3.CrossOrigin;
 using Shouldly;
 using Xunit;
@@ -30,7 +30,7 @@ public sealed class BrowserUploadsTests
         var other = new CorsRule(["*"], ["GET"]) { Id = "read" };
         var both = new CorsConfiguration([other, .. Parse(first).Rules]);
         var after = Parse(BrowserUploads.Allow(
-            BucketDocuments.ToBytes(both), ["https://new.example", Page]));
+            BucketDocument.ToBytes(both), ["https://new.example", Page]));
         after.Rules.Select(rule => rule.Id).ShouldBe([BrowserUploads.RuleId, "read"]);
         after.Rules[0].Origins.ShouldBe([Page, "https://new.example"]);
     }
@@ -39,7 +39,7 @@ public sealed class BrowserUploadsTests
     public void A_bucket_with_all_the_rules_it_may_have_gets_no_other()
     {
         var full = new CorsConfiguration([.. Enumerable.Repeat(new CorsRule(["*"], ["GET"]), 100)]);
-        BrowserUploads.Allow(BucketDocuments.ToBytes(full), [Page]).ShouldBeNull();
+        BrowserUploads.Allow(BucketDocument.ToBytes(full), [Page]).ShouldBeNull();
     }
 
     [Theory]

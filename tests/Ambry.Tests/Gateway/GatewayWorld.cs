@@ -53,6 +53,8 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         _app.Run(_gateway.InvokeAsync);
     }
 
+    public S3Gateway Gateway => _gateway;
+
     public GatewayOptions Options { get; }
 
     public FakeTimeProvider Time { get; } = new(Start);

@@ -1,4 +1,5 @@
 using Ambry.Gateway;
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Pipeline;
 using Shouldly;
 using Xunit;
@@ -125,7 +126,7 @@ public sealed class PutBucketCorsTests : GatewayTest
     public async Task Rules_are_parsed_once()
     {
         await PutAsync(Rules);
-        var cors = new Cors(World.Store.Objects, new CorsOptions());
+        var cors = new Cors(World.Store.Objects, new CorsDocument(World.Store.Objects), new CorsOptions());
         var rules = await cors.FindRulesAsync("bucket", isPage: true, CancellationToken.None);
         rules!.Rules.Count.ShouldBe(2);
         (await cors.FindRulesAsync("bucket", isPage: true, CancellationToken.None)).ShouldBeSameAs(rules);

@@ -56,8 +56,7 @@ public sealed class DefaultOwnershipTests : AccessTest
     [Fact]
     public async Task Buckets_of_the_start_get_the_default()
     {
-        (await new RootBuckets(World.Store.Objects, Options, World.Time).EnsureAsync("first", null, default))
-            .ShouldBeNull();
+        (await World.Gateway.RootBuckets.EnsureAsync("first", null, default)).ShouldBeNull();
 
         (await OwnershipOfAsync(Root, "first")).ShouldBe("ObjectWriter");
     }

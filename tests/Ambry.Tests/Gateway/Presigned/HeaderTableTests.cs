@@ -39,13 +39,13 @@ public sealed partial class HeaderTableTests
             .Distinct()
             .ShouldBeSubsetOf(
             [
-                "ClientOrigin", "ConnectionHeader", "Cors", "FormAuthentication", "LocalCaller", "RequestKeys",
-                "RequestReader", "RequestSpans", "S3Gateway", "ServerTiming", "ServiceRequest", "UnreadBody",
+                "ClientOrigin", "ConnectionHeader", "Cors", "FormAuthentication", "LocalCaller", "RequestReader",
+                "RequestSpans", "S3Call", "S3Gateway", "ServerTiming", "ServiceRequest", "UnreadBody",
             ]);
 
     private static bool NamesHeader(CodeUse use) => use.Text is { } text && (use.Called is { } called
         ? (called.DeclaringType == typeof(S3Headers) && called.Name == "get_Item")
-            || (called.DeclaringType == typeof(S3Call) && called.Name == nameof(S3Call.Header))
+            || (called.DeclaringType == typeof(OperationCall) && called.Name == nameof(OperationCall.Header))
         : Standard.Contains(text) || HeaderLike().IsMatch(text));
 
     /// <summary>A text that ends in a hyphen or a star is the beginning of a name.</summary>

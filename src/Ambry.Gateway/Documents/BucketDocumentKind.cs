@@ -1,0 +1,19 @@
+namespace Ambry.Gateway.Documents;
+
+/// <summary>The configurations of a bucket that S3 gets and sets as one document each.</summary>
+public enum BucketDocumentKind
+{
+    Cors,
+    Encryption,
+    Lifecycle,
+
+    /// <summary>Cannot be deleted.</summary>
+    ObjectLock,
+    Ownership,
+    Policy,
+    PublicAccessBlock,
+    Tagging,
+
+    /// <summary>Cannot be deleted.</summary>
+    Versioning,
+}

@@ -1,0 +1,108 @@
+using System.Text;
+using System.Text.Unicode;
+using Ambry.Access;
+using Ambry.Access.Policies;
+using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.S3.Errors;
+using Ambry.S3.Payload;
+
+namespace Ambry.Gateway.Documents;
+
+/// <summary>The bucket policy. Its text is returned as it was sent, because tools compare it.</summary>
+internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
+    : BucketDocument(store, "policy", BucketSettingNames.Policy, S3Errors.NoSuchBucketPolicy)
+{
+    /// <summary>AWS's limit, without white space.</summary>
+    private const int SizeMax = 20 * 1024;
+    private const string Action = "s3:PutBucketPolicy";
+    private const string ConfirmHeader = "x-amz-confirm-remove-self-bucket-access";
+
+    public override bool ConfirmsWithNoContent => true;
+
+    public override string ContentType => "application/json";
+
+    /// <summary>Checks a policy and returns the value to store.</summary>
+    /// <param name="target">The bucket; without a record if the caller is about to create it.</param>
+    /// <exception cref="S3Exception">MalformedPolicy, AccessDenied or ServiceUnavailable.</exception>
+    public async Task<ReadOnlyMemory<byte>> AdmitAsync(
+        OperationCall call, AccessTarget target, ReadOnlyMemory<byte> body)
+    {
+        var policy = Parse(call.BucketName, body.Span);
+        var ids = ResolvePrincipals(call, policy);
+        var owner = target.Bucket?.Owner ?? call.Owner;
+        target = target with { Access = target.Access with { Policy = policy } };
+        if (policy.IsPublic
+            && (target.Access.Block | (await accounts.ReadAsync(owner, call.Aborted) ?? default))
+                .HasFlag(PublicAccessBlock.BlockPublicPolicy))
+        {
+            throw Permissions.Deny(call, Action, target, Denial.BlockPublicPolicy);
+        }
+
+        if (call.Permissions.Decide(call, Action, target).Grant is null
+            && !"true".Equals(call.Header(ConfirmHeader), StringComparison.OrdinalIgnoreCase))
+        {
+            throw new S3Exception(
+                S3Errors.AccessDenied,
+                $"The new policy would keep you from changing it again. Send {ConfirmHeader}: true to store it.");
+        }
+
+        // An earlier release would ignore the policy's Deny statements.
+        (await Store.RequireUpgradeAsync(call.Aborted)).Require(call);
+        return PolicyCodec.Write(policy, ids);
+    }
+
+    protected override Task<ReadOnlyMemory<byte>> ReadAsync(
+        OperationCall call, BodyRules rules, GatewayOptions options) =>
+        long.TryParse(call.Header("Content-Length"), out var length) && length > options.SmallDocumentBytesMax
+            ? throw TooLarge()
+            : base.ReadAsync(call, rules, options);
+
+    protected override async ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(
+        OperationCall call, ReadOnlyMemory<byte> body) => await AdmitAsync(call, call.TargetFor(key: default), body);
+
+    protected override ReadOnlyMemory<byte> Show(
+        OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored) =>
+        stored is { } value ? PolicyCodec.TextOf(value) : default;
+
+    private static Policy Parse(string bucket, ReadOnlySpan<byte> body)
+    {
+        var text = Utf8.IsValid(body)
+            ? Encoding.UTF8.GetString(body)
+            : throw new S3Exception(S3Errors.MalformedPolicy, "Policies must be encoded in UTF-8");
+        var whiteSpace = text.Length - Policy.SizeOf(text);
+        return body.Length - whiteSpace > SizeMax ? throw TooLarge()
+            : Policy.TryParseForBucket(text, bucket, out var policy, out var error) ? policy
+            : throw new S3Exception(S3Errors.MalformedPolicy, error);
+    }
+
+    /// <summary>Checks that every named principal exists, and returns what ties each name to its principal.</summary>
+    private static Dictionary<string, string> ResolvePrincipals(OperationCall call, Policy policy)
+    {
+        var ids = policy.FindGenerations(call.Owners.Directory);
+        foreach (var name in policy.NamedPrincipals)
+        {
+            var found = call.Owners.Directory.FindPrincipal(name);
+            if (found is { UniqueId: { } id } && (found.Arn == name || found.IssuerArn == name))
+            {
+                ids[name] = id;
+            }
+            else if (found?.AccountNumber != name)
+            {
+                throw Unknown(name);
+            }
+        }
+
+        return policy.NamedOwners.FirstOrDefault(id => call.Owners.Find(id) is null) is { } owner
+            ? throw Unknown(owner)
+            : ids;
+    }
+
+    private static S3Exception Unknown(string name) =>
+        new(S3Errors.MalformedPolicy, "Invalid principal in policy") { Extras = [new("Detail", name)] };
+
+    private static S3Exception TooLarge() => new(
+        S3Errors.MalformedPolicy, $"Normalized policy document exceeds the maximum allowed size of {SizeMax} bytes");
+}

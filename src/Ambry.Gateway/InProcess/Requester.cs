@@ -1,0 +1,22 @@
+using Ambry.Access;
+using Ambry.Gateway.Pipeline;
+
+namespace Ambry.Gateway.InProcess;
+
+/// <summary>The caller of an in-process operation. Immutable.</summary>
+/// <param name="Principal">
+/// Holds its policies as they were when it was looked up, so a long job looks it up again for each operation.
+/// </param>
+/// <param name="Origin">
+/// Gives aws:SourceIp and aws:SecureTransport. Code that acts for a connected client passes that client's origin, or
+/// the client would escape the conditions that bind its own requests.
+/// </param>
+public sealed record Requester(Principal Principal, ClientOrigin Origin)
+{
+    /// <summary>
+    /// Background work has no address, so it passes no test for one. Its data crosses no client's network, so its
+    /// transport counts as secure.
+    /// </summary>
+    public static Requester Worker(Principal principal) =>
+        new(principal, new ClientOrigin(Address: null, IsSecure: true, IsForwarded: false));
+}

@@ -1,0 +1,50 @@
+using System.Collections.Frozen;
+using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Documents;
+using Ambry.Gateway.Encryption;
+using Ambry.Gateway.Operations;
+using Ambry.Objects;
+
+namespace Ambry.Gateway;
+
+/// <summary>The rules and caches of one gateway that its handlers and its in-process calls share. Immutable.</summary>
+internal sealed class ObjectRules
+{
+    public ObjectRules(
+        IObjectStore store,
+        AccountBlocks accounts,
+        BucketAccessCache buckets,
+        GatewayOptions options,
+        TimeProvider time)
+    {
+        Encryption = new ObjectEncryption(store, options);
+        Changes = new SettingChanges(Encryption.Document, buckets);
+        Writer = new ObjectWriter(Encryption, Changes, time);
+        Documents = new Dictionary<BucketDocumentKind, BucketDocument>
+        {
+            [BucketDocumentKind.Cors] = Cors = new CorsDocument(store),
+            [BucketDocumentKind.Encryption] = Encryption.Document,
+            [BucketDocumentKind.Lifecycle] = Lifecycle = new LifecycleRulesDocument(store, options.LifecycleDay),
+            [BucketDocumentKind.ObjectLock] = new ObjectLockDocument(store),
+            [BucketDocumentKind.Ownership] = new OwnershipDocument(store),
+            [BucketDocumentKind.Policy] = Policy = new PolicyDocument(store, accounts),
+            [BucketDocumentKind.PublicAccessBlock] = new BlockDocument(store),
+            [BucketDocumentKind.Tagging] = new TaggingDocument(store),
+            [BucketDocumentKind.Versioning] = new VersioningDocument(store),
+        }.ToFrozenDictionary();
+    }
+
+    public ObjectEncryption Encryption { get; }
+
+    public SettingChanges Changes { get; }
+
+    public ObjectWriter Writer { get; }
+
+    public FrozenDictionary<BucketDocumentKind, BucketDocument> Documents { get; }
+
+    public CorsDocument Cors { get; }
+
+    public LifecycleRulesDocument Lifecycle { get; }
+
+    public PolicyDocument Policy { get; }
+}
