@@ -1,4 +1,4 @@
-using Ambry.Identity.Oidc;
+using Ambry.Network;
 
 namespace Ambry.Configuration;
 
@@ -43,7 +43,7 @@ internal sealed record IdentitySettings
     {
         ListenAddress? listen = file.Get(ListenKey);
         IReadOnlyList<string> origins = file.Get(PrivateOriginsKey)!;
-        if (!origins.All(IssuerGuard.IsOrigin))
+        if (!origins.All(OutboundGuard.IsOrigin))
         {
             file.AddFault(PrivateOriginsKey.Name, $"must be {PrivateOriginsKey.Range}");
         }

@@ -64,9 +64,10 @@ internal static class ProjectTable
         new("Handles", ["Protocol", "Access", "Router", "Objects", "S3", "Gateway"], []) { UsesAspNet = true },
 
         // Gateway, for reading requests and logging refused signatures as the S3 endpoint does.
+        // Network, for the guard of outbound connections.
         new(
             "Identity",
-            ["Protocol", "Access", "Metadata", "S3", "Gateway"],
+            ["Protocol", "Access", "Network", "Metadata", "S3", "Gateway"],
             ["Microsoft.IdentityModel.*", "YamlDotNet"])
         {
             UsesAspNet = true,

@@ -6,6 +6,7 @@ using Ambry.Identity.Iam.Actions;
 using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
+using Ambry.Network;
 using Ambry.Node.Workers;
 using Microsoft.Extensions.Logging;
 
@@ -21,8 +22,9 @@ internal static class QueryComponent
         ComponentLifetime parts, S3Gateway gateway, GatewayOptions options, QuerySetup setup, ILoggerFactory logs)
     {
         (IamServices iam, SessionKeys keys) = (setup.Iam, setup.SessionKeys);
-        var guard = new IssuerGuard(setup.PrivateOrigins);
-        var documents = parts.Own(new IssuerDocuments(IssuerConnections.CreateHandler(guard), guard, iam.Time));
+        var guard = new OutboundGuard(setup.PrivateOrigins, "oidc.privateOrigins");
+        SocketsHttpHandler handler = OutboundConnections.CreateHandler(guard, IssuerDocuments.TimeLimit);
+        var documents = parts.Own(new IssuerDocuments(handler, guard, iam.Time));
         var issuers = new IssuerKeys(documents, iam.Time, logs.CreateLogger("Ambry.Identity.Oidc"));
         var actions = new QueryActions();
         ProviderActions.Register(IamActions.Register(actions, iam), guard);

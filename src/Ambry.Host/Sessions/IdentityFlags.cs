@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Ambry.Configuration;
-using Ambry.Identity.Oidc;
+using Ambry.Network;
 
 namespace Ambry.Host.Sessions;
 
@@ -29,7 +29,7 @@ internal static class IdentityFlags
         CustomParser = result =>
         {
             string[] origins = [.. result.Tokens.Select(text => text.Value)];
-            if (!origins.All(IssuerGuard.IsOrigin))
+            if (!origins.All(OutboundGuard.IsOrigin))
             {
                 SettingsKey key = IdentitySettings.PrivateOriginsKey;
                 result.AddError($"{DevFlags.NameOf(key)} takes {key.Range}");

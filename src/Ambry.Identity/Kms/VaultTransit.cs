@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ambry.Gateway.Encryption;
+using Ambry.Network;
 using Ambry.S3.Errors;
 
 namespace Ambry.Identity.Kms;
@@ -17,16 +18,11 @@ internal sealed class VaultTransit(Uri engine) : IDisposable
 {
     private const int ReasonMax = 300;
 
-    // A redirect would carry the token to another server.
-    private readonly HttpClient _http = new(new SocketsHttpHandler
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
+
+    private readonly HttpClient _http = new(CreateHandler(engine))
     {
-        AllowAutoRedirect = false,
-        UseProxy = false,
-        MaxConnectionsPerServer = 64,
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-    })
-    {
-        Timeout = TimeSpan.FromSeconds(5),
+        Timeout = TimeLimit,
         MaxResponseContentBufferSize = 1024 * 1024,
     };
 
@@ -66,6 +62,15 @@ internal sealed class VaultTransit(Uri engine) : IDisposable
     public Task RotateAsync(string key, CancellationToken token) => PostAsync($"keys/{key}/rotate", [], token);
 
     public void Dispose() => _http.Dispose();
+
+    /// <summary>The operator names Vault, so its origin is listed. No redirect carries the token elsewhere.</summary>
+    private static SocketsHttpHandler CreateHandler(Uri engine)
+    {
+        var guard = new OutboundGuard([engine.AbsoluteUri], "vault.address");
+        SocketsHttpHandler handler = OutboundConnections.CreateHandler(guard, TimeLimit);
+        handler.MaxConnectionsPerServer = 64;
+        return handler;
+    }
 
     private static string ToVaultContext(byte[] context) => Convert.ToBase64String(SHA256.HashData(context));
 

@@ -1,12 +1,13 @@
 using System.Net;
 using System.Text.Json;
+using Ambry.Network;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Ambry.Identity.Oidc;
 
 /// <summary>Fetches an issuer's discovery document and the signing keys that it points to. Thread safe.</summary>
 /// <param name="handler">Must apply the guard to addresses, and follow no redirect.</param>
-internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard guard, TimeProvider time) : IDisposable
+internal sealed class IssuerDocuments(HttpMessageHandler handler, OutboundGuard guard, TimeProvider time) : IDisposable
 {
     /// <summary>Holds dozens of RSA keys with their certificates.</summary>
     public const int BytesMax = 128 * 1024;
@@ -29,7 +30,7 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard gu
             if (guard.IsListed(keySet) && !guard.IsListed(discovery))
             {
                 // Otherwise any account's own provider could choose a path on the operator's server.
-                throw new IOException("oidc.privateOrigins lists the origin of the key set, but not the provider's");
+                throw new IOException($"{guard.ListKey} lists the origin of the key set, but not the provider's");
             }
 
             JsonWebKey[] keys = [.. new JsonWebKeySet(await GetAsync(keySet, limit.Token)).Keys.OfType<JsonWebKey>()];
@@ -66,7 +67,7 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, IssuerGuard gu
 
     private Uri Check(string address) => Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && guard.Allows(url)
         ? url
-        : throw new IOException("a URL of the provider is not HTTPS, and oidc.privateOrigins does not list it");
+        : throw new IOException($"a URL of the provider is not HTTPS, and {guard.ListKey} does not list it");
 
     private async Task<string> GetAsync(Uri url, CancellationToken token)
     {

@@ -3,6 +3,7 @@ using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Actions;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
+using Ambry.Network;
 
 namespace Ambry.Identity.Oidc;
 
@@ -14,7 +15,7 @@ internal static class ProviderActions
     /// <summary>Above the entity's own limits, whose errors are the ones that clients know.</summary>
     private const int ListLengthMax = 200;
 
-    public static void Register(IamActionTable table, IssuerGuard guard)
+    public static void Register(IamActionTable table, OutboundGuard guard)
     {
         table.Add("CreateOpenIDConnectProvider", call => Create(call, guard));
         table.Add("GetOpenIDConnectProvider", call => Describe(Target(call)));
@@ -27,7 +28,7 @@ internal static class ProviderActions
         TagActions.Register(table, EntityKind.Provider, Target);
     }
 
-    private static QueryResult Create(IamCall call, IssuerGuard guard)
+    private static QueryResult Create(IamCall call, OutboundGuard guard)
     {
         string url = call.Parameters.Required("Url", 1, TextLengthMax);
         var provider = new OidcProvider

@@ -3,6 +3,7 @@ using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
 using Ambry.Integration.Tests.Iam;
+using Ambry.Network;
 using Ambry.S3.Operations;
 
 namespace Ambry.Integration.Tests.Sessions;
@@ -169,7 +170,8 @@ public sealed class CutOffGatewayTests : WebIdentityWorld
     {
         var actions = new QueryActions();
         ProviderActions.Register(
-            IamActions.Register(actions, new IamGateway(new Host.MemorySettings()).Services), new IssuerGuard([]));
+            IamActions.Register(actions, new IamGateway(new Host.MemorySettings()).Services),
+            new OutboundGuard([], "oidc.privateOrigins"));
         return actions.All.Select(action => action.Name);
     }
 

@@ -1,27 +1,26 @@
 using System.Net;
 using System.Net.Sockets;
-using Ambry.Identity.Oidc;
 
-namespace Ambry.Host.Sessions;
+namespace Ambry.Network;
 
 /// <summary>
-/// Connects to OIDC providers. The guard checks the very addresses that the socket then uses, so a DNS record that
+/// Connects to other HTTP servers. The guard checks the very addresses that the socket then uses, so a DNS record that
 /// changes in between gains nothing.
 /// </summary>
-internal static class IssuerConnections
+public static class OutboundConnections
 {
     /// <summary>Follows no redirect and uses no proxy: either would lead to an address that was not checked.</summary>
-    public static SocketsHttpHandler CreateHandler(IssuerGuard guard) => new()
+    public static SocketsHttpHandler CreateHandler(OutboundGuard guard, TimeSpan connectLimit) => new()
     {
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
-        ConnectTimeout = IssuerDocuments.TimeLimit,
+        ConnectTimeout = connectLimit,
         PooledConnectionLifetime = TimeSpan.FromMinutes(1),
         ConnectCallback = (context, token) => ConnectAsync(guard, context.InitialRequestMessage.RequestUri!, token),
     };
 
-    private static async ValueTask<Stream> ConnectAsync(IssuerGuard guard, Uri url, CancellationToken token)
+    private static async ValueTask<Stream> ConnectAsync(OutboundGuard guard, Uri url, CancellationToken token)
     {
         IPAddress[] found = IPAddress.TryParse(url.IdnHost, out IPAddress? literal)
             ? [literal]
@@ -29,7 +28,8 @@ internal static class IssuerConnections
         IPAddress[] allowed = [.. found.Where(address => guard.Allows(url, address))];
         if (allowed.Length == 0)
         {
-            throw new IOException($"{url.Host} has no public address, and oidc.privateOrigins does not list it");
+            string fault = url.Scheme == Uri.UriSchemeHttps ? "has no public address" : "is not HTTPS";
+            throw new IOException($"{url.Host} {fault}, and {guard.ListKey} does not list it");
         }
 
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

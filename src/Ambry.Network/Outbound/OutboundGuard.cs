@@ -1,13 +1,13 @@
 using System.Net;
-using Ambry.Access;
 
-namespace Ambry.Identity.Oidc;
+namespace Ambry.Network;
 
 /// <summary>
-/// Decides which URLs the gateway may fetch for an OIDC provider. Any account can name a provider, so the gateway uses
+/// Decides which servers the product may call. A user can name some of them, such as an OIDC provider, so it allows
 /// only HTTPS and public addresses, except at the origins that the operator lists. Immutable.
 /// </summary>
-internal sealed class IssuerGuard(IEnumerable<string> privateOrigins)
+/// <param name="listKey">The configuration key that lists the origins, for messages.</param>
+public sealed class OutboundGuard(IEnumerable<string> privateOrigins, string listKey)
 {
     private static readonly IPNetwork[] Routed = [IPNetwork.Parse("0.0.0.0/0"), IPNetwork.Parse("2000::/3")];
 
@@ -23,17 +23,22 @@ internal sealed class IssuerGuard(IEnumerable<string> privateOrigins)
 
     private readonly HashSet<string> _privateOrigins = [.. privateOrigins.Select(origin => OriginOf(new Uri(origin)))];
 
+    public string ListKey => listKey;
+
     /// <summary>Whether a text is a scheme, a host and an optional port.</summary>
     public static bool IsOrigin(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? url)
         && url is { Scheme: "https" or "http", UserInfo: "", PathAndQuery: "/", Fragment: "" };
 
-    /// <summary>Checks the scheme; the address is known only when the gateway connects.</summary>
+    /// <summary>Checks the scheme; the address is known only when a handler connects.</summary>
     public bool Allows(Uri url) => url.UserInfo.Length == 0 && (url.Scheme == Uri.UriSchemeHttps || IsListed(url));
 
-    public bool Allows(Uri url, IPAddress address) => IsListed(url) || IsPublic(AddressRanges.Unmap(address));
+    public bool Allows(Uri url, IPAddress address) =>
+        IsListed(url) || (url.Scheme == Uri.UriSchemeHttps && IsPublic(Unmap(address)));
 
     public bool IsListed(Uri url) => _privateOrigins.Contains(OriginOf(url));
+
+    private static IPAddress Unmap(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
     private static bool IsPublic(IPAddress address) =>
         Routed.Any(range => range.Contains(address)) && !Special.Any(range => range.Contains(address));
