@@ -1,9 +1,27 @@
 namespace Ambry.Disks;
 
-/// <summary>Reads and writes small files whole: manifests, tokens, credentials. One writer per path.</summary>
+/// <summary>Operations that consist of other calls. Files that are written whole have one writer per path.</summary>
 public static class DiskExtensions
 {
     public const string TemporarySuffix = ".tmp";
+
+    /// <summary>Implements <see cref="IDisk.RequireFree"/> by the disk's own free space.</summary>
+    public static void ThrowIfLessFree(this IDisk disk, long bytes)
+    {
+        if (disk.FreeBytes is long free && free < bytes)
+        {
+            throw new DiskFullException(
+                $"{disk.Name} has {free} bytes free; {bytes} are needed, so that deletes and compaction have room.",
+                null);
+        }
+    }
+
+    public static async ValueTask WriteAndSyncAsync(
+        this IDiskFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token)
+    {
+        await file.WriteAsync(offset, parts, token);
+        await file.SyncAsync(token);
+    }
 
     /// <summary>Reads a small file whole. Returns null if it is missing.</summary>
     /// <exception cref="InvalidDataException">The file is larger than <paramref name="maxBytes"/>.</exception>

@@ -86,6 +86,8 @@ public sealed class FileDisk : IDisk, IDisposable
 
     public bool IsMounted => OperatingSystem.IsLinux() && LibC.IsMountRoot(_root);
 
+    public void RequireFree(long bytes) => this.ThrowIfLessFree(bytes);
+
     public bool FileExists(string path) => File.Exists(Full(path));
 
     public void CreateDirectory(string path) => Guard(Full(path), full =>

@@ -4,6 +4,7 @@ namespace Ambry.Disks;
 /// The disk abstraction: one folder tree on one disk. All durable data goes through it, so that tests can lose unsynced
 /// writes, tear the last one and inject faults. Paths are relative to the root, separated by '/'. Thread safe. A device
 /// fault is an <see cref="IOException"/>, or a <see cref="DiskException"/> if the error identifies the fault.
+/// No member has a default here or in <see cref="IDiskFile"/>, so a decorator that forgets one does not compile.
 /// </summary>
 public interface IDisk
 {
@@ -11,38 +12,31 @@ public interface IDisk
     string Name { get; }
 
     /// <summary>Free space in bytes; <see cref="long.MaxValue"/> when unknown.</summary>
-    long FreeBytes => long.MaxValue;
+    long FreeBytes { get; }
 
     /// <summary>Checks for free space without reserving it.</summary>
     /// <exception cref="DiskFullException">Less space is free.</exception>
-    void RequireFree(long bytes)
-    {
-        if (FreeBytes is long free && free < bytes)
-        {
-            throw new DiskFullException(
-                $"{Name} has {free} bytes free; {bytes} are needed, so that deletes and compaction have room.", null);
-        }
-    }
+    void RequireFree(long bytes);
 
     /// <summary>Size of the file system; <see cref="long.MaxValue"/> when unknown.</summary>
-    long TotalBytes => long.MaxValue;
+    long TotalBytes { get; }
 
     /// <summary>
     /// The number of calls that timed out and are still pending in the device. Their writes may still land.
     /// </summary>
-    int HungCalls => 0;
+    int HungCalls { get; }
 
     /// <summary>
     /// How long calls have been running while none made progress. It is zero for an idle disk and short for a busy one,
     /// however long its queues are. Null when unknown.
     /// </summary>
-    TimeSpan? Stall => null;
+    TimeSpan? Stall { get; }
 
     /// <summary>How long the oldest read that waits for the device has been queued.</summary>
-    TimeSpan ReadBacklog => TimeSpan.Zero;
+    TimeSpan ReadBacklog { get; }
 
     /// <summary>Whether a file system is mounted right at the root folder; false when unknown.</summary>
-    bool IsMounted => false;
+    bool IsMounted { get; }
 
     bool FileExists(string path);
 
@@ -81,11 +75,7 @@ public interface IDisk
     ValueTask SyncDirectoryAsync(string directory, CancellationToken token);
 
     /// <summary>Runs disk calls on a thread that may block. A simulated disk runs them inline.</summary>
-    ValueTask CallAsync(Action<IDisk> calls)
-    {
-        calls(this);
-        return ValueTask.CompletedTask;
-    }
+    ValueTask CallAsync(Action<IDisk> calls);
 
     /// <summary>Takes an exclusive lock that ends with the process. Returns null if it is already held.</summary>
     IDisposable? TryLock(string path);

@@ -16,29 +16,21 @@ public interface IDiskFile : IDisposable
     /// Returns the OS handle for zero-copy transfers, or null if there is none. This object owns the handle and keeps
     /// it open until every hold is released.
     /// </summary>
-    SafeFileHandle? HoldHandle() => null;
+    SafeFileHandle? HoldHandle();
 
-    void LetHandleGo()
-    {
-    }
+    void LetHandleGo();
 
     /// <summary>
     /// Reads cached bytes only. Returns false if the read is incomplete: the caller must read the rest, after
     /// <paramref name="count"/> bytes, with <see cref="ReadAsync"/>.
     /// </summary>
-    bool TryReadCached(long offset, Memory<byte> destination, out int count)
-    {
-        count = 0;
-        return false;
-    }
+    bool TryReadCached(long offset, Memory<byte> destination, out int count);
 
     /// <summary>Whether a range is probably cached, so that a zero-copy transfer would not block.</summary>
-    bool MayBeCached(long offset, int length) => true;
+    bool MayBeCached(long offset, int length);
 
     /// <summary>Evicts synced data from the cache where possible, so that later reads reach the device.</summary>
-    void DropCached()
-    {
-    }
+    void DropCached();
 
     /// <summary>
     /// Fills as much of <paramref name="destination"/> as the file has; returns the bytes read, 0 at the end.
@@ -53,30 +45,21 @@ public interface IDiskFile : IDisposable
     /// <summary>fdatasync: makes all completed writes durable, and the length needed to read them.</summary>
     ValueTask SyncAsync(CancellationToken token);
 
-    /// <summary><see cref="WriteAsync"/>, then <see cref="SyncAsync"/>.</summary>
-    async ValueTask WriteAndSyncAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, CancellationToken token)
-    {
-        await WriteAsync(offset, parts, token);
-        await SyncAsync(token);
-    }
-
     /// <summary>
-    /// <see cref="WriteAndSyncAsync"/> for a log's tail, in one trip to the disk. No other write to the file may run
+    /// A write and a sync for a log's tail, in one trip to the disk. No other write to the file may run
     /// meanwhile, because the whole pages at both ends may be written.
     /// </summary>
     ValueTask AppendAndSyncAsync(
-        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
-        WriteAndSyncAsync(offset, parts, token);
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token);
 
     /// <summary>Whether existing bytes can be overwritten on a full disk. False with copy-on-write.</summary>
-    bool OverwritesInPlace => true;
+    bool OverwritesInPlace { get; }
 
     /// <summary>
     /// The length from which <see cref="OverwritesInPlace"/> holds. btrfs keeps a shorter file inside its metadata,
     /// even a preallocated one, and needs free space for the next write to it.
     /// </summary>
-    int InPlaceBytesMin => 0;
+    int InPlaceBytesMin { get; }
 
     /// <summary>
     /// Reserves space without changing the length, if the file system supports that. Also unshares blocks that the file

@@ -20,6 +20,8 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
 
     public TimeSpan ReadBacklog => disk.ReadBacklog;
 
+    public bool IsMounted => disk.IsMounted;
+
     public void RequireFree(long bytes)
     {
         try

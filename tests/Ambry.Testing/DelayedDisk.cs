@@ -1,4 +1,5 @@
 using Ambry.Disks;
+using Microsoft.Win32.SafeHandles;
 
 namespace Ambry.Testing;
 
@@ -12,6 +13,16 @@ public abstract class DelayedDisk(IDisk disk) : IDisk
     public long TotalBytes => disk.TotalBytes;
 
     public int HungCalls => disk.HungCalls;
+
+    public TimeSpan? Stall => disk.Stall;
+
+    public TimeSpan ReadBacklog => disk.ReadBacklog;
+
+    public bool IsMounted => disk.IsMounted;
+
+    public void RequireFree(long bytes) => disk.RequireFree(bytes);
+
+    public ValueTask CallAsync(Action<IDisk> calls) => disk.CallAsync(_ => calls(this));
 
     public bool FileExists(string path) => disk.FileExists(path);
 
@@ -69,6 +80,31 @@ public abstract class DelayedDisk(IDisk disk) : IDisk
             await file.SyncAsync(token);
             await owner.WaitAsync();
         }
+
+        public bool OverwritesInPlace => file.OverwritesInPlace;
+
+        public int InPlaceBytesMin => file.InPlaceBytesMin;
+
+        // A transfer by the kernel, or a read from the cache, would bypass the delay.
+        public SafeFileHandle? HoldHandle() => null;
+
+        public void LetHandleGo()
+        {
+        }
+
+        public bool TryReadCached(long offset, Memory<byte> destination, out int count)
+        {
+            count = 0;
+            return false;
+        }
+
+        public bool MayBeCached(long offset, int length) => file.MayBeCached(offset, length);
+
+        public void DropCached() => file.DropCached();
+
+        public ValueTask AppendAndSyncAsync(
+            long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
+            this.WriteAndSyncAsync(offset, parts, token);
 
         public void Preallocate(long bytes) => file.Preallocate(bytes);
 

@@ -5,7 +5,7 @@ namespace Ambry.Testing;
 /// <content>What a disk's files do: each call under the disk's lock.</content>
 public sealed partial class SimDisk
 {
-    private sealed class File(SimDisk disk, SimNode node, string path) : IDiskFile
+    private sealed class File(SimDisk disk, SimNode node, string path) : MemoryFile, IDiskFile
     {
         private bool _closed;
         private bool _isDropped;

@@ -7,7 +7,7 @@ namespace Ambry.Testing;
 /// Every call completes inline, except syncs while <see cref="SyncBarrier"/> is set. Thread safe: one lock,
 /// <c>_gate</c>.
 /// </summary>
-public sealed partial class SimDisk : IDisk
+public sealed partial class SimDisk : MemoryDisk, IDisk
 {
     private readonly Lock _gate = new();
     private readonly SimTree _tree;

@@ -26,6 +26,14 @@ public sealed class SimDiskMount(IDisk first) : IDisk
 
     public bool IsMounted => _mounted.IsMounted;
 
+    public TimeSpan? Stall => _mounted.Stall;
+
+    public TimeSpan ReadBacklog => _mounted.ReadBacklog;
+
+    public void RequireFree(long bytes) => _mounted.RequireFree(bytes);
+
+    public ValueTask CallAsync(Action<IDisk> calls) => _mounted.CallAsync(_ => calls(this));
+
     public bool FileExists(string path) => _mounted.FileExists(path);
 
     public void CreateDirectory(string path) => _mounted.CreateDirectory(path);

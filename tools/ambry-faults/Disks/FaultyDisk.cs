@@ -22,6 +22,8 @@ internal sealed class FaultyDisk(FileDisk disk, DiskSwitch state) : IDisk, IDisp
 
     public bool IsMounted => disk.IsMounted;
 
+    public void RequireFree(long bytes) => this.ThrowIfLessFree(bytes);
+
     public bool FileExists(string path) => disk.FileExists(path);
 
     public void CreateDirectory(string path)
@@ -63,6 +65,8 @@ internal sealed class FaultyDisk(FileDisk disk, DiskSwitch state) : IDisk, IDisp
     public void Dispose() => disk.Dispose();
 
     internal bool IsUnreadable => state.IsUnreadable;
+
+    internal bool IsSlow => state.Delay != TimeSpan.Zero;
 
     internal ValueTask DelayAsync(CancellationToken token) =>
         state.Delay == TimeSpan.Zero ? default : new ValueTask(Task.Delay(state.Delay, TimeProvider.System, token));

@@ -53,6 +53,15 @@ internal sealed class FaultyFile(IDiskFile file, string path, FaultyDisk disk) :
         Extend(end);
     }
 
+    public int InPlaceBytesMin => file.InPlaceBytesMin;
+
+    // A read from the cache would bypass the fault.
+    public bool TryReadCached(long offset, Memory<byte> destination, out int count)
+    {
+        count = 0;
+        return !disk.IsUnreadable && !disk.IsSlow && file.TryReadCached(offset, destination, out count);
+    }
+
     public void Preallocate(long bytes)
     {
         if (bytes > Interlocked.Read(ref _reserved))

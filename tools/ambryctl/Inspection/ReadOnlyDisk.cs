@@ -7,6 +7,26 @@ internal sealed class ReadOnlyDisk(string root) : IDisk
 {
     public string Name => root;
 
+    public long FreeBytes => long.MaxValue;
+
+    public long TotalBytes => long.MaxValue;
+
+    public int HungCalls => 0;
+
+    public TimeSpan? Stall => null;
+
+    public TimeSpan ReadBacklog => TimeSpan.Zero;
+
+    public bool IsMounted => false;
+
+    public void RequireFree(long bytes) => this.ThrowIfLessFree(bytes);
+
+    public ValueTask CallAsync(Action<IDisk> calls)
+    {
+        calls(this);
+        return ValueTask.CompletedTask;
+    }
+
     public bool FileExists(string path) => File.Exists(Full(path));
 
     public IReadOnlyList<string> ListFiles(string directory) => List(directory, Directory.GetFiles);

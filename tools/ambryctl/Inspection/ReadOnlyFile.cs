@@ -20,6 +20,32 @@ internal sealed class ReadOnlyFile(SafeFileHandle file) : IDiskFile
 
     public ValueTask SyncAsync(CancellationToken token) => throw ReadOnlyDisk.Refuse();
 
+    public bool OverwritesInPlace => true;
+
+    public int InPlaceBytesMin => 0;
+
+    public SafeFileHandle? HoldHandle() => null;
+
+    public void LetHandleGo()
+    {
+    }
+
+    public bool TryReadCached(long offset, Memory<byte> destination, out int count)
+    {
+        count = 0;
+        return false;
+    }
+
+    public bool MayBeCached(long offset, int length) => true;
+
+    public void DropCached()
+    {
+    }
+
+    public ValueTask AppendAndSyncAsync(
+        long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
+        this.WriteAndSyncAsync(offset, parts, token);
+
     public void Preallocate(long bytes) => throw ReadOnlyDisk.Refuse();
 
     public void Truncate(long bytes) => throw ReadOnlyDisk.Refuse();

@@ -1,4 +1,5 @@
 using Ambry.Disks;
+using Ambry.Testing;
 
 namespace Ambry.Tests.Metadata.Engine;
 
@@ -6,7 +7,7 @@ namespace Ambry.Tests.Metadata.Engine;
 /// A disk in memory that can stop at its n-th call and then lose, keep or tear what was not synced, as a power cut
 /// does. Thread safe.
 /// </summary>
-internal sealed class EngineDisk : IDisk
+internal sealed class EngineDisk : MemoryDisk, IDisk
 {
     private readonly object _gate = new();
     private readonly Dictionary<string, Content> _files = [];
@@ -77,6 +78,18 @@ internal sealed class EngineDisk : IDisk
             return _files[path].ToArray();
         }
     }
+
+    public long FreeBytes => long.MaxValue;
+
+    public long TotalBytes => long.MaxValue;
+
+    public int HungCalls => 0;
+
+    public TimeSpan? Stall => null;
+
+    public TimeSpan ReadBacklog => TimeSpan.Zero;
+
+    public bool IsMounted => false;
 
     public bool FileExists(string path)
     {
@@ -154,7 +167,7 @@ internal sealed class EngineDisk : IDisk
         }
     }
 
-    private sealed class OpenFile(EngineDisk disk, Content content, string path) : IDiskFile
+    private sealed class OpenFile(EngineDisk disk, Content content, string path) : MemoryFile, IDiskFile
     {
         public long LengthBytes
         {
@@ -229,6 +242,20 @@ internal sealed class EngineDisk : IDisk
 
                 content.Sync();
             }
+        }
+
+        public bool OverwritesInPlace => true;
+
+        public int InPlaceBytesMin => 0;
+
+        public bool TryReadCached(long offset, Memory<byte> destination, out int count)
+        {
+            count = 0;
+            return false;
+        }
+
+        public void DropCached()
+        {
         }
 
         public void Preallocate(long bytes)

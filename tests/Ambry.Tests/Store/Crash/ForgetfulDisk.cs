@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Testing;
+using Microsoft.Win32.SafeHandles;
 
 namespace Ambry.Tests.Store.Crash;
 
@@ -12,6 +13,22 @@ internal sealed class ForgetfulDisk(SimDisk disk, Func<string, bool> ignoresFile
     : IDisk
 {
     public string Name => disk.Name;
+
+    public long FreeBytes => disk.FreeBytes;
+
+    public long TotalBytes => disk.TotalBytes;
+
+    public int HungCalls => disk.HungCalls;
+
+    public TimeSpan? Stall => disk.Stall;
+
+    public TimeSpan ReadBacklog => disk.ReadBacklog;
+
+    public bool IsMounted => disk.IsMounted;
+
+    public void RequireFree(long bytes) => disk.RequireFree(bytes);
+
+    public ValueTask CallAsync(Action<IDisk> calls) => disk.CallAsync(_ => calls(this));
 
     public bool FileExists(string path) => disk.FileExists(path);
 
@@ -46,6 +63,25 @@ internal sealed class ForgetfulDisk(SimDisk disk, Func<string, bool> ignoresFile
             file.WriteAsync(offset, parts, token);
 
         public ValueTask SyncAsync(CancellationToken token) => ValueTask.CompletedTask;
+
+        public bool OverwritesInPlace => file.OverwritesInPlace;
+
+        public int InPlaceBytesMin => file.InPlaceBytesMin;
+
+        public SafeFileHandle? HoldHandle() => file.HoldHandle();
+
+        public void LetHandleGo() => file.LetHandleGo();
+
+        public bool TryReadCached(long offset, Memory<byte> destination, out int count) =>
+            file.TryReadCached(offset, destination, out count);
+
+        public bool MayBeCached(long offset, int length) => file.MayBeCached(offset, length);
+
+        public void DropCached() => file.DropCached();
+
+        public ValueTask AppendAndSyncAsync(
+            long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds, CancellationToken token) =>
+            this.WriteAndSyncAsync(offset, parts, token);
 
         public void Preallocate(long bytes) => file.Preallocate(bytes);
 
