@@ -1,20 +1,14 @@
+using Ambry.Protocol;
+
 namespace Ambry.Handles;
 
 /// <summary>
 /// Enforces a request body's declared length and size limit; a violation throws from the read. Asynchronous, forward
 /// only, one reader; does not buffer.
 /// </summary>
-internal sealed class UploadBody(Stream body, long? announcedBytes, long? bytesMax) : Stream
+internal sealed class UploadBody(Stream body, long? announcedBytes, long? bytesMax) : ForwardStream
 {
     private long _position;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
 
     public override long Position
     {
@@ -40,19 +34,4 @@ internal sealed class UploadBody(Stream body, long? announcedBytes, long? bytesM
 
         return read;
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.Objects;
 
 /// <summary>
@@ -5,26 +7,13 @@ namespace Ambry.Objects;
 /// asynchronous only, one reader at a time. It does not own the inner stream.
 /// </summary>
 /// <param name="check">A refusal reaches the reader as a <see cref="ContentRefusedException"/>.</param>
-internal sealed class QuotaStream(Stream inner, Func<long, CancellationToken, ValueTask<ObjectError>> check) : Stream
+internal sealed class QuotaStream(Stream inner, Func<long, CancellationToken, ValueTask<ObjectError>> check)
+    : ForwardStream
 {
     private const long StepBytes = 1024 * 1024;
 
     private long _readBytes;
     private long _checkedBytes;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -41,21 +30,6 @@ internal sealed class QuotaStream(Stream inner, Func<long, CancellationToken, Va
 
         return read;
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }
 
 /// <summary>Ends a put from inside its content; the router then deletes the chunks that it has written.</summary>

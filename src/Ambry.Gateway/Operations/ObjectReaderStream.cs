@@ -1,4 +1,5 @@
 using Ambry.Objects;
+using Ambry.Protocol;
 
 namespace Ambry.Gateway.Operations;
 
@@ -6,16 +7,10 @@ namespace Ambry.Gateway.Operations;
 /// Streams and hashes the bytes of a stored object. Forward only, asynchronous only, one reader at a time; owns the
 /// reader.
 /// </summary>
-internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, ObjectHashes? hashes) : Stream
+internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, ObjectHashes? hashes) : ForwardStream
 {
     private ReadOnlyMemory<byte> _block;
     private long _position;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
 
     public override long Length => lengthBytes;
 
@@ -52,21 +47,6 @@ internal sealed class ObjectReaderStream(ObjectReader reader, long lengthBytes, 
         _block = !_block.IsEmpty && reader.TryOffer(count) ? default : _block[count..];
         return count;
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     public override ValueTask DisposeAsync() => reader.DisposeAsync();
 }

@@ -1,25 +1,12 @@
+using Ambry.Protocol;
 using Ambry.Router;
 
 namespace Ambry.Objects.Backups;
 
 /// <summary>A blob as a stream for asynchronous reads. It owns the reader. One caller at a time.</summary>
-internal sealed class BlobReaderStream(IBlobReader reader) : Stream
+internal sealed class BlobReaderStream(IBlobReader reader) : ForwardStream
 {
     private ReadOnlyMemory<byte> _block;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -34,22 +21,9 @@ internal sealed class BlobReaderStream(IBlobReader reader) : Stream
         return count;
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override async ValueTask DisposeAsync()
     {
         await reader.DisposeAsync();
         await base.DisposeAsync();
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

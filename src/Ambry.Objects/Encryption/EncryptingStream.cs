@@ -1,4 +1,5 @@
 using System.Buffers;
+using Ambry.Protocol;
 
 namespace Ambry.Objects.Encryption;
 
@@ -6,7 +7,7 @@ namespace Ambry.Objects.Encryption;
 /// Encrypts a stream frame by frame. Holds at most one pooled frame, until the caller has read it; an abandoned
 /// stream leaves it to the garbage collector. Does not own the source. Asynchronous only, one reader.
 /// </summary>
-internal sealed class EncryptingStream(Stream source, ContentCipher cipher) : Stream
+internal sealed class EncryptingStream(Stream source, ContentCipher cipher) : ForwardStream
 {
     private readonly byte[] _tag = new byte[ContentCipher.TagBytes];
 
@@ -17,20 +18,6 @@ internal sealed class EncryptingStream(Stream source, ContentCipher cipher) : St
     private ReadOnlyMemory<byte> _unsentTag;
     private long _frame;
     private bool _hasEnded;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -59,21 +46,6 @@ internal sealed class EncryptingStream(Stream source, ContentCipher cipher) : St
 
         return written;
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     private static int Move(ref ReadOnlyMemory<byte> from, Memory<byte> to)
     {
