@@ -51,7 +51,7 @@ internal sealed class BlobReads(IBlobRouter router, BlobLookup lookup, BlobHeade
             throw await lookup.ExplainAsync(blob.Id, opened.Error, call.Aborted);
         }
 
-        await using var reader = new ObjectReader(opened.Reader!);
+        await using var reader = ObjectReader.Of(opened.Reader!);
         var block = await reader.ReadAsync(call.Aborted);
         Apply(call, blob, range);
         var sender = new ContentSender(call.Http, TimeProvider.System);

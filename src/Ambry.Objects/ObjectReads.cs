@@ -68,8 +68,9 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
             return error;
         }
 
-        return new ObjectReader(
-            range is null ? opened.Reader : new DecryptingReader(opened.Reader, range, source.DataKey!));
+        return range is null
+            ? ObjectReader.Of(opened.Reader)
+            : new DecryptingReader(opened.Reader, range, source.DataKey!);
     }
 
     public async ValueTask<Outcome<ListPage>> ListObjectsAsync(

@@ -7,7 +7,7 @@ namespace Ambry.Objects.Encryption;
 /// Decrypts a range. A block is returned only after all its frames are authenticated. The stored blocks stay
 /// reclaimable, so a slow client holds one frame of plaintext. Owns <paramref name="stored"/>. Not thread safe.
 /// </summary>
-internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range, byte[] dataKey) : IBlobReader
+internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range, byte[] dataKey) : ObjectReader
 {
     private readonly byte[] _tag = new byte[ContentCipher.TagBytes];
     private int _part = range.First.Part;
@@ -25,12 +25,12 @@ internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range,
 
     private int NextFrameBytes => EncryptedRange.BytesOf(range.Parts[_part], _frame);
 
-    public ValueTask<ReadOnlyMemory<byte>> ReadAsync(CancellationToken token) =>
+    public override ValueTask<ReadOnlyMemory<byte>> ReadAsync(CancellationToken token) =>
         ReadAsync(ContentCipher.FrameBytes, token);
 
     /// <param name="wantedBytes">The block size to aim for; at least one frame is decrypted.</param>
     /// <exception cref="InvalidDataException">The content was changed.</exception>
-    public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(int wantedBytes, CancellationToken token)
+    public override async ValueTask<ReadOnlyMemory<byte>> ReadAsync(int wantedBytes, CancellationToken token)
     {
         (_returned, _rest) = (_rest, default);
         if (!_returned.IsEmpty || _leftBytes == 0)
@@ -55,8 +55,8 @@ internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range,
         return _returned;
     }
 
-    /// <inheritdoc cref="ObjectReader.DecryptIntoAsync"/>
-    public async ValueTask<int> DecryptIntoAsync(IBufferWriter<byte> output, int bytesMax, CancellationToken token)
+    public override async ValueTask<int> DecryptIntoAsync(
+        IBufferWriter<byte> output, int bytesMax, CancellationToken token)
     {
         if (!_rest.IsEmpty || _skipBytes > 0 || _leftBytes == 0)
         {
@@ -85,7 +85,7 @@ internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range,
         return written;
     }
 
-    public bool TryOffer(int consumedBytes)
+    public override bool TryOffer(int consumedBytes)
     {
         _rest = _returned[consumedBytes..];
         if (_rest.IsEmpty)
@@ -96,7 +96,7 @@ internal sealed class DecryptingReader(IBlobReader stored, EncryptedRange range,
         return true;
     }
 
-    public ValueTask DisposeAsync()
+    public override ValueTask DisposeAsync()
     {
         ReturnBuffer();
         _cipher?.Dispose();

@@ -150,7 +150,7 @@ public sealed class DirectWriterTests
     {
         int length = int.Parse(context.Request.Path.Value![1..]);
         context.Response.ContentLength = length;
-        await using var reader = new ObjectReader(new Blocks(length));
+        await using var reader = ObjectReader.Of(new Blocks(length));
         await new ContentSender(context, time).SendAsync(
             reader, await reader.ReadAsync(context.RequestAborted), length, context.RequestAborted);
     }

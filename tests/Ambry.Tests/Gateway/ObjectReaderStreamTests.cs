@@ -25,7 +25,7 @@ public sealed class ObjectReaderStreamTests
             {
                 var opened = await world.Router.OpenReadAsync(source, 0, size, ReadScope.Live, default);
                 opened.Error.ShouldBe(RouterError.None);
-                streams.Add(new ObjectReaderStream(new ObjectReader(opened.Reader!), size, hashes));
+                streams.Add(new ObjectReaderStream(ObjectReader.Of(opened.Reader!), size, hashes));
                 await streams[^1].OfferFirstBlockAsync(default);
             }
 
