@@ -45,7 +45,10 @@ public sealed class ClusterView
 
     public IReadOnlyList<Partition> Partitions { get; }
 
-    /// <summary>Whether one node has all replicas.</summary>
+    /// <summary>
+    /// Whether one node has all replicas of all partitions. It concerns only where reads go; see
+    /// <see cref="Partition.Redundancy"/> for the copies of a blob.
+    /// </summary>
     public bool IsSingleNode => _replicasByNode.Count == 1;
 
     public int NodeCount => _replicasByNode.Count;
@@ -71,7 +74,7 @@ public sealed class ClusterView
         partition.State != PartitionState.ReadOnly
         && partition.LocalReplicas.Count > 0
         && partition.LocalReplicas.Count(r => ReplicaEligibility.Allows(r.State, ReplicaOperation.Put))
-            >= Math.Min(DurableReplicas, partition.LocalReplicas.Count);
+            >= partition.Redundancy.WriteQuorum(DurableReplicas);
 
     private static Partition[] ToPartitions(ClusterLayout layout, DataCenterId local)
     {

@@ -9,7 +9,13 @@ public sealed record Partition(
     string Class,
     PartitionState State,
     IReadOnlyList<Replica> Replicas,
-    IReadOnlyList<Replica> LocalReplicas);
+    IReadOnlyList<Replica> LocalReplicas)
+{
+    public Redundancy Redundancy => new(Replicas.Count, LocalReplicas.Count);
+
+    /// <summary>The replica that holds the only copy; null if there are several.</summary>
+    public Replica? OnlyCopy => Redundancy.IsOnlyCopy ? Replicas[0] : null;
+}
 
 /// <summary>One replica: a partition on a disk of a node. Immutable.</summary>
 /// <param name="State">Offline if the operator disabled its node or disk, regardless of the partition layout.</param>

@@ -65,12 +65,6 @@ public sealed class GarbageCollector
     }
 
     /// <summary>
-    /// Whether all replicas are in this process. Blobs without chunks are then deleted in larger batches, with as many
-    /// requests in flight as a batch of other items can have.
-    /// </summary>
-    public bool HasOnlyLocalReplicas { get; init; }
-
-    /// <summary>
     /// The items left in each shard's queue, by shard number: the larger count of the last and the current scan. Thread
     /// safe.
     /// </summary>
@@ -131,7 +125,7 @@ public sealed class GarbageCollector
         (List<GarbageItem> batch, int requests) = ([], 0);
         foreach (var item in items.OrderBy(item => item.DeleteBlob?.Partition.Value))
         {
-            int more = HasOnlyLocalReplicas && item.DeleteBlob?.Kind == BlobKind.Simple ? 1 : RequestsOfItem;
+            int more = item.DeleteBlob is { } blob && _router.CanDeleteTogether(blob) ? 1 : RequestsOfItem;
             if (requests + more > BatchItems * RequestsOfItem)
             {
                 yield return batch;

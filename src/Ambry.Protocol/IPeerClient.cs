@@ -18,11 +18,6 @@ public interface IPeerClient
     /// <summary>Deletes a blob. Deleting a deleted blob returns <see cref="PeerError.Deleted"/>.</summary>
     ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token);
 
-    /// <inheritdoc cref="IPeerService.DeleteTogetherAsync"/>
-    /// <remarks>The network has no such request.</remarks>
-    ValueTask<bool[]> DeleteTogetherAsync(DataNodeId node, IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
-        new(new bool[ids.Count]);
-
     /// <summary>
     /// Extends a blob's TTL. Returns <see cref="PeerError.AlreadyUpdated"/> if it is already that long.
     /// </summary>

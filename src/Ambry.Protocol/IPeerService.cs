@@ -19,13 +19,6 @@ public interface IPeerService
 
     ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token);
 
-    /// <summary>
-    /// Deletes blobs of one partition together. Returns, for each, whether this call has deleted it. It reports no
-    /// errors: use <see cref="DeleteAsync"/> for the others. By default it deletes none.
-    /// </summary>
-    ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
-        new(new bool[ids.Count]);
-
     ValueTask<PeerError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token);
 
     ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token);

@@ -11,7 +11,7 @@ public sealed record PutBlobRequest(
 {
     /// <summary>
     /// Whether the id is new and its partition has one replica. The store then does not search its index files for the
-    /// id. The network does not carry this flag.
+    /// id. A transport that may deliver a request twice must drop this flag, as the network does.
     /// </summary>
     public bool IsOnlyCopy { get; init; }
 }

@@ -142,6 +142,8 @@ public sealed class BlobRouter : IBlobRouter
     public ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token) =>
         TimedAsync("delete", _deletes.RunAsync(id, scope, token));
 
+    public bool CanDeleteTogether(BlobId id) => _deletes.FindBatchReplica(id) is not null;
+
     public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids)
     {
         long startedAt = _services.Time.GetTimestamp();

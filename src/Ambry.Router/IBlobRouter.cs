@@ -52,11 +52,14 @@ public interface IBlobRouter
     /// </summary>
     ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token);
 
+    /// <summary>Whether a blob is simple and its only copy is in this process, so that it can join a batch.</summary>
+    bool CanDeleteTogether(BlobId id);
+
     /// <summary>
-    /// Deletes simple blobs at less cost than one by one, where it can. Returns, for each blob, whether this call has
-    /// deleted it. It reports no errors: use <see cref="DeleteAsync"/> for the others. By default it deletes none.
+    /// Deletes the blobs that can join a batch, at less cost than one by one. Returns, for each blob, whether this call
+    /// has deleted it. It reports no errors: use <see cref="DeleteAsync"/> for the others.
     /// </summary>
-    ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids) => new(new bool[ids.Count]);
+    ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids);
 
     /// <summary>
     /// Extends a blob's TTL. A composite's parts change first and its metadata blob last, so that it never outlives its

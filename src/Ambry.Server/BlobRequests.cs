@@ -30,7 +30,7 @@ internal sealed class BlobRequests(
     public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) => ChangeAsync(
         request.Id, ReplicaOperation.Undelete, 0, store => store.UndeleteAsync(request, token));
 
-    /// <inheritdoc cref="IPeerService.DeleteTogetherAsync"/>
+    /// <inheritdoc cref="IBatchDeleteClient.DeleteTogetherAsync"/>
     /// <remarks>
     /// It is admitted as one request, and counted in the metrics as one for each deleted blob. It is no client's
     /// request, so its latency does not slow compaction down.

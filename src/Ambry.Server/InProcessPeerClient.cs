@@ -7,7 +7,8 @@ namespace Ambry.Server;
 /// Calls peers in the same process directly. Each call looks its node up again, so that nodes can be constructed with
 /// references to each other. Thread safe; owns nothing.
 /// </summary>
-public sealed class InProcessPeerClient(Func<DataNodeId, IPeerService?> find) : IPeerClient, IReplicationClient
+public sealed class InProcessPeerClient(Func<DataNodeId, IPeerService?> find)
+    : IPeerClient, IBatchDeleteClient, IReplicationClient
 {
     public InProcessPeerClient(IEnumerable<StorageNode> nodes)
         : this(FinderOf(nodes))
@@ -25,7 +26,7 @@ public sealed class InProcessPeerClient(Func<DataNodeId, IPeerService?> find) : 
 
     public ValueTask<bool[]> DeleteTogetherAsync(
         DataNodeId node, IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
-        find(node)?.DeleteTogetherAsync(ids, deletedAt) ?? new(new bool[ids.Count]);
+        (find(node) as StorageNode)?.DeleteTogetherAsync(ids, deletedAt) ?? new(new bool[ids.Count]);
 
     public ValueTask<PeerError> UpdateTtlAsync(DataNodeId node, UpdateTtlRequest request, CancellationToken token) =>
         find(node)?.UpdateTtlAsync(request, token) ?? ValueTask.FromResult(PeerError.Unreachable);

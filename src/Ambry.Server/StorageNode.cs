@@ -225,7 +225,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     }
 
     private string RemedyOf(ReplicaStatus replica) =>
-        replica.IsDamaged && View.FindPartition(replica.Partition) is { Replicas.Count: > 1 }
+        replica.IsDamaged && View.FindPartition(replica.Partition) is { Redundancy.HasPeers: true }
             ? $" (stop the node and move {replica.MountPath}/{StoreOpener.FolderOf(replica.Partition)} aside: the next "
                 + "start copies it from its peers)"
             : "";

@@ -198,7 +198,7 @@ internal sealed class StoreOpener(
         }
     }
 
-    private bool HasPeers(PartitionId partition) => View.FindPartition(partition) is { Replicas.Count: > 1 };
+    private bool HasPeers(PartitionId partition) => View.FindPartition(partition) is { Redundancy.HasPeers: true };
 
     private ReplicaPeers PeersOf(PartitionId partition) =>
         !HasPeers(partition) ? ReplicaPeers.None

@@ -199,7 +199,7 @@ public sealed class BlobStore : IAsyncDisposable
     public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
         _clientWriter.DeleteAsync(request, token);
 
-    /// <inheritdoc cref="IPeerService.DeleteTogetherAsync"/>
+    /// <inheritdoc cref="IBatchDeleteClient.DeleteTogetherAsync"/>
     public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DateTimeOffset deletedAt) =>
         _batchDeleter.DeleteAsync(ids, UnixMillis.From(deletedAt));
 

@@ -10,6 +10,8 @@ public sealed class DecoratedInterfaceTests
     [Theory]
     [InlineData("Ambry.Disks", "IDisk")]
     [InlineData("Ambry.Disks", "IDiskFile")]
+    [InlineData("Ambry.Protocol", "IPeerClient")]
+    [InlineData("Ambry.Router", "IBlobRouter")]
     public void No_member_has_a_default(string project, string name) =>
         Assembly.Load(project).GetType($"{project}.{name}", throwOnError: true)!.GetMethods()
             .Where(method => !method.IsAbstract)

@@ -70,10 +70,7 @@ internal static class S3Component
             time,
             itemsPerSecond: 0,
             metrics,
-            setup.Leads)
-        {
-            HasOnlyLocalReplicas = setup.HasOnlyLocalReplicas,
-        };
+            setup.Leads);
         DriveGarbageCollection(parts, garbageCollector.FollowReleasesAsync, time, logs);
         if (setup.AbandonedUploadsAfter > TimeSpan.Zero)
         {
@@ -123,9 +120,6 @@ internal sealed record S3ComponentSetup(
 {
     /// <summary>Whether this process leads a metadata shard; null for an unreplicated store.</summary>
     public Func<int, bool>? Leads { get; init; }
-
-    /// <summary>See <see cref="GarbageCollector.HasOnlyLocalReplicas"/>.</summary>
-    public bool HasOnlyLocalReplicas { get; init; }
 
     /// <summary>Null until the metadata store is available.</summary>
     public QuerySetup? Query { get; init; }

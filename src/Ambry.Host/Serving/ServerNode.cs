@@ -302,7 +302,6 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
             AbandonedUploadsAfter = s3.AbandonedUploadsAfter,
             LifecycleRate = s3.LifecycleRate,
             Leads = MetadataStore.Leads,
-            HasOnlyLocalReplicas = _network is null,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
             WaitForStoreAndKeysAsync,

@@ -46,7 +46,7 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
         ReplicaStatus[] lost =
         [
             .. storage.Replicas
-                .Where(replica => storage.View.FindPartition(replica.Partition) is { Replicas.Count: 1 }
+                .Where(replica => storage.View.FindPartition(replica.Partition) is { Redundancy.IsOnlyCopy: true }
                     && _onlyCopies.TryGetValue(replica.Partition, out RecordedPosition had)
                     && (replica.IsDamaged || IsBehind(replica, had)))
                 .OrderBy(replica => replica.Partition.Value),

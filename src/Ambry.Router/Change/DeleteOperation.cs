@@ -16,29 +16,32 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             ? DeleteCompositeAsync(id, scope, isNested: false, token)
             : DeleteOneAndRepeatAsync(id, scope));
 
+    /// <summary>The replica that can delete a blob in a batch, which has no quorum; null for none.</summary>
+    public Replica? FindBatchReplica(BlobId id) =>
+        services.Peers is IBatchDeleteClient && id.Kind == BlobKind.Simple
+        && services.Map.Current.FindPartition(id.Partition)?.OnlyCopy is { } only
+        && ReplicaEligibility.Allows(only.State, ReplicaOperation.Delete)
+            ? only
+            : null;
+
     /// <inheritdoc cref="IBlobRouter.DeleteTogetherAsync"/>
     public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids)
     {
         bool[] deleted = new bool[ids.Count];
         var groups = Enumerable.Range(0, ids.Count)
-            .Where(at => ids[at].Kind == BlobKind.Simple)
-            .GroupBy(at => ids[at].Partition);
-        await Task.WhenAll(groups.Select(group => DeleteOfPartitionAsync(group.Key, [.. group])));
+            .GroupBy(at => FindBatchReplica(ids[at]))
+            .Where(group => group.Key is not null);
+        await Task.WhenAll(groups.Select(group => DeleteAtAsync(group.Key!, [.. group])));
         return deleted;
 
-        async Task DeleteOfPartitionAsync(PartitionId id, int[] places)
+        async Task DeleteAtAsync(Replica only, int[] places)
         {
-            // A partition with one replica needs no quorum.
-            if (services.Map.Current.FindPartition(id)?.Replicas is [var only]
-                && ReplicaEligibility.Allows(only.State, ReplicaOperation.Delete))
+            DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
+            bool[] results = await ((IBatchDeleteClient)services.Peers).DeleteTogetherAsync(
+                only.Node, Array.ConvertAll(places, at => ids[at]), now);
+            for (int i = 0; i < places.Length; i++)
             {
-                DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
-                bool[] results =
-                    await services.Peers.DeleteTogetherAsync(only.Node, Array.ConvertAll(places, at => ids[at]), now);
-                for (int i = 0; i < places.Length; i++)
-                {
-                    deleted[places[i]] = results[i];
-                }
+                deleted[places[i]] = results[i];
             }
         }
     }

@@ -100,7 +100,7 @@ internal sealed class ChunkWriter(
     private (FanOut? FanOut, QuorumTracker? Tracker) Send(
         Partition partition, BlobId id, PutBlobOptions options, ReadOnlyMemory<byte> userMetadata, ChunkBuffer buffer)
     {
-        int target = Math.Min(services.Options.PutSuccessTarget, partition.LocalReplicas.Count);
+        int target = partition.Redundancy.WriteQuorum(services.Options.PutSuccessTarget);
         IReadOnlyList<Replica> replicas = selector.ForPut(partition, target);
         if (replicas.Count < target)
         {
@@ -112,7 +112,7 @@ internal sealed class ChunkWriter(
         var request = new PutBlobRequest(id, properties, userMetadata, buffer.Memory[..buffer.Length])
         {
             // Every attempt has a new id.
-            IsOnlyCopy = partition.Replicas.Count == 1,
+            IsOnlyCopy = partition.Redundancy.IsOnlyCopy,
         };
         var tracker = new QuorumTracker(replicas.Count, target, ReplicaOperation.Put);
         FanOut fanOut = FanOut.Start(

@@ -90,7 +90,7 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         var tracker = new OperationTracker(
             pool, partition, request.Id.Origin, services.Options.PutSuccessTarget, request.IncludeDeleted);
         var fetch = new FetchRequest(request, exactLength, answerBytes);
-        return view.IsSingleNode && partition.Replicas.Count == 1 && tracker.TryNext(out Replica only)
+        return view.IsSingleNode && partition.Redundancy.IsOnlyCopy && tracker.TryNext(out Replica only)
             ? AskOnlyReplicaAsync(only, only.DataCenter == view.LocalDataCenter, tracker, fetch, token)
             : new FetchRace(services, view, tracker, fetch).RunAsync(token);
     }

@@ -173,7 +173,7 @@ internal sealed class PartitionChooser(RouterServices services)
             }
         }
 
-        int target = Math.Min(services.Options.PutSuccessTarget, partition.LocalReplicas.Count);
+        int target = partition.Redundancy.WriteQuorum(services.Options.PutSuccessTarget);
         return eligible < target ? Grade.TooFew
             : isSealed ? Grade.Sealed
             : up == partition.LocalReplicas.Count ? Grade.AllUp

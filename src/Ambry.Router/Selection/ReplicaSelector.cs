@@ -28,9 +28,9 @@ internal sealed class ReplicaSelector(RouterServices services)
     public IReadOnlyList<Replica> ForGet(
         ClusterView view, Partition partition, DataCenterId origin, ReadSize sizeClass)
     {
-        if (partition.Replicas.Count == 1)
+        if (partition.OnlyCopy is { } only)
         {
-            return IsReadable(partition.Replicas[0]) ? partition.Replicas : [];
+            return IsReadable(only) ? partition.Replicas : [];
         }
 
         Replica[] replicas = partition.Replicas.Where(IsReadable).ToArray();
@@ -60,7 +60,7 @@ internal sealed class ReplicaSelector(RouterServices services)
     /// </summary>
     public IReadOnlyList<Replica> ForPut(Partition partition, int successTarget)
     {
-        if (partition.LocalReplicas.Count == 1)
+        if (partition.Redundancy.LocalCopies == 1)
         {
             return IsWritable(partition.LocalReplicas[0]) ? partition.LocalReplicas : [];
         }
@@ -82,7 +82,7 @@ internal sealed class ReplicaSelector(RouterServices services)
 
     /// <summary>All replicas that accept changes, in all data centres, since a change should reach every one.</summary>
     public static IReadOnlyList<Replica> ForChange(Partition partition, ReplicaOperation operation) =>
-        partition.Replicas is [var only] && ReplicaEligibility.Allows(only.State, operation)
+        partition.OnlyCopy is { } only && ReplicaEligibility.Allows(only.State, operation)
             ? partition.Replicas
             : FindAllowing(partition, operation);
 

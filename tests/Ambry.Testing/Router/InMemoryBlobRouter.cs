@@ -125,6 +125,10 @@ public sealed class InMemoryBlobRouter(IIdSource ids, TimeProvider time) : IBlob
         }
     }
 
+    public bool CanDeleteTogether(BlobId id) => false;
+
+    public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids) => new(new bool[ids.Count]);
+
     public ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token)
     {
         lock (_gate)

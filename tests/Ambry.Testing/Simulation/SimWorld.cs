@@ -148,7 +148,7 @@ internal sealed class SimDurables(int seed)
 }
 
 /// <summary>The node as the router's peer; notes for which operation a blob is written.</summary>
-internal sealed class SimPeers(StorageNode node, SimDurables durables) : IPeerClient
+internal sealed class SimPeers(StorageNode node, SimDurables durables) : IPeerClient, IBatchDeleteClient
 {
     private static readonly AsyncLocal<int> Current = new();
 

@@ -91,10 +91,7 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
     [InlineData(true, BlobKind.Composite, 32)]
     public async Task Blobs_are_deleted_side_by_side_so_that_they_share_a_sync(bool isLocal, BlobKind kind, int atOnce)
     {
-        _garbageCollector = new(_store, _router, _log.CreateLogger<GarbageCollector>())
-        {
-            HasOnlyLocalReplicas = isLocal,
-        };
+        _router.HasLocalOnlyCopies = isLocal;
         await DisplaceAsync("a", 300, kind);
         var sync = new TaskCompletionSource();
         _router.Sync = sync.Task;
@@ -272,6 +269,10 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
 
         /// <summary>Decides which blobs of a batch count as deleted; null for none.</summary>
         public Func<IReadOnlyList<BlobId>, bool[]>? Together { get; set; }
+
+        public bool HasLocalOnlyCopies { get; set; }
+
+        public bool CanDeleteTogether(BlobId id) => HasLocalOnlyCopies && id.Kind == BlobKind.Simple;
 
         public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids) =>
             new(Together?.Invoke(ids) ?? new bool[ids.Count]);

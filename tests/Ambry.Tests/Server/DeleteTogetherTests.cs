@@ -26,6 +26,7 @@ public sealed class DeleteTogetherTests
             (await world[0].PutAsync(put, default)).ShouldBe(PeerError.None);
         }
 
+        ids.Select(RouterOf(world).CanDeleteTogether).ShouldBe([true, true, false, true, false, true, false]);
         bool[] deleted = await RouterOf(world).DeleteTogetherAsync(ids);
 
         deleted.ShouldBe([true, true, false, true, false, false, false]);
