@@ -35,7 +35,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
         _temporary = settings.Folder is null ? new TemporaryFolder() : null;
         _listeners = new GatewayListeners(LogLevel.Debug, certificate: null)
         {
-            Middleware = ServeInvariantlyAsync,
+            Middleware = new(_ => true, ServeInvariantlyAsync),
             LogOutput = new ForwardedLogs(settings.Logs),
         };
         DataFolder = settings.Folder ?? _temporary!.FullName;

@@ -11,7 +11,9 @@ namespace Ambry.Host.Connections;
 /// every other kind of request moves to the thread pool first. Thread safe.
 /// </summary>
 /// <param name="isAllowed">False when a read could block its thread.</param>
-internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed, TimeProvider time)
+/// <param name="isClaimed">Whether code other than the gateway may get a request; null if there is none.</param>
+internal sealed class InlineRequests(
+    RequestDelegate next, Func<bool> isAllowed, TimeProvider time, Func<HttpRequest, bool>? isClaimed = null)
 {
     /// <summary>The most requests that a turn has.</summary>
     internal const int TurnRequests = 64;
@@ -43,7 +45,7 @@ internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed,
             (_lastSocket, _turnLeft) = (socket, Turn);
         }
 
-        if (_turnLeft <= TimeSpan.Zero || !IsObjectRead(context))
+        if (_turnLeft <= TimeSpan.Zero || !IsObjectRead(context) || isClaimed?.Invoke(context.Request) == true)
         {
             _turnLeft = Turn;
             SocketThreads.SetInline(socket, false);
@@ -69,8 +71,7 @@ internal sealed class InlineRequests(RequestDelegate next, Func<bool> isAllowed,
     /// <summary>
     /// A path of two segments names an object whichever way the bucket is addressed. Listings, IAM and STS have fewer.
     /// </summary>
-    private static bool NamesObject(ReadOnlySpan<char> path) =>
-        path.Trim('/').Contains('/') && !path.StartsWith("/minio/", StringComparison.OrdinalIgnoreCase);
+    private static bool NamesObject(ReadOnlySpan<char> path) => path.Trim('/').Contains('/');
 
     private async Task MoveToPoolAsync(HttpContext context)
     {

@@ -25,12 +25,15 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
         !domains.Contains(host, StringComparer.OrdinalIgnoreCase)
         && domains.Any(domain => host.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase));
 
+    public static bool Claims(HttpRequest request) =>
+        AsksForEvents(request) || request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
+
     public Task InvokeAsync(HttpContext context, RequestDelegate gateway)
     {
         HttpRequest request = context.Request;
 
         // `mc watch` signs repeated parameters unsorted, so the gateway would blame the keys.
-        if (request.QueryString.Value?.StartsWith("?events=s3", StringComparison.Ordinal) == true)
+        if (AsksForEvents(request))
         {
             return AdminServer.WriteAsync(context, StatusCodes.Status501NotImplemented, NoEvents);
         }
@@ -39,6 +42,9 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
             && !NamesBucket(request.Host.Host, options.S3!.Domains);
         return (isOwn ? TryAnswerAsync(context, rest.Value ?? "") : null) ?? gateway(context);
     }
+
+    private static bool AsksForEvents(HttpRequest request) =>
+        request.QueryString.Value?.StartsWith("?events=s3", StringComparison.Ordinal) == true;
 
     private static bool IsSigned(HttpRequest request) =>
         request.Headers.Authorization.ToString().StartsWith("AWS", StringComparison.Ordinal)

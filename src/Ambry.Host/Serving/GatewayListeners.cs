@@ -15,8 +15,8 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
 {
     private readonly List<Listener> _listeners = [];
 
-    /// <summary>Runs before the S3 gateway and may answer in its place; null for none.</summary>
-    public Func<HttpContext, RequestDelegate, Task>? Middleware { get; init; }
+    /// <summary>Null for none.</summary>
+    public GatewayMiddleware? Middleware { get; init; }
 
     /// <summary>Receives the S3 listener's own log; null for the console.</summary>
     public ILoggerProvider? LogOutput { get; init; }
@@ -38,12 +38,13 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
         {
             await StartupBuckets.CreateAsync(s3, node, token);
             RequestDelegate gateway = node.Gateway!.InvokeAsync;
-            RequestDelegate answer = Middleware is { } first ? context => first(context, gateway) : gateway;
+            RequestDelegate answer = Middleware?.Before(gateway) ?? gateway;
 
             // A full console blocks the thread that logs.
             if (ServesInline && level > LogLevel.Debug && !s3.LogsRequests)
             {
-                answer = new InlineRequests(answer, () => !node.ReadsMayBlock, TimeProvider.System).InvokeAsync;
+                answer = new InlineRequests(answer, () => !node.ReadsMayBlock, TimeProvider.System, Middleware?.Claims)
+                    .InvokeAsync;
             }
 
             WebApplication app = Add(s3.Listen, certificate, S3Component.Places, answer);

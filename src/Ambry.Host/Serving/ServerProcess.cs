@@ -107,7 +107,7 @@ internal sealed class ServerProcess(ServerOptions options)
                 ServesInline = ServesInline,
                 Middleware = options.Minio is null
                     ? null
-                    : new MinioRoutes(options, node, readiness, metrics).InvokeAsync,
+                    : new(MinioRoutes.Claims, new MinioRoutes(options, node, readiness, metrics).InvokeAsync),
             };
             await listeners.StartAsync(options, node, logs, () => readiness.Reason, stop);
             readiness.SetReady();

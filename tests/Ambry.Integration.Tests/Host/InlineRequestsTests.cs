@@ -5,6 +5,8 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Host;
 using Ambry.Host.Connections;
+using Ambry.Host.Minio;
+using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
@@ -85,11 +87,24 @@ public sealed class InlineRequestsTests : IDisposable
     public async Task Only_the_read_of_an_object_stays_on_its_thread(string line, bool hasBody, bool stays)
     {
         SocketThreads.SetInline(_socket, !stays);
-        var requests = new InlineRequests(NoteThreadAsync, () => true, _time);
+        var requests = new InlineRequests(NoteThreadAsync, () => true, _time, MinioRoutes.Claims);
 
         await OffThePoolAsync(() => requests.InvokeAsync(Request(line, hasBody)));
 
         (IsInline(_socket.SafeHandle), _wasOnPool.Single()).ShouldBe((stays, !stays));
+    }
+
+    [Fact]
+    public async Task Middleware_gets_only_what_it_claims_and_never_on_a_socket_thread()
+    {
+        var console = new GatewayMiddleware(
+            request => request.Path.StartsWithSegments("/console"), (context, _) => NoteThreadAsync(context));
+        var requests = new InlineRequests(console.Before(_ => Task.CompletedTask), () => true, _time, console.Claims);
+
+        await OffThePoolAsync(() => requests.InvokeAsync(Request()));
+        await OffThePoolAsync(() => requests.InvokeAsync(Request("GET /console/buckets/media HTTP/1.1")));
+
+        _wasOnPool.ShouldBe([true]);
     }
 
     [Fact]
