@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.Metadata.Raft;
 
 /// <summary>Bucket look-ups through the cache of the system shard, and resumption of abandoned deletions.</summary>
@@ -66,12 +68,13 @@ public sealed partial class ClusterMetadataStore
         }
     }
 
-    private async Task MaintainAsync()
+    private async Task MaintainAsync(WorkerStatus status)
     {
         try
         {
             while (await _timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
             {
+                using var run = status.BeginRun();
                 await MaintainOnceAsync().ConfigureAwait(false);
             }
         }
@@ -90,6 +93,7 @@ public sealed partial class ClusterMetadataStore
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
+            WorkerStatus.Fail(failure.Message);
             Metadata.Log.MaintenanceFailed(_logger, failure, "the cluster");
         }
     }

@@ -74,7 +74,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
             .Select(number => new BucketRetryShard(parts.ShardOf(number), parts.View));
         var store = new ClusterMetadataStore(parts, [.. shards], setup, logger);
         Log.ClusterOpened(logger, count, parts.Caller.Directory.Members.Count);
-        store.Start();
+        store.Start(setup.Options.Workers);
         return store;
     }
 
@@ -127,6 +127,8 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         return RemoteSnapshot.OpenAsync(_parts.Snapshots, shard, members, token);
     }
 
-    private void Start() => _loops = Task.WhenAll(
-        _parts.Poll.RunAsync(_stop.Token), _parts.View.RunAsync(_stop.Token), MaintainAsync());
+    private void Start(WorkerRegistry workers) => _loops = Task.WhenAll(
+        _parts.Poll.RunAsync(workers.Add("metadata members"), _stop.Token),
+        _parts.View.RunAsync(workers.Add("metadata buckets"), _stop.Token),
+        MaintainAsync(workers.Add("metadata maintenance")));
 }

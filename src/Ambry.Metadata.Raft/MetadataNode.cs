@@ -272,9 +272,11 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         await Task.Yield();
         try
         {
+            var status = _setup.Options.Workers.Add("metadata supervision");
             await StartShardsAsync().ConfigureAwait(false);
             while (await _timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
             {
+                using var run = status.BeginRun();
                 await SuperviseSafelyAsync().ConfigureAwait(false);
             }
         }
@@ -322,6 +324,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
+            WorkerStatus.Fail(failure.Message);
             Log.SupervisionFailed(_logger, failure);
         }
     }

@@ -3,6 +3,7 @@ using Ambry.Log;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Metadata.Storage.Snapshots;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Storage;
@@ -96,7 +97,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
             parts.Shards.ForEach(shard => shard.Start());
             store = new LocalMetadataStore(parts, options, disk, folder, time, logger);
             await store.EndDeletionsAsync();
-            store._loop = store.MaintainAsync();
+            store._loop = store.MaintainAsync(options.Workers.Add("metadata maintenance"));
             return store;
         }
         catch
@@ -173,12 +174,13 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         }
     }
 
-    private async Task MaintainAsync()
+    private async Task MaintainAsync(WorkerStatus status)
     {
         try
         {
             while (await _timer.WaitForNextTickAsync(_stop.Token))
             {
+                using var run = status.BeginRun();
                 await MaintainOnceAsync();
             }
         }
@@ -197,6 +199,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
+            WorkerStatus.Fail(failure.Message);
             Log.MaintenanceFailed(_logger, failure, _folder);
         }
     }

@@ -1,4 +1,5 @@
 using Ambry.Log;
+using Ambry.Protocol;
 
 namespace Ambry.Metadata;
 
@@ -47,6 +48,9 @@ public sealed record MetadataOptions
 
     /// <summary>Receives the store's metrics.</summary>
     public MetadataMetrics Metrics { get; init; } = MetadataMetrics.None;
+
+    /// <summary>Lists the store's background loops.</summary>
+    public WorkerRegistry Workers { get; init; } = new(TimeProvider.System);
 
     /// <summary>
     /// Receives the node log after its recovery, before anything is appended. An exception aborts the opening.

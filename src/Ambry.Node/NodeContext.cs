@@ -19,7 +19,8 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
     /// <summary>Null disables metrics, which only a node without peers may do.</summary>
     public IMeterFactory? Meters { get; } = meters;
 
-    public ComponentLifetime Lifetime { get; } = new(logs.CreateLogger("Ambry.Host.Components"));
+    public ComponentLifetime Lifetime { get; } =
+        new(new WorkerRegistry(TimeProvider.System), logs.CreateLogger("Ambry.Host.Components"));
 
     public TimeProvider Time { get; } = TimeProvider.System;
 

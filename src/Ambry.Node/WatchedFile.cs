@@ -1,5 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.Configuration;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node;
@@ -75,6 +76,7 @@ internal sealed class WatchedFile
     /// <summary>Keeps the previous content and logs the reason once.</summary>
     private void Keep(string fault)
     {
+        WorkerStatus.Fail(fault);
         if (fault != _fault)
         {
             _fault = fault;

@@ -225,6 +225,7 @@ public sealed class GarbageCollector
                 return true;
             }
 
+            WorkerStatus.Fail($"blob {blob} was not deleted: {error}");
             Log.CollectionDeferred(_logger, blob, error);
             return false;
         }
@@ -240,6 +241,7 @@ public sealed class GarbageCollector
     /// </summary>
     private void Report(Progress shard, Exception fault)
     {
+        WorkerStatus.Fail($"shard {shard.Number}: {fault.Message}");
         if (shard.MarkFailed())
         {
             Log.CollectionFailed(_logger, shard.Number, fault);

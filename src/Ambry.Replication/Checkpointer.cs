@@ -84,11 +84,13 @@ internal sealed class Checkpointer(ReplicationServices services)
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail($"partition {partition}: {fault.Message}");
             Log.CheckpointFailed(services.Logger, partition, fault.Message);
             return false;
         }
         catch (Exception defect) when (defect is not (OperationCanceledException or InvariantViolationException))
         {
+            WorkerStatus.Fail($"partition {partition}: {defect.Message}");
             Log.CheckpointThrew(services.Logger, partition, defect);
             return false;
         }

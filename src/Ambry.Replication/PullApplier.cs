@@ -161,6 +161,7 @@ internal sealed class PullApplier(
                 services.Setup.Observer?.OnReplicated(new ReplicationEvent(entry.Id.Partition, link.Node, entry));
                 return true;
             case PeerError.Full:
+                WorkerStatus.Fail($"partition {entry.Id.Partition} has no room");
                 Log.NoRoom(services.Logger, entry.Id.Partition, link.Node);
                 pull.OnFailed(PeerError.DiskUnavailable, services.Now, services.Backoff);
                 return false;

@@ -20,6 +20,17 @@ internal sealed class RepairQueue(Backoff backoff)
     private readonly Lock _gate = new();
     private readonly Dictionary<BlobId, (TimeSpan DueAt, int Attempts)> _blobs = [];
 
+    public int Count
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _blobs.Count;
+            }
+        }
+    }
+
     /// <summary>Returns false if the queue is full. A blob that is already queued counts as accepted.</summary>
     public bool TryAdd(BlobId id, TimeSpan dueAt)
     {

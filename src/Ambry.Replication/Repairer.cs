@@ -21,6 +21,7 @@ internal sealed class Repairer(
         {
             if (!queue.OnFailed(id, services.Now))
             {
+                WorkerStatus.Fail($"no peer supplied blob {id}");
                 Log.NotRepaired(services.Logger, id.ToString(), id.Partition);
             }
 

@@ -36,11 +36,14 @@ public sealed class ReplicationEngine
             new ByteThrottle(options.BytesPerSecondBetween));
         Workers =
         [
-            .. Enumerable.Range(0, options.WorkersWithin).Select(i => Puller($"{PeerLink.Within} {i}", _within)),
-            .. Enumerable.Range(0, options.WorkersBetween).Select(i => Puller($"{PeerLink.Between} {i}", _between)),
+            .. Enumerable.Range(0, options.WorkersWithin).Select(i => Puller(PeerLink.Within, i, _within)),
+            .. Enumerable.Range(0, options.WorkersBetween).Select(i => Puller(PeerLink.Between, i, _between)),
             new ReplicationWorker("checkpoint", _checkpointer.RunOnceAsync),
-            new ReplicationWorker("repair", new Repairer(_services, _repairs, Find).RunOnceAsync),
-            new ReplicationWorker("gaps", new GapFiller(_services).RunOnceAsync),
+            new ReplicationWorker("repair", new Repairer(_services, _repairs, Find).RunOnceAsync)
+            {
+                Backlog = () => _repairs.Count,
+            },
+            new ReplicationWorker("gaps", new GapFiller(_services).RunOnceAsync) { Backlog = () => Gaps.Count },
         ];
         setup.Metrics.Register(this);
     }
@@ -204,8 +207,14 @@ public sealed class ReplicationEngine
         _between.Schedule.OnContact(peer, now);
     }
 
-    private ReplicationWorker Puller(string name, PullScope scope) =>
-        new(name, token => PullAsync(scope, token));
+    /// <summary>The workers of a scope share their work, so only the first reports it.</summary>
+    private ReplicationWorker Puller(string name, int number, PullScope scope) =>
+        new($"{name} {number}", token => PullAsync(scope, token))
+        {
+            Backlog = number > 0 ? null : () => Lags
+                .Where(lag => LinkOf(lag.Peer)?.Scope == name)
+                .Sum(lag => Math.Max(0, (lag.PeerLastLsn ?? 0) - lag.Pulled.Lsn)),
+        };
 
     /// <summary>Pulls from the most urgent idle peer.</summary>
     private async ValueTask<int> PullAsync(PullScope scope, CancellationToken token)

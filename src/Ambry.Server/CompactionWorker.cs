@@ -234,6 +234,7 @@ public sealed class CompactionWorker
             if (done.Error != PeerError.None)
             {
                 // The store stays due, so the next round retries.
+                WorkerStatus.Fail($"partition {replica.Partition}: {done.Error}");
                 _looks.Remove(replica);
             }
 

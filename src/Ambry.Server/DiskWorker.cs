@@ -182,6 +182,7 @@ public sealed class DiskWorker
                 Log.ReplicaReopened(_logger, replica.Partition, MountPath);
                 return true;
             case StoreOpening.TryAgain:
+                WorkerStatus.Fail($"partition {replica.Partition} cannot be reopened");
                 Log.ReplicaNotReopened(_logger, replica.Partition, MountPath, pause.Length);
                 return false;
             default:

@@ -55,10 +55,12 @@ public sealed class IndexFlushWorker
                 return true;
             }
 
+            WorkerStatus.Fail($"partition {replica.Partition}: {error}");
             Log.IndexNotFlushed(_logger, replica.Partition, error, null);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
+            WorkerStatus.Fail($"partition {replica.Partition}: {e.Message}");
             Log.IndexNotFlushed(_logger, replica.Partition, PeerError.ReplicaUnavailable, e);
         }
 

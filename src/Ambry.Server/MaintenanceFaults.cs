@@ -8,6 +8,7 @@ internal static class MaintenanceFaults
 {
     public static void Report(HostedReplica replica, Exception fault, ILogger logger)
     {
+        WorkerStatus.Fail($"partition {replica.Partition}: {fault.Message}");
         if (fault is InvariantViolationException)
         {
             replica.TakeOutOfService();

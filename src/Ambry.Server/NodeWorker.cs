@@ -11,6 +11,9 @@ public sealed class NodeWorker(NodeWorkerKind kind, string name, Func<Cancellati
     /// <summary>A name for logs, unique within the node.</summary>
     public string Name { get; } = name;
 
+    /// <summary>Counts the waiting items; null for a worker without a queue.</summary>
+    public Func<long?>? Backlog { get; init; }
+
     /// <summary>Runs the due work and returns its amount; 0 if there was none.</summary>
     public ValueTask<int> RunOnceAsync(CancellationToken token) => runOnce(token);
 }

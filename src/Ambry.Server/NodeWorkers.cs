@@ -16,8 +16,11 @@ internal sealed class NodeWorkers(
     private readonly IReadOnlyList<NodeWorker> _fixedWorkers =
     [
         new NodeWorker(NodeWorkerKind.IndexFlush, "index flush", indexFlush.RunOnceAsync),
-        .. (replication?.Workers ?? []).Select(
-            worker => new NodeWorker(NodeWorkerKind.Replication, worker.Name, worker.RunOnceAsync)),
+        .. (replication?.Workers ?? []).Select(worker =>
+            new NodeWorker(NodeWorkerKind.Replication, $"replication {worker.Name}", worker.RunOnceAsync)
+            {
+                Backlog = worker.Backlog,
+            }),
     ];
 
     private volatile IReadOnlyList<HostedDiskWorkers> _diskWorkers = [];

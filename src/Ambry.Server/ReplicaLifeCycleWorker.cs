@@ -130,7 +130,7 @@ public sealed class ReplicaLifeCycleWorker
         catch (IOException e)
         {
             // The disk's health has recorded the fault. The replica stays in bootstrap for now.
-            Log.MaintenanceFailed(_logger, replica.Partition, e);
+            MaintenanceFaults.Report(replica, e, _logger);
             return false;
         }
         finally
@@ -164,7 +164,7 @@ public sealed class ReplicaLifeCycleWorker
         }
         catch (IOException e)
         {
-            Log.MaintenanceFailed(_logger, replica.Partition, e);
+            MaintenanceFaults.Report(replica, e, _logger);
             return false;
         }
         finally

@@ -10,6 +10,7 @@ using Ambry.Metadata;
 using Ambry.Network;
 using Ambry.Node.Credentials;
 using Ambry.Node.MetadataStore;
+using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;
@@ -34,7 +35,8 @@ internal static class MetricsPage
         page.Append("# Metrics\n\n");
         page.Append("Generated from the instruments and compared with them in a test; to write it anew, run the\n");
         page.Append("architecture tests with `AMBRY_UPDATE_DOCS=1`. Tags come from closed sets: operations, status\n");
-        page.Append("codes, errors, and the disks and partitions of a node. Only usage names buckets and owners.\n\n");
+        page.Append("codes, errors, and the workers, disks and partitions of a node. Only usage names buckets and\n");
+        page.Append("owners.\n\n");
         page.Append("`GET /metrics` on the admin listener has all of these, and the `dotnet.*` instruments of the\n");
         page.Append("runtime: memory, its collector, threads and exceptions. [monitoring.md](monitoring.md) has\n");
         page.Append("alerts and a dashboard.\n");
@@ -61,6 +63,7 @@ internal static class MetricsPage
 
     private static string KindOf(Instrument instrument) => instrument.GetType().Name.Split('`')[0] switch
     {
+        "ObservableCounter" => "counter",
         "ObservableUpDownCounter" => "gauge that adds up",
         "ObservableGauge" or "Gauge" => "gauge",
         var name => name.ToLowerInvariant(),
@@ -91,6 +94,9 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         Measure(new HandleMetrics(collected._meters.Create(new MeterOptions(HandleMetrics.MeterName))));
         Measure(new ListenerMetrics(collected._meters));
         ReadinessMetrics.Watch(collected._meters.Create(new MeterOptions(ReadinessMetrics.MeterName)), () => null);
+        var workers = new WorkerRegistry(TimeProvider.System);
+        workers.Add("reclaim", () => 0).BeginRun().Dispose();
+        WorkerMetrics.Watch(collected._meters, workers, TimeProvider.System);
         KeyRingCheck.Watch(collected._meters, _ => 0);
         var replication = new ReplicationMetrics(collected._meters);
         Measure(replication);

@@ -310,3 +310,19 @@ tests:
           - exp_labels: { severity: warning, job: ambry, instance: a }
             exp_annotations:
               summary: "A certificate of a expires within 14 days."
+
+  # One worker fails every ten minutes. The other fails for five minutes and recovers.
+  - interval: 1m
+    input_series:
+      - series: ambry_worker_failures_total{job="ambry",instance="a",worker="compaction /d0"}
+        values: 0x4 1x9 2x9 3x9 4x9 5x9
+      - series: ambry_worker_failures_total{job="ambry",instance="a",worker="reclaim"}
+        values: 0+60x5 300x50
+    alert_rule_test:
+      - { alertname: AmbryWorkerFailing, eval_time: 33m, exp_alerts: [] }
+      - alertname: AmbryWorkerFailing
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, instance: a, worker: compaction /d0 }
+            exp_annotations:
+              summary: "The worker 'compaction /d0' of a keeps failing."

@@ -149,3 +149,12 @@ groups:
           severity: warning
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires within 14 days."
+
+      # A worker may idle between its attempts, so the rule looks for failures in every quarter of an hour.
+      - alert: AmbryWorkerFailing
+        expr: increase(ambry_worker_failures_total[15m]) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The worker '{{ $labels.worker }}' of {{ $labels.instance }} keeps failing."

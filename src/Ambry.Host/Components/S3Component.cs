@@ -71,7 +71,8 @@ internal static class S3Component
             itemsPerSecond: 0,
             metrics,
             setup.Leads);
-        DriveGarbageCollection(parts, garbageCollector.FollowReleasesAsync, time, logs);
+        DriveGarbageCollection(
+            parts, garbageCollector.FollowReleasesAsync, () => garbageCollector.QueueLengths.Sum(), time, logs);
         if (setup.AbandonedUploadsAfter > TimeSpan.Zero)
         {
             var sweep = new UploadSweep(
@@ -94,14 +95,16 @@ internal static class S3Component
     public static void DriveGarbageCollection(
         ComponentLifetime parts,
         Func<CancellationToken, ValueTask<int>> runOnce,
+        Func<long?> backlog,
         TimeProvider time,
         ILoggerFactory logs) =>
-        parts.Drive("reclaim", runOnce, GarbageInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
+        parts.Drive("reclaim", runOnce, GarbageInterval, time, logs.CreateLogger("Ambry.Host.Workers"), backlog);
 
     /// <summary>Runs the workers that delete the blobs of failed puts and that monitor write availability.</summary>
     public static void DriveDiscards(ComponentLifetime parts, BlobRouter router, TimeProvider time, ILogger logger)
     {
-        parts.Drive("discard", router.BackgroundDeleter.RunOnceAsync, QueueInterval, time, logger);
+        BackgroundDeleter deleter = router.BackgroundDeleter;
+        parts.Drive("discard", deleter.RunOnceAsync, QueueInterval, time, logger, () => deleter.Count);
         parts.Drive("writes", router.WatchWritesAsync, QueueInterval, time, logger);
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.Host.Components;
 using Ambry.Metadata;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -31,9 +32,10 @@ internal sealed class LateGateway : IAsyncDisposable
     public LateGateway(
         Func<CancellationToken, Task<ShardedMetadataStore>> metadataStore,
         Func<ComponentLifetime, ShardedMetadataStore, OpenS3> open,
+        WorkerRegistry workers,
         ILogger logger)
     {
-        _lifetime = new ComponentLifetime(logger);
+        _lifetime = new ComponentLifetime(workers, logger);
         _opening = OpenAsync(metadataStore, open, logger);
     }
 

@@ -35,7 +35,8 @@ internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, NodeFe
         };
         StorageNode storage = node.Lifetime.Own(await StorageNode.OpenAsync(setup, OpenDisk, token));
         fence.Content.End(storage);
-        var loops = node.Lifetime.Own(new StorageLoops(storage, node.Time, node.WorkerLog, node.Lifetime.Stopping));
+        var loops = node.Lifetime.Own(
+            new StorageLoops(storage, node.Lifetime.Workers, node.Time, node.WorkerLog, node.Lifetime.Stopping));
         await loops.FollowAsync();
         OpenFileLimit.Compare(storage.Replicas.Count, node.Logs.CreateLogger("Ambry.Host"));
         await RegisterMountsAsync(mounts, first, token);

@@ -1,4 +1,5 @@
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Serving;
@@ -28,9 +29,9 @@ internal sealed class PoolThreads
 
     /// <summary>Allows more threads once reads turn out to block. A disk's first read decides that.</summary>
     /// <param name="readsMayBlock">See <see cref="ServerNode.ReadsMayBlock"/>.</param>
-    public BackgroundLoop Watch(Func<bool> readsMayBlock, ILogger logger)
+    public BackgroundLoop Watch(Func<bool> readsMayBlock, WorkerRegistry workers, ILogger logger)
     {
-        return new BackgroundLoop("pool threads", LookAsync, Interval, TimeProvider.System, logger);
+        return new BackgroundLoop(workers.Add("pool threads"), LookAsync, Interval, TimeProvider.System, logger);
 
         ValueTask<int> LookAsync(CancellationToken token)
         {

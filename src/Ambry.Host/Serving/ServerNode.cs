@@ -78,6 +78,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>Long-running admin jobs.</summary>
     public AdminJobs Jobs { get; private set; } = null!;
 
+    public WorkerRegistry Workers => _node.Lifetime.Workers;
+
     /// <summary>Null without the data role.</summary>
     public StorageNode? Storage { get; private set; }
 
@@ -161,6 +163,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private async Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
     {
         MemoryBudget.OfProcess.Report(_options, _node.Logs.CreateLogger("Ambry.Host"));
+        WorkerMetrics.Watch(_node.Meters, Workers, _node.Time);
         FileDisk disk = LockFolder();
         Secrets = await NodeSecrets.OpenAsync(_node, disk, token);
         Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
@@ -236,7 +239,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     {
         var setup = new ProcessMetadataSetup(
             _network?.Client, _options.Durability, _options.S3 is not null, Ids, _node.Time, _node.Logs, _node.Meters);
-        MetadataStore = new ProcessMetadata(_options.MetadataStore, setup with { Check = Fence.Metadata });
+        MetadataStore = new ProcessMetadata(
+            _options.MetadataStore, setup with { Check = Fence.Metadata, Workers = Workers });
         await Fence.BeforeMetadataAsync(Storage, token);
         try
         {
@@ -313,6 +317,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
                 var late = setup with { Options = options with { Keys = Kms.Service }, Query = query };
                 return S3Component.Open(lifetime, late, metadataStore);
             },
+            Workers,
             _node.Logs.CreateLogger("Ambry.Host.Gateway")));
     }
 
@@ -346,7 +351,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     {
         var garbageCollection = new LeaderGarbageCollection(
             MetadataStore, router, _node.Meters!, _node.Time, _node.Logs);
-        S3Component.DriveGarbageCollection(_node.Lifetime, garbageCollection.RunOnceAsync, _node.Time, _node.Logs);
+        S3Component.DriveGarbageCollection(
+            _node.Lifetime, garbageCollection.RunOnceAsync, () => garbageCollection.Backlog, _node.Time, _node.Logs);
     }
 
     private BlobRouter CreateRouter()

@@ -101,7 +101,7 @@ internal sealed class ServerProcess(ServerOptions options)
                 access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
             }
 
-            await using BackgroundLoop? pool = Pool?.Watch(() => node.ReadsMayBlock, logger);
+            await using BackgroundLoop? pool = Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
                 ServesInline = ServesInline,

@@ -25,10 +25,11 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
         await Task.WhenAll(caller.Directory.Members.Select(member => AskAsync(member, token))).ConfigureAwait(false);
     }
 
-    public async Task RunAsync(CancellationToken token)
+    public async Task RunAsync(WorkerStatus status, CancellationToken token)
     {
         while (!token.IsCancellationRequested)
         {
+            using var run = status.BeginRun();
             try
             {
                 await RunOnceAsync(token).ConfigureAwait(false);
@@ -46,6 +47,7 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
             }
             catch (Exception failure)
             {
+                WorkerStatus.Fail(failure.Message);
                 Log.PollFailed(logger, failure);
                 await Task.Delay(period, caller.Time, token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,5 +1,6 @@
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Remote;
@@ -44,16 +45,18 @@ internal sealed class SystemView(
         _rounds.RunAsync(() => FollowAsync(TimeSpan.Zero, CancellationToken.None), token);
 
     /// <summary>Follows the system shard until cancelled.</summary>
-    public async Task RunAsync(CancellationToken token)
+    public async Task RunAsync(WorkerStatus status, CancellationToken token)
     {
         while (!token.IsCancellationRequested)
         {
+            using var run = status.BeginRun();
             try
             {
                 var error = await FollowAsync(period, token).ConfigureAwait(false);
                 NoteAge();
                 if (error != MetadataError.None)
                 {
+                    WorkerStatus.Fail($"the system shard is unavailable: {error}");
                     await Task.Delay(period / 4, caller.Time, token).ConfigureAwait(false);
                 }
             }
@@ -63,6 +66,7 @@ internal sealed class SystemView(
             }
             catch (Exception failure)
             {
+                WorkerStatus.Fail(failure.Message);
                 Log.WatchFailed(logger, failure);
                 await Task.Delay(period, caller.Time, token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -68,6 +68,7 @@ internal sealed class AccessFileWatcher(
         }
         catch (Exception fault) when (fault is AccessFileException or IOException)
         {
+            WorkerStatus.Fail(Describe(fault));
             _runsToSkip = fault is AccessFileException ? RunsBetweenRetries : 0;
             if (Describe(fault) is var cause && cause != _logged)
             {

@@ -1,5 +1,6 @@
 using Ambry.Identity.Iam;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Credentials;
@@ -21,6 +22,7 @@ internal sealed class KeyUseWriter(IamServices services, ILogger logger) : IAsyn
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail(fault.Message);
             Log.KeyUsesNotStored(logger, fault.Message);
         }
 

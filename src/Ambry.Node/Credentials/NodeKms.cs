@@ -3,6 +3,7 @@ using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Credentials;
@@ -72,6 +73,7 @@ internal sealed class NodeKms
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail(fault.Message);
             Log.SettingsUnavailable(_logger, fault.Message);
         }
 
@@ -82,6 +84,7 @@ internal sealed class NodeKms
     {
         if (key.MissingFrom(Store.Ring) is { Count: > 0 } missing)
         {
+            WorkerStatus.Fail($"master key {key.Name} is sealed with a ring key that is missing");
             Log.MasterKeyLost(_logger, key.Name, string.Join(", ", missing));
         }
 

@@ -1,6 +1,7 @@
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Credentials;
@@ -42,6 +43,7 @@ internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogg
         }
         catch (Exception fault) when (fault is StartupException or IOException)
         {
+            WorkerStatus.Fail(fault.Message);
             Log.RootKeysKept(logger, fault.Message);
             return 0;
         }

@@ -4,6 +4,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Credentials;
@@ -53,6 +54,7 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
         }
         catch (Exception fault) when (fault is StartupException or IOException)
         {
+            WorkerStatus.Fail(fault.Message);
             if (_logged != fault.Message)
             {
                 _logged = fault.Message;

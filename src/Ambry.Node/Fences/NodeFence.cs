@@ -6,6 +6,7 @@ using Ambry.Metadata.Storage;
 using Ambry.Node.Cluster;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Ambry.Server;
 using Microsoft.Extensions.Logging;
 
@@ -126,6 +127,7 @@ internal sealed class NodeFence : IAsyncDisposable
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail(fault.Message);
             if (!_isFailing)
             {
                 Log.FenceNotWritten(_logger, _disk.Name, fault.Message);
@@ -163,6 +165,7 @@ internal sealed class NodeFence : IAsyncDisposable
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail(fault.Message);
             Log.SettingsUnavailable(_logger, fault.Message);
         }
     }

@@ -12,7 +12,10 @@ namespace Ambry.Node.MetadataStore;
 internal sealed class LeaderGarbageCollection(
     ProcessMetadata metadataStore, IBlobRouter router, IMeterFactory meters, TimeProvider time, ILoggerFactory logs)
 {
-    private GarbageCollector? _garbageCollector;
+    private volatile GarbageCollector? _garbageCollector;
+
+    /// <summary>Thread safe.</summary>
+    public long Backlog => _garbageCollector?.QueueLengths.Sum() ?? 0;
 
     /// <summary>Waits until the metadata store is available.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)

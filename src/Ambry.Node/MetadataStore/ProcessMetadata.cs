@@ -169,6 +169,7 @@ internal sealed class ProcessMetadata
         }
         catch (Exception fault) when (fault is IOException or TimeoutException)
         {
+            WorkerStatus.Fail(fault.Message);
             Log.MetadataNotOpen(_logger, fault.Message);
             return false;
         }
@@ -184,6 +185,7 @@ internal sealed class ProcessMetadata
         CacheBytes = _settings.CacheBytes,
         Limits = _settings.Limits,
         Metrics = _metrics,
+        Workers = _setup.Workers,
         OnLogOpened = _setup.Check is { } check ? check.OnLogOpened : null,
     };
 
@@ -238,4 +240,6 @@ internal sealed record ProcessMetadataSetup(
 {
     /// <summary>Null opens the folder as it is.</summary>
     public MetadataCheck? Check { get; init; }
+
+    public WorkerRegistry Workers { get; init; } = new(Time);
 }

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.MetadataStore;
@@ -40,6 +41,7 @@ internal sealed class SettingsFollower(ISystemSettings settings, ILogger logger)
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail(fault.Message);
             if (!_isSilent)
             {
                 _isSilent = true;

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Ambry.Metadata;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 
 namespace Ambry.Node.MetadataStore;
 
@@ -19,10 +20,11 @@ internal sealed class UsageWorker(IQuotas quotas, IMeterFactory? meters)
             await quotas.ReconcileOwnersAsync(token);
             _metrics?.Publish(await quotas.ReadAsync(token));
         }
-        catch (IOException)
+        catch (IOException fault)
         {
             // An unavailable shard is reported elsewhere. Missing values are better than stale ones.
             _metrics?.Publish(null);
+            WorkerStatus.Fail(fault.Message);
         }
 
         return 0;

@@ -1,10 +1,12 @@
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Workers;
 
 /// <summary>
 /// Calls a worker's RunOnce repeatedly at the given <see cref="LoopInterval"/>, with backoff after failures. A failure
-/// is logged and never ends the loop. Dispose or the owner's token stops it; Dispose waits for the current run.
+/// is logged, recorded in the worker's status, and never ends the loop. Dispose or the owner's token stops it; Dispose
+/// waits for the current run.
 /// </summary>
 internal sealed class BackgroundLoop : IAsyncDisposable
 {
@@ -13,7 +15,6 @@ internal sealed class BackgroundLoop : IAsyncDisposable
 
     private readonly CancellationTokenSource _stop;
     private readonly Func<CancellationToken, ValueTask<int>> _runOnce;
-    private readonly string _name;
     private readonly LoopInterval _interval;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -23,7 +24,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
     /// <param name="stopping">Stops all loops together. One loop may wait on another, so they cannot be stopped
     /// sequentially.</param>
     public BackgroundLoop(
-        string name,
+        WorkerStatus status,
         Func<CancellationToken, ValueTask<int>> runOnce,
         LoopInterval interval,
         TimeProvider time,
@@ -31,13 +32,15 @@ internal sealed class BackgroundLoop : IAsyncDisposable
         CancellationToken stopping = default)
     {
         _stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        _name = name;
+        Status = status;
         _runOnce = runOnce;
         _interval = interval;
         _time = time;
         _logger = logger;
         _loop = Task.Run(RunAsync, CancellationToken.None);
     }
+
+    public WorkerStatus Status { get; }
 
     public async ValueTask DisposeAsync()
     {
@@ -53,7 +56,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
         {
             try
             {
-                int done = await _runOnce(_stop.Token);
+                int done = await RunOnceAsync();
                 failures = 0;
                 if (_interval.PausesAfter(done))
                 {
@@ -67,9 +70,23 @@ internal sealed class BackgroundLoop : IAsyncDisposable
             catch (Exception fault)
             {
                 failures = Math.Min(failures + 1, 10);
-                Log.WorkerFailed(_logger, _name, fault);
+                Log.WorkerFailed(_logger, Status.Name, fault);
                 await PauseAfterFailureAsync(failures);
             }
+        }
+    }
+
+    private async ValueTask<int> RunOnceAsync()
+    {
+        using WorkerStatus.Run run = Status.BeginRun();
+        try
+        {
+            return await _runOnce(_stop.Token);
+        }
+        catch (Exception fault) when (!_stop.IsCancellationRequested)
+        {
+            WorkerStatus.Fail(fault.Message);
+            throw;
         }
     }
 

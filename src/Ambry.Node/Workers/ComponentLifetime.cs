@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Workers;
@@ -7,10 +8,12 @@ namespace Ambry.Node.Workers;
 /// closes the components in reverse order. A failure to close one is logged, and the others are still closed. Not
 /// thread safe.
 /// </summary>
-internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
+internal sealed class ComponentLifetime(WorkerRegistry workers, ILogger logger) : IAsyncDisposable
 {
     private readonly Stack<IAsyncDisposable> _components = new();
     private readonly CancellationTokenSource _stopping = new();
+
+    public WorkerRegistry Workers => workers;
 
     /// <summary>Cancelled when shutdown begins.</summary>
     public CancellationToken Stopping => _stopping.Token;
@@ -24,13 +27,15 @@ internal sealed class ComponentLifetime(ILogger logger) : IAsyncDisposable
     }
 
     /// <summary>Runs a worker until shutdown.</summary>
+    /// <param name="backlog">See <see cref="WorkerRegistry.Add"/>.</param>
     public void Drive(
         string name,
         Func<CancellationToken, ValueTask<int>> runOnce,
         LoopInterval interval,
         TimeProvider time,
-        ILogger log) =>
-        Own(new BackgroundLoop(name, runOnce, interval, time, log, _stopping.Token));
+        ILogger log,
+        Func<long?>? backlog = null) =>
+        Own(new BackgroundLoop(workers.Add(name, backlog), runOnce, interval, time, log, _stopping.Token));
 
     public async ValueTask DisposeAsync()
     {

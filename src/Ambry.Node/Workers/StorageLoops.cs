@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Server;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,8 @@ namespace Ambry.Node.Workers;
 /// ones. One caller at a time.
 /// </summary>
 internal sealed class StorageLoops(
-    StorageNode node, TimeProvider time, ILogger logger, CancellationToken stopping) : IAsyncDisposable
+    StorageNode node, WorkerRegistry registry, TimeProvider time, ILogger logger, CancellationToken stopping)
+    : IAsyncDisposable
 {
     private readonly Dictionary<NodeWorker, BackgroundLoop> _loops = [];
 
@@ -16,14 +18,11 @@ internal sealed class StorageLoops(
     public async ValueTask FollowAsync()
     {
         IReadOnlyList<NodeWorker> workers = node.Workers;
-        foreach (NodeWorker worker in workers)
+        foreach (NodeWorker worker in workers.Where(worker => !_loops.ContainsKey(worker)))
         {
-            if (!_loops.ContainsKey(worker))
-            {
-                LoopInterval interval = IntervalOf(worker.Kind);
-                _loops.Add(
-                    worker, new BackgroundLoop(worker.Name, worker.RunOnceAsync, interval, time, logger, stopping));
-            }
+            WorkerStatus status = registry.Add(worker.Name, worker.Backlog);
+            LoopInterval interval = IntervalOf(worker.Kind);
+            _loops.Add(worker, new BackgroundLoop(status, worker.RunOnceAsync, interval, time, logger, stopping));
         }
 
         await StopAsync([.. _loops.Keys.Except(workers)]);
@@ -65,6 +64,7 @@ internal sealed class StorageLoops(
             if (_loops.Remove(worker, out BackgroundLoop? loop))
             {
                 await loop.DisposeAsync();
+                registry.Remove(loop.Status);
             }
         }
     }

@@ -60,6 +60,8 @@ public sealed class BackupWorker
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail(fault.Message);
+
             // The metadata store logs its own outages.
             if (isDue)
             {

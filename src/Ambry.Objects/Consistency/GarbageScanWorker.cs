@@ -62,6 +62,8 @@ public sealed class GarbageScanWorker(
         }
         catch (IOException fault)
         {
+            WorkerStatus.Fail(fault.Message);
+
             // The metadata store logs its own outages.
             if (isDue)
             {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Ambry.Metadata;
+using Ambry.Protocol;
 
 namespace Ambry.Objects.Lifecycle;
 
@@ -33,9 +34,10 @@ public sealed class LifecycleWorker(LifecycleServices services)
             await BeginDayAsync(token);
             buckets = await services.Metadata.ListBucketsAsync(token);
         }
-        catch (IOException)
+        catch (IOException fault)
         {
             // The metadata store logs its own outages.
+            WorkerStatus.Fail(fault.Message);
             return 0;
         }
 
@@ -49,6 +51,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
             }
             catch (Exception fault) when (fault is IOException or InvalidDataException)
             {
+                WorkerStatus.Fail($"bucket {bucket.Name}: {fault.Message}");
                 services.Metrics?.LifecycleFailed();
                 Log.LifecycleInterrupted(services.Logger, bucket.Id.Value, fault.Message);
             }

@@ -137,6 +137,7 @@ public sealed class BackgroundDeleter
         if (attempts >= _options.BackgroundDeleteAttempts)
         {
             GiveUp();
+            WorkerStatus.Fail($"blob {item.Id} was not deleted: {result.Error}");
             Log.BackgroundDeleteDropped(_logger, item.Id, attempts, result.Error);
             return false;
         }

@@ -1,4 +1,5 @@
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Host;
@@ -17,7 +18,7 @@ public sealed class BackgroundLoopTests
     {
         var runs = 0;
         await using var loop = new BackgroundLoop(
-            "worker", _ => ValueTask.FromResult(++runs % 3 == 0 ? 0 : 1), Pace, _time, _logger);
+            Named("worker"), _ => ValueTask.FromResult(++runs % 3 == 0 ? 0 : 1), Pace, _time, _logger);
         for (var round = 1; round <= 4; round++)
         {
             var timer = await _time.NextAsync();
@@ -30,11 +31,44 @@ public sealed class BackgroundLoopTests
     }
 
     [Fact]
+    public async Task The_status_has_thrown_and_handled_faults_and_keeps_the_last_after_a_recovery()
+    {
+        var runs = new Queue<Action>(
+        [
+            () => throw new IOException("thrown\nfault"),
+            () => Array.ForEach(["first", "second"], WorkerStatus.Fail),
+            () => { },
+        ]);
+        await using var loop = new BackgroundLoop(Named("worker"), RunAsync, Pace, _time, _logger);
+
+        foreach (var expected in new[] { (true, 1L, "thrown fault"), (true, 2L, "second"), (false, 2L, "second") })
+        {
+            var timer = await _time.NextAsync();
+            WorkerStatus.Fail("outside a run");
+            WorkerReport report = loop.Status.ToReport();
+            (report.IsFailing, report.Failures, report.LastError!).ShouldBe(expected);
+            (report.LastRunAt is null, report.RunningSince is null, report.Backlog).ShouldBe((false, true, null));
+            if (runs.Count > 0)
+            {
+                timer.Fire();
+            }
+        }
+
+        async ValueTask<int> RunAsync(CancellationToken token)
+        {
+            await Task.Yield();
+            runs.Dequeue()();
+            return 0;
+        }
+    }
+
+    [Fact]
     public async Task Work_in_bulk_pauses_after_a_small_run()
     {
         var done = new Queue<int>([10, 11, 9, 10]);
         await using var loop = new BackgroundLoop(
-            "worker", _ => ValueTask.FromResult(done.Dequeue()), LoopInterval.WhenFewerThan(10, Pause), _time, _logger);
+            Named("worker"), _ => ValueTask.FromResult(done.Dequeue()), LoopInterval.WhenFewerThan(10, Pause),
+            _time, _logger);
 
         (await _time.NextAsync()).DueTime.ShouldBe(Pause);
         done.ShouldBe([10]);
@@ -46,8 +80,8 @@ public sealed class BackgroundLoopTests
         using var stopping = new CancellationTokenSource();
         var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var holds = new BackgroundLoop("holds", HoldAsync, Pace, _time, _logger, stopping.Token);
-        var waits = new BackgroundLoop("waits", WaitAsync, Pace, _time, _logger, stopping.Token);
+        var holds = new BackgroundLoop(Named("holds"), HoldAsync, Pace, _time, _logger, stopping.Token);
+        var waits = new BackgroundLoop(Named("waits"), WaitAsync, Pace, _time, _logger, stopping.Token);
 
         // A loop that is stopped before it ran would never let go of what the other waits for.
         await begun.Task;
@@ -77,7 +111,7 @@ public sealed class BackgroundLoopTests
     {
         var runs = 0;
         await using var loop = new BackgroundLoop(
-            "worker", _ => ValueTask.FromResult(++runs), LoopInterval.AfterEveryRun(Pause), _time, _logger);
+            Named("worker"), _ => ValueTask.FromResult(++runs), LoopInterval.AfterEveryRun(Pause), _time, _logger);
         for (var round = 1; round <= 4; round++)
         {
             var timer = await _time.NextAsync();
@@ -93,7 +127,7 @@ public sealed class BackgroundLoopTests
     public async Task A_failure_is_logged_and_pauses_longer_each_time_up_to_a_limit()
     {
         await using var loop = new BackgroundLoop(
-            "worker", _ => throw new InvalidOperationException("broken"), Pace, _time, _logger);
+            Named("worker"), _ => throw new InvalidOperationException("broken"), Pace, _time, _logger);
         foreach (var seconds in (int[])[2, 4, 8, 16, 30, 30, 30])
         {
             var timer = await _time.NextAsync();
@@ -110,7 +144,7 @@ public sealed class BackgroundLoopTests
     {
         var runs = 0;
         await using var loop = new BackgroundLoop(
-            "worker",
+            Named("worker"),
             _ => ++runs is 1 or 2 or 4 ? throw new InvalidOperationException("broken") : ValueTask.FromResult(0),
             Pace,
             _time,
@@ -126,14 +160,14 @@ public sealed class BackgroundLoopTests
     [Fact]
     public async Task Dispose_ends_a_pause_and_waits_for_the_run_under_way()
     {
-        var idle = new BackgroundLoop("idle", _ => ValueTask.FromResult(0), Pace, _time, _logger);
+        var idle = new BackgroundLoop(Named("idle"), _ => ValueTask.FromResult(0), Pace, _time, _logger);
         await _time.NextAsync();
         await idle.DisposeAsync();
 
         var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var end = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         var busy = new BackgroundLoop(
-            "busy",
+            Named("busy"),
             async token =>
             {
                 begun.TrySetResult();
@@ -151,4 +185,6 @@ public sealed class BackgroundLoopTests
         await disposal;
         _logger.Texts.ShouldBeEmpty();
     }
+
+    private WorkerStatus Named(string name) => new(name, _time);
 }

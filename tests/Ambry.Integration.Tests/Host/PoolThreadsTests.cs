@@ -1,5 +1,6 @@
 using Ambry.Host.Serving;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Host;
@@ -15,7 +16,8 @@ public sealed class PoolThreadsTests
         int looks = 0;
         try
         {
-            await using BackgroundLoop loop = new PoolThreads().Watch(() => ++looks > 1, log);
+            await using BackgroundLoop loop =
+                new PoolThreads().Watch(() => ++looks > 1, new WorkerRegistry(TimeProvider.System), log);
 
             await logged.Task.WaitAsync(TimeSpan.FromSeconds(60));
 

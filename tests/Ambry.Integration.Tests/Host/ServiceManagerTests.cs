@@ -45,7 +45,8 @@ public sealed class ServiceManagerTests : IDisposable
         var setup = new ProcessMetadataSetup(
             null, DurabilityMode.Group, true, new RandomIdSource(), TimeProvider.System, new NullLoggerFactory(), null);
         var unopened = new ProcessMetadata(DevDefaults.For(_folder).MetadataStore, setup);
-        await using var gateway = new LateGateway(unopened.StoreAsync, (_, _) => null!, NullLogger.Instance);
+        await using var gateway = new LateGateway(
+            unopened.StoreAsync, (_, _) => null!, setup.Workers, NullLogger.Instance);
         using var stop = new CancellationTokenSource();
 
         var reports = ServiceManager.ReportUntilStopAsync(_ => $"@{_folder}", gateway, NullLogger.Instance, stop.Token);

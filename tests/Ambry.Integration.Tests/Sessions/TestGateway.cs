@@ -48,7 +48,7 @@ internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, S
     public async Task StartAsync(Keys root, IEnumerable<string> privateOrigins, RecordingLogger logs)
     {
         var options = new GatewayOptions { Domains = ["s3.test"] };
-        _parts = new ComponentLifetime(logs);
+        _parts = new ComponentLifetime(new WorkerRegistry(TimeProvider.System), logs);
         _accounts = S3Component.OpenAccounts(new RootCredentials(root.AccessKey, root.Secret, false), seal, logs);
         _access = new AccessFollower(_accounts, _keys, time, logs);
         Credentials = new SessionCredentials(_accounts, _accounts.Iam, _keys, _access);

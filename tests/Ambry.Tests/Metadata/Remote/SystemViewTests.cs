@@ -70,7 +70,7 @@ public sealed class SystemViewTests : IAsyncDisposable
         var client = new HeldClient(_members.ClientOf(null));
         var (view, _) = await OpenAsync(client);
         using var stop = new CancellationTokenSource();
-        var following = view.RunAsync(stop.Token);
+        var following = view.RunAsync(new WorkerStatus("view", TimeProvider.System), stop.Token);
         await client.LastAnswerHeld.Task.InTimeAsync();
 
         await CreateAsync("new");
