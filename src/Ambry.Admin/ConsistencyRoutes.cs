@@ -1,6 +1,5 @@
 using Ambry.Admin.Jobs;
 using Ambry.Configuration;
-using Ambry.Objects.Consistency;
 
 namespace Ambry.Admin;
 
@@ -19,26 +18,20 @@ internal static class ConsistencyRoutes
     /// <param name="jobs">Null until the process is open.</param>
     public static IEnumerable<AdminRoute> Create(Func<ConsistencyJobs?> consistency, Func<AdminJobs?> jobs)
     {
-        yield return Starting("verify", (call, open) => (open.Verify(new VerifyOptions
-        {
-            Bucket = call.Context.Request.Query["bucket"] is { Count: > 0 } bucket ? bucket.ToString() : null,
-            ReadsContent = IsTrue(call, "content"),
-        }), ""));
+        yield return Starting("verify", (call, open) =>
+            (open.Verify(call.Context.Request.Query["bucket"], IsTrue(call, "content")), ""));
         yield return Starting("orphans", ScanGarbage);
-        yield return Starting("rebuild", (call, open) => (open.Rebuild(new RebuildOptions
-        {
-            IsDryRun = IsTrue(call, "dryRun"),
-        }), ""));
+        yield return Starting("rebuild", (call, open) => (open.Rebuild(IsTrue(call, "dryRun")), ""));
 
-        AdminRoute Starting(string kind, Func<AdminCall, ConsistencyJobs, (JobWork? Work, string Refusal)> work) =>
-            JobRoutes.Starting($"/mapping/{kind}", kind, jobs, call => consistency() is { } open
+        AdminRoute Starting(string kind, Func<AdminCall, ConsistencyJobs, (JobPlan? Plan, string Refusal)> work) =>
+            JobRoutes.Starting($"/mapping/{kind}", jobs, call => consistency() is { } open
                 ? work(call, open)
                 : (null, NoGateway));
     }
 
-    private static (JobWork? Work, string Refusal) ScanGarbage(AdminCall call, ConsistencyJobs open)
+    private static (JobPlan? Plan, string Refusal) ScanGarbage(AdminCall call, ConsistencyJobs open)
     {
-        var options = new GarbageScanOptions { IsDryRun = !IsTrue(call, "delete") };
+        TimeSpan? minAge = null;
         if (call.Context.Request.Query["minAge"] is { Count: > 0 } given)
         {
             if (!Quantity.TryParseDuration(given.ToString(), out TimeSpan age) || age < TimeSpan.FromHours(1))
@@ -46,7 +39,7 @@ internal static class ConsistencyRoutes
                 return (null, "minAge has to be a duration of an hour or more, such as 2d");
             }
 
-            options.MinAge = age;
+            minAge = age;
         }
 
         var givenUp = new HashSet<Guid>();
@@ -60,8 +53,7 @@ internal static class ConsistencyRoutes
             givenUp.Add(generation);
         }
 
-        options.ForcedGenerations = givenUp;
-        return (open.ScanGarbage(options), "");
+        return (open.ScanGarbage(IsTrue(call, "delete"), minAge, [.. givenUp]), "");
     }
 
     private static bool IsTrue(AdminCall call, string name) => call.Context.Request.Query[name] == "true";

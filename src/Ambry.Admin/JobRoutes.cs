@@ -18,35 +18,38 @@ internal static class JobRoutes
     /// <param name="jobs">Null until the process is open.</param>
     public static IEnumerable<AdminRoute> Create(Func<AdminJobs?> jobs, TimeProvider time)
     {
-        yield return new AdminRoute("GET", "/jobs", call => jobs()?.Last is { } job
+        yield return new AdminRoute("GET", "/jobs", call => jobs()?.All is [var job, ..]
             ? ShowAsync(call, job, time)
             : call.NotFoundAsync("no job was begun since the process started"));
-        yield return new AdminRoute("DELETE", "/jobs/{}", call => jobs()?.TryCancel(call.Names[0]) == true
-            ? call.LineAsync(StatusCodes.Status202Accepted, "stopping")
-            : call.NotFoundAsync("no such job runs"));
+        yield return new AdminRoute("DELETE", "/jobs/{}", async call => await (
+            jobs() is { } open && await open.TryCancelAsync(call.Names[0])
+                ? call.LineAsync(StatusCodes.Status202Accepted, "stopping")
+                : call.NotFoundAsync("no such job runs")));
     }
 
     /// <summary>Creates a route that starts a job.</summary>
     /// <param name="work">Returns the work, or null and the reason why it cannot run here.</param>
     public static AdminRoute Starting(
-        string path, string kind, Func<AdminJobs?> jobs, Func<AdminCall, (JobWork? Work, string Refusal)> work) =>
-        new("POST", path, call =>
+        string path, Func<AdminJobs?> jobs, Func<AdminCall, (JobPlan? Plan, string Refusal)> work) =>
+        new("POST", path, async call =>
         {
             if (jobs() is not { } open)
             {
-                return call.LineAsync(StatusCodes.Status503ServiceUnavailable, "starting");
+                await call.LineAsync(StatusCodes.Status503ServiceUnavailable, "starting");
+                return;
             }
 
-            (JobWork? todo, string refusal) = work(call);
-            if (todo is null)
+            (JobPlan? plan, string refusal) = work(call);
+            if (plan is null)
             {
-                return call.NotFoundAsync(refusal);
+                await call.NotFoundAsync(refusal);
+                return;
             }
 
-            return open.TryStart(kind, todo) is { } job
-                ? AnswerAsync(call, StatusCodes.Status202Accepted, job)
-                : call.LineAsync(
-                    StatusCodes.Status409Conflict, $"not now: the job {open.Last?.Kind} runs; see GET /jobs");
+            (AdminJob? job, refusal) = await open.StartAsync(plan);
+            await (job is null
+                ? call.LineAsync(StatusCodes.Status409Conflict, refusal)
+                : AnswerAsync(call, StatusCodes.Status202Accepted, job));
         });
 
     private static async Task ShowAsync(AdminCall call, AdminJob job, TimeProvider time)
@@ -75,7 +78,7 @@ internal static class JobRoutes
         json.WriteString("state", end is null
             ? "running"
             : JsonNamingPolicy.CamelCase.ConvertName(end.Outcome.ToString()));
-        json.WriteString("startedAt", job.StartedAt);
+        json.WriteString("startedAt", job.Record.StartedAt);
         if (end is not null)
         {
             json.WriteString("endedAt", end.At);

@@ -28,7 +28,7 @@ internal static class KmsRoutes
         yield return Change("disable", "disabled", (keys, call) => keys.EnableAsync(NameOf(call), false, call.Token));
         yield return Change(
             "cancel-deletion", "stays, disabled", (keys, call) => keys.CancelDeletionAsync(NameOf(call), call.Token));
-        yield return JobRoutes.Starting("/kms/keys/{}/schedule-deletion", "schedule-deletion", jobs, call =>
+        yield return JobRoutes.Starting("/kms/keys/{}/schedule-deletion", jobs, call =>
             kms() is not { } open ? (null, NoGateway)
             : call.TryNumber("days", 30, out long days) ? (ScheduleDeletion(open, NameOf(call), days), "")
             : (null, "days must be a number"));
@@ -63,7 +63,10 @@ internal static class KmsRoutes
         }
     }
 
-    private static JobWork ScheduleDeletion(NodeKms kms, string name, long days) => async (_, token) =>
+    private static JobPlan ScheduleDeletion(NodeKms kms, string name, long days) =>
+        new("schedule-deletion", DeletionWork(kms, name, days)) { Claim = $"schedule-deletion {name}" };
+
+    private static JobWork DeletionWork(NodeKms kms, string name, long days) => async (_, token) =>
     {
         try
         {

@@ -18,15 +18,15 @@ internal static class LifecycleRoutes
     {
         yield return new AdminRoute("GET", "/buckets/{}/lifecycle", call =>
             services() is { } open ? ReportAsync(call, open) : call.NotFoundAsync(NoGateway));
-        yield return JobRoutes.Starting("/buckets/{}/lifecycle/dry-run", "lifecycle dry run", jobs, call =>
+        yield return JobRoutes.Starting("/buckets/{}/lifecycle/dry-run", jobs, call =>
             services() is { } open ? DryRun(call, open) : (null, NoGateway));
     }
 
-    private static (JobWork? Work, string Refusal) DryRun(AdminCall call, LifecycleServices services)
+    private static (JobPlan? Plan, string Refusal) DryRun(AdminCall call, LifecycleServices services)
     {
         bool withDisabled = call.Context.Request.Query["disabled"] == "true";
         return call.TryNumber("days", absent: 0, out long days) && days <= DaysMax
-            ? (new LifecycleDryRun(services, call.Names[0], days, withDisabled).RunAsync, "")
+            ? (new LifecycleDryRun(services).Plan(call.Names[0], days, withDisabled), "")
             : (null, $"days must be a number from 0 to {DaysMax}");
     }
 

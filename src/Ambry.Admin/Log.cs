@@ -17,6 +17,15 @@ internal static partial class Log
     [LoggerMessage(8017, LogLevel.Error, "Job {Kind} {Id} failed.")]
     public static partial void JobFailed(ILogger logger, string kind, string id, Exception fault);
 
+    [LoggerMessage(8070, LogLevel.Warning, "The job file {Path} is ignored: {Fault}")]
+    public static partial void JobFileIgnored(ILogger logger, string path, string fault);
+
+    [LoggerMessage(8071, LogLevel.Warning, "The record of job {Id} cannot be updated: {Fault}")]
+    public static partial void JobNotStored(ILogger logger, string id, string fault);
+
+    [LoggerMessage(8072, LogLevel.Warning, "Job {Id} will not continue after a restart: {Fault}")]
+    public static partial void JobWillNotResume(ILogger logger, string id, string fault);
+
     /// <summary>The audit line for an operator's change or read of secrets, in its own category.</summary>
     /// <param name="who">The name of the token.</param>
     /// <param name="request">Method and target.</param>

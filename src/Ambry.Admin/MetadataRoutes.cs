@@ -22,12 +22,12 @@ internal static class MetadataRoutes
         yield return Members("add", (admin, node, progress, token) => admin.AddMemberAsync(node, progress, token));
         yield return Members(
             "remove", (admin, node, progress, token) => admin.RemoveMemberAsync(node, progress, token));
-        yield return JobRoutes.Starting("/mapping/balance", "balance", jobs, _ => Admin() is { } admin
-            ? (Change((progress, token) => admin.BalanceLeadersAsync(progress, token)), "")
+        yield return JobRoutes.Starting("/mapping/balance", jobs, _ => Admin() is { } admin
+            ? (Change("balance", (progress, token) => admin.BalanceLeadersAsync(progress, token)), "")
             : (null, NotReplicated));
 
         AdminRoute Members(string verb, MemberChange change) =>
-            JobRoutes.Starting($"/mapping/members/{{}}/{verb}", $"{verb}-member", jobs, call =>
+            JobRoutes.Starting($"/mapping/members/{{}}/{verb}", jobs, call =>
             {
                 if (Admin() is not { } admin)
                 {
@@ -35,20 +35,25 @@ internal static class MetadataRoutes
                 }
 
                 return Configuration.PeerRoutes.TryNode(call.Names[0], out DataNodeId node)
-                    ? (Change((progress, token) => change(admin, node, progress, token)), "")
+                    ? (Change($"{verb}-member", (progress, token) => change(admin, node, progress, token)), "")
                     : (null, "a member is HOST:PORT");
             });
     }
 
-    private static JobWork Change(
-        Func<IProgress<MetadataProgress>, CancellationToken, ValueTask<MetadataChange>> change) =>
-        async (job, token) =>
+    /// <summary>Does not resume: the operator may have changed the members through another process meanwhile.</summary>
+    private static JobPlan Change(
+        string kind, Func<IProgress<MetadataProgress>, CancellationToken, ValueTask<MetadataChange>> change)
+    {
+        return new JobPlan(kind, RunAsync) { Claim = "members" };
+
+        async Task<JobResult> RunAsync(AdminJob job, CancellationToken token)
         {
             MetadataChange done = await change(new ShardProgress(job), token);
             return done.Failure is { } failure
                 ? throw new IOException(failure)
                 : new JobResult(IsClean: true, $"{done.DoneShards.Count} shards");
-        };
+        }
+    }
 
     private static async Task StatusAsync(AdminCall call, ShardedMetadataStore? store, IMetadataAdmin? admin)
     {

@@ -1,5 +1,4 @@
 using Ambry.Admin.Jobs;
-using Ambry.Node.MetadataStore;
 using Ambry.Objects.Backups;
 using Ambry.Protocol;
 using Microsoft.AspNetCore.Http;
@@ -22,9 +21,9 @@ internal static class StoredBackupRoutes
         yield return new AdminRoute("GET", "/mapping/backups", call => AnswerAsync(call, backups(), ListAsync));
         yield return new AdminRoute("DELETE", "/mapping/backups/{}", call => AnswerAsync(call, backups(), DeleteAsync));
         yield return JobRoutes.Starting(
-            "/mapping/backups/take", "backup", jobs, _ => (backups() is { } open ? Take(open) : null, NotHere));
+            "/mapping/backups/take", jobs, _ => (backups() is { } open ? new BackupJobs(open).Take() : null, NotHere));
         yield return JobRoutes.Starting(
-            "/mapping/backups/find", "find-backups", jobs, _ => (backups() is { } open ? Find(open) : null, NotHere));
+            "/mapping/backups/find", jobs, _ => (backups() is { } open ? new BackupJobs(open).Find() : null, NotHere));
     }
 
     private static async Task AnswerAsync(
@@ -74,32 +73,4 @@ internal static class StoredBackupRoutes
         await (BlobId.TryParse(call.Names[0], out BlobId blob) && await backups.TryDeleteAsync(blob, call.Token)
             ? call.LineAsync(StatusCodes.Status200OK, "deleted")
             : call.NotFoundAsync("there is no such backup; see 'ambryctl mapping backups find'"));
-
-    private static JobWork Take(BackupWorker backups) => async (job, token) =>
-    {
-        StoredBackup backup = await backups.TakeAsync(token);
-        job.Count("items", backup.Label.Items);
-        job.Count("bytes", backup.SizeBytes);
-        return new JobResult(IsClean: true, $"the backup {backup.Blob} is stored");
-    };
-
-    private static JobWork Find(BackupWorker backups) => async (job, token) =>
-    {
-        FoundBackups found = await new BackupSearch(backups.Services.Listing, backups.Services.Router).RunAsync(token);
-        BackupCatalog catalog = await backups.ReadCatalogAsync(token);
-        int earlier = 0;
-        foreach (StoredBackup backup in found.Backups)
-        {
-            bool isOwn = catalog.Backups.Concat(catalog.Expired).Any(own => own.Blob == backup.Blob)
-                || catalog.Unfinished.Contains(backup.Label.Id);
-            earlier += isOwn ? 0 : 1;
-            job.Find(BackupText.Of(backup) + (isOwn ? "" : "  (of an earlier store)"));
-        }
-
-        job.Count("backups", found.Backups.Count);
-        job.Count("of earlier stores", earlier);
-        return found.IsComplete
-            ? new JobResult(IsClean: true, "every replica was searched")
-            : new JobResult(IsClean: false, string.Join("; ", BackupText.GapsOf(found)));
-    };
 }

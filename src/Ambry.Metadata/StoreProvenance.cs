@@ -66,6 +66,20 @@ public sealed record StoreProvenance(DateTimeOffset MarkedAt, IReadOnlyList<Guid
     public static async ValueTask<DateTimeOffset?> FindBornAtAsync(ISystemSettings settings, CancellationToken token) =>
         (await FindIdsAsync(settings, token))?.BornAt;
 
+    /// <summary>
+    /// Returns a text that changes with every restore, rebuild and accepted rollback; null for a store without an id.
+    /// Writes nothing.
+    /// </summary>
+    /// <exception cref="IOException">The system shard is unavailable.</exception>
+    public static async ValueTask<string?> FindEpochAsync(ISystemSettings settings, CancellationToken token)
+    {
+        var markedAt = TryParse(await settings.FindAsync(SettingName, token))?.MarkedAt;
+        ulong rebuild = await FindRebuildVersionAsync(settings, token);
+        return await FindBornAtAsync(settings, token) is { } bornAt
+            ? FormattableString.Invariant($"{bornAt.UtcTicks}-{markedAt?.UtcTicks ?? 0}-{rebuild}")
+            : null;
+    }
+
     private static async ValueTask<KnownIds?> FindIdsAsync(ISystemSettings settings, CancellationToken token) =>
         await settings.FindAsync(MetadataIdentityRecord.Setting, token) is { } setting
             ? MetadataIdentityRecord.Decode(setting.Value.Span)

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Ambry.Protocol;
 
 /// <summary>
@@ -87,4 +89,4 @@ public sealed record WorkerReport(
     long Failures,
     string? LastError,
     DateTimeOffset? LastErrorAt,
-    long? Backlog);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Backlog);

@@ -1,31 +1,39 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
 using Ambry.Protocol;
 
 namespace Ambry.Admin.Jobs;
 
-/// <summary>A running or finished admin job. Thread safe: the worker updates it, and any thread may read it.</summary>
-internal sealed class AdminJob(string id, string kind, DateTimeOffset startedAt)
+/// <summary>
+/// A running or finished admin job. Thread safe: the work updates it, any thread may read it, and <c>_gate</c> guards
+/// changes of the record.
+/// </summary>
+/// <param name="onCheckpoint">Stores the record when that is due.</param>
+internal sealed class AdminJob(JobRecord record, Func<AdminJob, ValueTask>? onCheckpoint = null)
 {
     /// <summary>More lines than a person reads; counting continues past the limit.</summary>
     private const int FindingsMax = 1000;
 
-    private readonly ConcurrentDictionary<string, long> _counters = new(StringComparer.Ordinal);
-    private readonly ConcurrentQueue<string> _findings = new();
+    private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<string, long> _counters = new(record.Counters, StringComparer.Ordinal);
+    private readonly ConcurrentQueue<string> _findings = new(record.Findings);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile JobEnd? _end;
-    private int _findingCount;
+    private volatile JobRecord _record = record;
+    private volatile JobEnd? _end = record.End;
+    private int _findingCount = record.FindingCount;
 
-    public string Id { get; } = id;
+    public string Id => _record.Id;
 
-    public string Kind { get; } = kind;
+    public string Kind => _record.Kind;
 
-    public DateTimeOffset StartedAt { get; } = startedAt;
+    /// <summary>What a restart finds: the job at its last checkpoint, or at its end.</summary>
+    public JobRecord Record => _record;
 
-    /// <summary>Null while it runs.</summary>
+    /// <summary>Null while it runs, and until its end is stored.</summary>
     public JobEnd? End => _end;
 
     /// <summary>Completes when the job ends.</summary>
-    public Task Ended => _ended.Task;
+    public Task Ended => _end is null ? _ended.Task : Task.CompletedTask;
 
     /// <summary>The job's progress or final counts.</summary>
     public IEnumerable<KeyValuePair<string, long>> Counters
@@ -46,6 +54,8 @@ internal sealed class AdminJob(string id, string kind, DateTimeOffset startedAt)
 
     public void Count(string what, long value) => _counters[what] = value;
 
+    public long CountOf(string what) => _counters.GetValueOrDefault(what);
+
     /// <param name="line">Shown on an operator's terminal; may contain arbitrary names.</param>
     public void Find(PlainText line)
     {
@@ -55,11 +65,36 @@ internal sealed class AdminJob(string id, string kind, DateTimeOffset startedAt)
         }
     }
 
-    public void Finish(JobEnd end)
+    /// <summary>The state of the job's plan, or of its last checkpoint.</summary>
+    public T StateAs<T>() => _record.State.Deserialize<T>(JobRecord.Json)!;
+
+    /// <summary>Lets a restart continue from this state, with the present counters and findings.</summary>
+    public ValueTask CheckpointAsync<T>(T state)
     {
-        _end = end;
+        JsonElement json = JsonSerializer.SerializeToElement(state, JobRecord.Json);
+        Change(now => WithProgress(now) with { State = json });
+        return onCheckpoint?.Invoke(this) ?? ValueTask.CompletedTask;
+    }
+
+    public void Change(Func<JobRecord, JobRecord> change)
+    {
+        lock (_gate)
+        {
+            _record = change(_record);
+        }
+    }
+
+    /// <summary>Puts the end into the record. Readers see it after <see cref="PublishEnd"/>.</summary>
+    public void Finish(JobEnd end) => Change(now => WithProgress(now) with { End = end, State = default });
+
+    public void PublishEnd()
+    {
+        _end = _record.End;
         _ended.SetResult();
     }
+
+    private JobRecord WithProgress(JobRecord now) =>
+        now with { Counters = Counters.ToDictionary(), FindingCount = FindingCount, Findings = [.. _findings] };
 }
 
 /// <summary>How a job ended.</summary>
@@ -74,8 +109,11 @@ internal enum JobOutcome
     /// <summary>The job could not finish.</summary>
     Failed,
 
-    /// <summary>An operator or a shutdown stopped the job.</summary>
+    /// <summary>An operator stopped the job.</summary>
     Cancelled,
+
+    /// <summary>The process ended, and the job was not resumed.</summary>
+    Interrupted,
 }
 
 /// <param name="Line">A summary; may be empty.</param>

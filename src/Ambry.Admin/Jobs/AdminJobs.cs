@@ -1,107 +1,138 @@
+using System.Text.Json;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Admin.Jobs;
 
 /// <summary>
-/// Runs one admin job at a time and keeps the last result. Thread safe. Dispose cancels the running job and waits for
-/// it.
+/// The admin jobs of a process: admits those that do not conflict, keeps the last results, and resumes unfinished jobs
+/// after a restart. Thread safe, under <c>_gate</c>. Dispose stops the running jobs and waits for them.
 /// </summary>
-internal sealed class AdminJobs(TimeProvider time, IIdSource ids, ILogger logger) : IAsyncDisposable
+internal sealed class AdminJobs(IDisk disk, IJobHost host, TimeProvider time, IIdSource ids, ILogger logger)
+    : IAsyncDisposable
 {
+    /// <summary>Each job paces itself, so this bounds their load together.</summary>
+    public const int RunningMax = 8;
+
+    public const int EndedMax = 32;
+
     private readonly Lock _gate = new();
-    private AdminJob? _last;
-    private CancellationTokenSource? _stop;
-    private Task _running = Task.CompletedTask;
+    private readonly JobFiles _files = new(disk, logger);
+
+    // Oldest first.
+    private readonly List<AdminJob> _jobs = [];
+    private readonly Dictionary<string, JobRun> _runs = [];
     private bool _isClosed;
 
-    /// <summary>The running job, else the last one; null before the first.</summary>
-    public AdminJob? Last
+    /// <summary>The running and the last ended jobs, newest first.</summary>
+    public IReadOnlyList<AdminJob> All
     {
         get
         {
             lock (_gate)
             {
-                return _last;
+                return [.. Enumerable.Reverse(_jobs)];
             }
         }
     }
 
-    /// <summary>Null while another job runs, and during shutdown.</summary>
-    public AdminJob? TryStart(string kind, JobWork work)
+    /// <summary>Loads the stored jobs, and resumes the unfinished ones in the background. Call it once.</summary>
+    public async Task LoadAsync(CancellationToken token)
     {
+        List<JobRecord> records = await _files.ReadAllAsync(token);
         lock (_gate)
         {
-            if (_isClosed || _last is { End: null })
+            foreach (JobRecord record in records.OrderBy(record => record.Number))
             {
-                return null;
+                if (record.End is null)
+                {
+                    AddLocked(record).Resume();
+                }
+                else
+                {
+                    _jobs.Add(new AdminJob(record));
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns the job once its record is stored, or null and the reason why it cannot start now.</summary>
+    public async Task<(AdminJob? Job, string Refusal)> StartAsync(JobPlan plan)
+    {
+        JobRun run;
+        Task stored;
+        AdminJob[] expired;
+        lock (_gate)
+        {
+            if (FindRefusalLocked(plan) is { } refusal)
+            {
+                return (null, refusal);
             }
 
-            var job = new AdminJob(ids.NextId().ToString("N"), kind, time.GetUtcNow());
-            var stop = new CancellationTokenSource();
-            _last = job;
-            _stop = stop;
-            _running = Task.Run(() => RunAsync(job, work, stop), CancellationToken.None);
-            return job;
+            // A job that ran long has ended last, although it started first.
+            expired = [.. _jobs.Where(job => job.End is not null).OrderBy(job => job.End!.At).SkipLast(EndedMax - 1)];
+            run = AddLocked(new JobRecord(ids.NextId().ToString("N"), plan.Kind, time.GetUtcNow())
+            {
+                Number = _jobs.Count == 0 ? 1 : _jobs[^1].Record.Number + 1,
+                Claim = plan.Claim,
+                RunsAlone = plan.RunsAlone,
+                State = plan.State is null ? default : JsonSerializer.SerializeToElement(plan.State, JobRecord.Json),
+            });
+            _jobs.RemoveAll(expired.Contains);
+            Array.ForEach(expired, job => _runs.Remove(job.Id));
+            stored = run.Start(plan);
         }
+
+        Array.ForEach(expired, job => _files.Delete(job.Id));
+        await stored;
+        return (run.Job, "");
     }
 
     /// <summary>Requests cancellation; false when the job with this id is not running.</summary>
-    public bool TryCancel(string id)
+    public async Task<bool> TryCancelAsync(string id)
     {
+        JobRun? run;
         lock (_gate)
         {
-            if (_last is not { End: null } || _last.Id != id)
-            {
-                return false;
-            }
-
-            _stop!.Cancel();
-            return true;
+            run = _isClosed ? null : _runs.GetValueOrDefault(id);
         }
+
+        if (run is not { Job.End: null })
+        {
+            return false;
+        }
+
+        await run.CancelAsync();
+        return true;
     }
 
     public async ValueTask DisposeAsync()
     {
-        Task running;
+        JobRun[] runs;
         lock (_gate)
         {
             _isClosed = true;
-            running = _running;
-            if (_last is { End: null })
-            {
-                _stop!.Cancel();
-            }
+            runs = [.. _runs.Values];
         }
 
-        await running;
+        await Task.WhenAll(runs.Select(run => run.SuspendAsync()));
     }
 
-    private async Task RunAsync(AdminJob job, JobWork work, CancellationTokenSource stop)
+    private string? FindRefusalLocked(JobPlan plan)
     {
-        Log.JobStarted(logger, job.Kind, job.Id);
-        JobEnd end;
-        try
-        {
-            JobResult result = await work(job, stop.Token);
-            JobOutcome outcome = result.IsClean ? JobOutcome.Done : JobOutcome.Found;
-            end = new JobEnd(outcome, result.Line, time.GetUtcNow());
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            end = new JobEnd(JobOutcome.Cancelled, "stopped before its end", time.GetUtcNow());
-        }
-        catch (Exception fault)
-        {
-            Log.JobFailed(logger, job.Kind, job.Id, fault);
-            end = new JobEnd(JobOutcome.Failed, fault.Message.ReplaceLineEndings(" "), time.GetUtcNow());
-        }
+        JobRecord[] running = [.. _jobs.Where(job => job.End is null).Select(job => job.Record)];
+        return Array.Find(running, job => plan.RunsAlone || job.RunsAlone || job.Claim == plan.Claim) is { } other
+            ? $"not now: the job {other.Kind} runs; see GET /jobs"
+            : running.Length >= RunningMax ? $"not now: {RunningMax} jobs run; see GET /jobs/all"
+            : _isClosed ? "not now: the process is stopping"
+            : null;
+    }
 
-        Log.JobEnded(logger, job.Kind, job.Id, end.Outcome, end.Line);
-        lock (_gate)
-        {
-            job.Finish(end);
-            stop.Dispose();
-        }
+    private JobRun AddLocked(JobRecord record)
+    {
+        var run = _runs[record.Id] = new JobRun(record, _files, host, time, logger);
+        _jobs.Add(run.Job);
+        return run;
     }
 }

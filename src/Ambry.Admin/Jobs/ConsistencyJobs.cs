@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Admin.Jobs;
 
-/// <summary>The long-running jobs that compare keys with blobs. Like all jobs, they run one at a time.</summary>
+/// <summary>The long-running jobs that compare keys with blobs.</summary>
 internal sealed class ConsistencyJobs(
     IMetadataStore metadataStore,
     IBlobRouter router,
@@ -17,46 +17,88 @@ internal sealed class ConsistencyJobs(
     TimeProvider time,
     ILoggerFactory logs)
 {
+    public const string VerifyKind = "verify";
+    public const string ScanKind = "orphans";
+
     /// <summary>How often a job reports progress.</summary>
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Looks up the blobs of every key.</summary>
-    public JobWork Verify(VerifyOptions options) => async (job, token) =>
+    public JobPlan Verify(string? bucket, bool readsContent) => new(VerifyKind, VerifyAsync)
     {
-        long buckets = 0;
-        long names = 0;
-        var verifier = new MetadataVerifier(
-            metadataStore, router, time, logs.CreateLogger<MetadataVerifier>(), metrics);
-        VerifyReport report = await verifier.RunAsync(
-            options,
-            bucket =>
-            {
-                job.Count("buckets", ++buckets);
-                job.Count("names", names += bucket.Names);
-            },
-            token);
-        job.Count("blobs", report.BlobsAsked);
-        job.Count("faults", report.FaultCount);
-        foreach (MetadataFault fault in report.Faults)
-        {
-            string part = fault.UploadId is { } upload ? $" (upload {upload})" : "";
-            string key = Encoding.UTF8.GetString(fault.Key.Span);
-            job.Find($"{fault.Bucket}/{key}{part}: {fault.Kind}, blob {fault.Blob}");
-        }
-
-        return report switch
-        {
-            { IsComplete: false } => new JobResult(IsClean: false, "a shard did not answer: not every key was seen"),
-            { FaultCount: > 0 } => new JobResult(IsClean: false, "keys have lost their blobs"),
-            _ => new JobResult(IsClean: true, "every key has its blob"),
-        };
+        Claim = $"{VerifyKind} {bucket}",
+        State = new VerifyState(bucket, readsContent),
+        Resumes = true,
     };
 
-    /// <summary>Finds unreferenced blobs, and deletes them unless this is a dry run.</summary>
-    public JobWork ScanGarbage(GarbageScanOptions options) => async (job, token) =>
+    /// <summary>Giving up generations cannot be undone, so it does not continue without its operator.</summary>
+    public JobPlan ScanGarbage(bool deletes, TimeSpan? minAge, Guid[] givenUp) => new(ScanKind, ScanGarbageAsync)
     {
+        State = new ScanState(deletes, minAge ?? new GarbageScanOptions().MinAge, givenUp),
+        RunsAlone = givenUp.Length > 0,
+        Resumes = givenUp.Length == 0,
+    };
+
+    /// <summary>Other jobs would take a half-built store for a whole one. A rebuild needs an empty store.</summary>
+    public JobPlan Rebuild(bool isDryRun) =>
+        new("rebuild", (job, token) => RebuildAsync(job, new RebuildOptions { IsDryRun = isDryRun }, token))
+        {
+            RunsAlone = !isDryRun,
+        };
+
+    /// <summary>Looks up the blobs of every key. Each bucket ends with a checkpoint.</summary>
+    public async Task<JobResult> VerifyAsync(AdminJob job, CancellationToken token)
+    {
+        var state = job.StateAs<VerifyState>();
+        (long blobs, long faults, int listed) = (job.CountOf("blobs"), job.CountOf("faults"), 0);
+        var options = new VerifyOptions
+        {
+            Bucket = state.Bucket,
+            ReadsContent = state.ReadsContent,
+            After = state.After,
+            Checkpoint = report =>
+            {
+                job.Count("buckets", job.CountOf("buckets") + 1);
+                job.Count("names", job.CountOf("names") + report.Buckets[^1].Names);
+                Take(report);
+                return job.CheckpointAsync(state with { After = report.Buckets[^1].Name });
+            },
+        };
+        var verifier = new MetadataVerifier(
+            metadataStore, router, time, logs.CreateLogger<MetadataVerifier>(), metrics);
+        Take(await verifier.RunAsync(options, seen: null, token));
+        return state.HasGaps ? new JobResult(IsClean: false, "a shard did not answer: not every key was seen")
+            : job.CountOf("faults") > 0 ? new JobResult(IsClean: false, "keys have lost their blobs")
+            : new JobResult(IsClean: true, "every key has its blob");
+
+        void Take(VerifyReport report)
+        {
+            state = state with { HasGaps = state.HasGaps || !report.IsComplete };
+            job.Count("blobs", blobs + report.BlobsAsked);
+            job.Count("faults", faults + report.FaultCount);
+            for (; listed < report.Faults.Count; listed++)
+            {
+                MetadataFault fault = report.Faults[listed];
+                string part = fault.UploadId is { } upload ? $" (upload {upload})" : "";
+                string key = Encoding.UTF8.GetString(fault.Key.Span);
+                job.Find($"{fault.Bucket}/{key}{part}: {fault.Kind}, blob {fault.Blob}");
+            }
+        }
+    }
+
+    /// <summary>Finds unreferenced blobs, and deletes them if asked to. Each page ends with a checkpoint.</summary>
+    public async Task<JobResult> ScanGarbageAsync(AdminJob job, CancellationToken token)
+    {
+        var state = job.StateAs<ScanState>();
+        var options = new GarbageScanOptions
+        {
+            IsDryRun = !state.Deletes,
+            MinAge = state.MinAge,
+            ForcedGenerations = state.GivenUp.ToHashSet(),
+        };
         var scan = new GarbageScan(listing, metadataStore, router, time, logs.CreateLogger<GarbageScan>(), metrics);
-        var progress = new GarbageScanProgress();
+        var progress = new GarbageScanProgress(state.Reached);
+        progress.Checkpoint = (_, _) =>
+            job.CheckpointAsync(state with { Reached = GarbageScanCheckpoint.Of(progress.ToReport()) });
         await using (new Pulse(time, ProgressPeriod, () => Count(job, progress.ToReport())))
         {
             await scan.RunAsync(options, progress, token);
@@ -92,7 +134,7 @@ internal sealed class ConsistencyJobs(
                 IsClean: false, $"{held.Found - held.Released} blobs are held by copies that never came to be"),
             _ => new JobResult(IsClean: true, WhatIsLeft(report, options)),
         };
-    };
+    }
 
     /// <summary>Reports the blobs that the scan left undecided, since they may still be unreferenced.</summary>
     private string WhatIsLeft(GarbageScanReport report, GarbageScanOptions options)
@@ -111,7 +153,7 @@ internal sealed class ConsistencyJobs(
     }
 
     /// <summary>Rebuilds keys from the blobs into an empty metadata store.</summary>
-    public JobWork Rebuild(RebuildOptions options) => async (job, token) =>
+    private async Task<JobResult> RebuildAsync(AdminJob job, RebuildOptions options, CancellationToken token)
     {
         var rebuilder = new MetadataRebuilder(
             listing, metadataStore, router, time, logs.CreateLogger<MetadataRebuilder>());
@@ -142,7 +184,7 @@ internal sealed class ConsistencyJobs(
                 "not every replica was read: keys may be missing; empty the metadata store and start again"),
             _ => new JobResult(IsClean: true, options.IsDryRun ? "a rehearsal" : "the metadata store is made"),
         };
-    };
+    }
 
     private static void Count(AdminJob job, GarbageScanReport report)
     {
@@ -161,6 +203,13 @@ internal sealed class ConsistencyJobs(
             job.Count($"blobs, {result}", tally.Blobs);
         }
     }
+
+    /// <param name="After">The last finished bucket.</param>
+    /// <param name="HasGaps">Whether a finished bucket could not be listed to its end.</param>
+    private sealed record VerifyState(string? Bucket, bool ReadsContent, string? After = null, bool HasGaps = false);
+
+    private sealed record ScanState(
+        bool Deletes, TimeSpan MinAge, Guid[] GivenUp, GarbageScanCheckpoint? Reached = null);
 
     /// <summary>Calls an action periodically until disposed.</summary>
     private sealed class Pulse(TimeProvider time, TimeSpan period, Action beat) : IAsyncDisposable

@@ -3,12 +3,22 @@ using Ambry.Objects.Lifecycle;
 namespace Ambry.Admin.Jobs;
 
 /// <summary>Counts, rule by rule, the items that one lifecycle pass would remove. Changes nothing.</summary>
-/// <param name="days">How many days from now the pass runs.</param>
-/// <param name="withDisabled">Treats disabled rules as enabled.</param>
-internal sealed class LifecycleDryRun(LifecycleServices services, string bucketName, long days, bool withDisabled)
+internal sealed class LifecycleDryRun(LifecycleServices services)
 {
+    public const string Kind = "lifecycle dry run";
+
+    /// <param name="days">How many days from now the pass runs.</param>
+    /// <param name="withDisabled">Treats disabled rules as enabled.</param>
+    public JobPlan Plan(string bucket, long days, bool withDisabled) => new(Kind, RunAsync)
+    {
+        Claim = $"{Kind} {bucket}",
+        State = new State(bucket, days, withDisabled),
+        Resumes = true,
+    };
+
     public async Task<JobResult> RunAsync(AdminJob job, CancellationToken token)
     {
+        (string bucketName, long days, bool withDisabled) = job.StateAs<State>();
         if (await services.Metadata.FindBucketAsync(bucketName, token) is not { } bucket)
         {
             return new JobResult(IsClean: false, "there is no such bucket");
@@ -44,4 +54,6 @@ internal sealed class LifecycleDryRun(LifecycleServices services, string bucketN
 
         return new JobResult(IsClean: true, $"as of {at:u}; nothing was removed");
     }
+
+    private sealed record State(string Bucket, long Days, bool WithDisabled);
 }

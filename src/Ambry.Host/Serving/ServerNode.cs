@@ -154,6 +154,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// </summary>
     public async Task DrainPeersAsync()
     {
+        // A job would take the drain for a fault of the store.
+        await Jobs.DisposeAsync();
         await DrainMetadataAsync();
         await (_network?.DrainAsync() ?? Task.CompletedTask);
     }
@@ -197,7 +199,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         OpenMaintenance();
-        Jobs = _node.Lifetime.Own(new AdminJobs(_node.Time, _node.Ids, _node.Logs.CreateLogger("Ambry.Host.Jobs")));
+        Jobs = _node.Lifetime.Own(new AdminJobs(
+            disk, new JobHost(this, _node.Time), _node.Time, _node.Ids, _node.Logs.CreateLogger("Ambry.Host.Jobs")));
+        await Jobs.LoadAsync(token);
         if (_network is not null)
         {
             var poller = new ClusterMapPoller(Maps, _network.Client, _options.Node, _node.Ids);

@@ -36,11 +36,33 @@ public sealed class GarbageScanProgress
         }
     }
 
+    /// <summary>For a scan that also continues the counts of an earlier process.</summary>
+    public GarbageScanProgress(GarbageScanCheckpoint? earlier)
+        : this(earlier?.Positions.Select(position => position.ToListPosition()) ?? [])
+    {
+        if (earlier is null)
+        {
+            return;
+        }
+
+        (_results, _deleted) = (new(earlier.Results), earlier.Deleted);
+        _examined = _results.Values.Sum(tally => tally.Blobs);
+        _former = earlier.Former.ToDictionary(generation => generation.Id);
+        _listedOf = earlier.Listed.CountBy(blob => blob.Result).ToDictionary();
+        foreach (var blob in earlier.Listed)
+        {
+            if (BlobId.TryParse(blob.Id, out var id))
+            {
+                _listed.Add(new ScannedBlob(id, blob.CreatedAt, blob.SizeBytes, blob.Result, blob.Bucket, default));
+            }
+        }
+    }
+
     /// <summary>An earlier process has scanned the partitions before this one.</summary>
     internal PartitionId FirstPartition { get; init; }
 
     /// <summary>Called after each page. An exception ends the scan.</summary>
-    internal Func<BlobListPosition, CancellationToken, ValueTask>? Checkpoint { get; init; }
+    public Func<BlobListPosition, CancellationToken, ValueTask>? Checkpoint { get; set; }
 
     public GarbageScanReport ToReport()
     {

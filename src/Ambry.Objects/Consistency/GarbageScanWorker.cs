@@ -170,7 +170,7 @@ public sealed record GarbageScanSchedule(TimeSpan Interval, double BlobsPerSecon
 /// <param name="Position">Null between passes.</param>
 internal sealed record GarbageScanPass(DateTimeOffset FinishedAt, ScanPosition? Position);
 
-internal sealed record ScanPosition(uint Partition, string Host, int Port, Guid Incarnation, long Lsn)
+public sealed record ScanPosition(uint Partition, string Host, int Port, Guid Incarnation, long Lsn)
 {
     public static ScanPosition Of(BlobListPosition at) =>
         new(at.Partition.Value, at.Node.Host, at.Node.Port, at.Token.Incarnation, at.Token.Lsn);

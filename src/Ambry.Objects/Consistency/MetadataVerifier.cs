@@ -48,23 +48,28 @@ public sealed class MetadataVerifier
             new RateLimit(_time, options.BytesPerSecond));
         var faults = new VerifyFaults(options.FaultsMax);
         var done = new List<VerifiedBucket>();
-        foreach (var bucket in await _metadata.ListBucketsAsync(token))
+        bool isComplete = true;
+        foreach (var bucket in (await _metadata.ListBucketsAsync(token)).OrderBy(b => b.Name, StringComparer.Ordinal))
         {
-            if (options.Bucket is not null && options.Bucket != bucket.Name)
+            if ((options.Bucket is not null && options.Bucket != bucket.Name)
+                || string.CompareOrdinal(bucket.Name, options.After) <= 0)
             {
                 continue;
             }
 
             var walk = new BucketWalk(bucket, check, faults);
-            bool isComplete = await WalkNamesAsync(walk, token) && await WalkUploadsAsync(walk, token);
-            done.Add(walk.ToResult(isComplete));
+            done.Add(walk.ToResult(await WalkNamesAsync(walk, token) && await WalkUploadsAsync(walk, token)));
+            isComplete &= done[^1].IsComplete;
             seen?.Invoke(done[^1]);
+            await (options.Checkpoint?.Invoke(ToReport()) ?? ValueTask.CompletedTask);
         }
 
-        var report = new VerifyReport(
-            done, check.BlobsAsked, check.BytesRead, faults.Count, faults.Listed, done.All(b => b.IsComplete));
+        var report = ToReport();
         Log.MetadataVerified(_logger, done.Sum(b => b.Names), report.FaultCount, report.IsComplete);
         return report;
+
+        VerifyReport ToReport() =>
+            new(done, check.BlobsAsked, check.BytesRead, faults.Count, faults.Listed, isComplete);
     }
 
     private async ValueTask<bool> WalkNamesAsync(BucketWalk walk, CancellationToken token)

@@ -11,6 +11,12 @@ public sealed class VerifyOptions
     /// <summary>One bucket; null for all.</summary>
     public string? Bucket { get; set; }
 
+    /// <summary>Skips the buckets up to this name in ordinal order, which an earlier run has verified.</summary>
+    public string? After { get; set; }
+
+    /// <summary>Receives the report so far after each bucket. The report is valid only during the call.</summary>
+    public Func<VerifyReport, ValueTask>? Checkpoint { get; set; }
+
     /// <summary>Blobs requested per second; 0 for no limit.</summary>
     public double BlobsPerSecond { get; set; } = 500;
 

@@ -84,6 +84,8 @@ public sealed class StandaloneLossTests : IAsyncLifetime
 
         table.ShouldBe(LossTable.Refuses, "disk0/partitions/0/log/manifest", "removed", "emptied");
         table.ShouldBe(LossTable.Recovers, "mapping/manifest", "removed");
+        string job = table.Rows.Keys.First(row => row.Path.StartsWith("jobs/")).Path;
+        table.ShouldBe(LossTable.Recovers, job, "emptied");
         foreach (string part in (string[])["fence", "disk0/ambry.fence", "disk0/partitions/0/index"])
         {
             table.ShouldBe(LossTable.Recovers, part, "removed", "emptied", "older");
@@ -291,6 +293,7 @@ public sealed class StandaloneLossTests : IAsyncLifetime
         await _node.StartAsync();
         await PutLargeAsync("large-2", "large-3", "large-4");
         await _data.AddAsync(_node);
+        await (await _node.Node.Jobs.StartAsync(_node.Node.Gateway!.S3!.Consistency.Verify(null, false))).Job!.Ended;
         await _node.StopAsync();
         return between;
     }

@@ -49,6 +49,24 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public async Task An_item_that_fails_marks_the_run_of_the_worker(bool throws)
+    {
+        _router.Refused.UnionWith(await DisplaceAsync("a", 2));
+        _router.Throws = throws;
+        var status = new WorkerStatus("reclaim", TimeProvider.System, () => _garbageCollector.QueueLengths.Sum());
+
+        using (status.BeginRun())
+        {
+            await _garbageCollector.RunOnceAsync(default);
+        }
+
+        WorkerReport report = status.ToReport();
+        (report.IsFailing, report.Failures, report.Backlog).ShouldBe((true, 1, 2));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public async Task Items_that_keep_failing_do_not_block_those_behind_them(bool throws)
     {
         var bad = await DisplaceAsync("a", 1_500);

@@ -436,7 +436,7 @@ public sealed class GarbageScanTests
     }
 
     /// <summary>The bytes are durable, and the gateway dies before it can say their name.</summary>
-    private static async Task LeakAsync(ObjectsWorld world, string key, byte[] bytes)
+    internal static async Task LeakAsync(ObjectsWorld world, string key, byte[] bytes)
     {
         world.Metadata.Before = call => call == nameof(IMetadataStore.CommitObjectAsync)
             ? throw new IOException("The gateway dies.") : Task.CompletedTask;
