@@ -7,6 +7,7 @@ using Ambry.Node.Credentials;
 using Ambry.Node.Fences;
 using Ambry.Node.MetadataStore;
 using Ambry.Objects.Lifecycle;
+using Ambry.Protocol;
 using Ambry.Server;
 
 namespace Ambry.Admin;
@@ -25,6 +26,8 @@ internal interface INodeComponents
     SecretSeal Seal { get; }
 
     AdminJobs Jobs { get; }
+
+    WorkerRegistry Workers { get; }
 
     StorageNode? Storage { get; }
 

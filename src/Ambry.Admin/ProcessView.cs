@@ -25,12 +25,27 @@ internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics,
 
     public TimeProvider Time { get; } = time;
 
+    /// <summary>Held while a backup is downloaded, because each pins a snapshot.</summary>
+    public SemaphoreSlim BackupGate { get; } = new(1, 1);
+
     /// <summary>Null until the node is open.</summary>
     public INodeComponents? Opened
     {
         get => _node;
         set => _node = value;
     }
+
+    /// <summary>One word for the metrics; null while the process is ready.</summary>
+    public string? UnreadyCause => Readiness.Reason ?? _node switch
+    {
+        null => "starting",
+        { MetadataStore.Fault: not null } => "metadata",
+        { Maps.Fault: not null } => "clusterMap",
+        { ServesS3: true, S3: null } => "gateway",
+        { Fault: not null } => "storage",
+        { WriteFault: not null } => "writes",
+        _ => null,
+    };
 
     public INodeComponents Node => _node ?? throw new AdminException(Starting);
 

@@ -6,6 +6,9 @@ namespace Ambry.ClusterMap;
 /// </summary>
 public sealed record ClusterLayout(HardwareLayout HardwareLayout, PartitionLayout PartitionLayout)
 {
+    /// <summary>The map of a hundred thousand partitions takes half of it.</summary>
+    public const int JsonBytesMax = 64 * 1024 * 1024;
+
     /// <summary>The version of the JSON shape that this code writes and the newest it reads.</summary>
     public const int FormatVersion = 1;
 

@@ -99,7 +99,7 @@ internal static class ProjectTable
         },
 
         // Shared with ambryctl. Access, for actions and rights; ClusterMap, for the encodings of text files.
-        new("Admin.Api", ["Access", "ClusterMap"], []),
+        new("Admin.Api", ["Protocol", "Access", "ClusterMap"], []),
 
         // The components that an operator inspects and changes.
         new(

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
-using System.Text.Json;
+using System.Text;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control;
@@ -39,7 +40,8 @@ internal static class CompactCommand
         using HttpClient http = AdminUrl.Client(parsed, Timeout.InfiniteTimeSpan, AnswerBytesMax);
         try
         {
-            using var answer = await http.PostAsync(new Uri("/compact", UriKind.Relative), content: null, token);
+            var route = new Uri(StorageApi.Compact.Template, UriKind.Relative);
+            using var answer = await http.PostAsync(route, content: null, token);
             string body = (await answer.Content.ReadAsStringAsync(token)).Trim();
             if (answer.StatusCode != HttpStatusCode.OK)
             {
@@ -49,38 +51,19 @@ internal static class CompactCommand
                 return ControlLine.Failed;
             }
 
-            if (CountFailed(body) is not { } failed)
+            if (AdminJson.TryRead(Encoding.UTF8.GetBytes(body), typeof(CompactionReport)) is not CompactionReport round)
             {
                 await io.Error.WriteLineAsync($"ambryctl: what answers at {admin} is no admin listener.");
                 return ControlLine.Failed;
             }
 
             await io.Output.WriteLineAsync(body);
-            return failed == 0 ? 0 : ControlLine.Failed;
+            return round.Failed == 0 ? 0 : ControlLine.Failed;
         }
         catch (HttpRequestException fault)
         {
             await io.Error.WriteLineAsync($"ambryctl: not reachable at {admin}: {fault.Message}");
             return ControlLine.Failed;
-        }
-    }
-
-    /// <summary>Null when the body is not a compaction result.</summary>
-    private static int? CountFailed(string body)
-    {
-        try
-        {
-            using var round = JsonDocument.Parse(body);
-            return round.RootElement is { ValueKind: JsonValueKind.Object } root
-                && root.TryGetProperty("failed", out JsonElement failed)
-                && failed.ValueKind == JsonValueKind.Number && failed.TryGetInt32(out int count)
-                    ? count
-                    : null;
-        }
-        catch (JsonException)
-        {
-            // Most likely an HTML page.
-            return null;
         }
     }
 }

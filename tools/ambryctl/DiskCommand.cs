@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control;
@@ -23,14 +23,8 @@ internal static class DiskCommand
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
             string path = parsed.GetValue(MountPath)!;
-            string route = $"/disks/replace?path={Uri.EscapeDataString(path)}";
-            if (await target.TrySendAsync(HttpMethod.Post, route, token) is not { } reply)
-            {
-                return ControlLine.Failed;
-            }
-
+            await target.PrintAsync(StorageApi.ReplaceDisk, new DiskRequest(path), token);
             io.Result.Set("path", path);
-            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(reply).TrimEnd());
             return 0;
         });
         return new Command("disk", "The disks of a data node.") { replace };

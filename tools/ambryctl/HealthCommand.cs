@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
 
@@ -56,7 +57,7 @@ internal static class HealthCommand
     {
         try
         {
-            using var answer = await http.GetAsync(new Uri("/health/ready", UriKind.Relative), token);
+            using var answer = await http.GetAsync(new Uri(HealthApi.Ready.Template, UriKind.Relative), token);
             return (answer.IsSuccessStatusCode, (await answer.Content.ReadAsStringAsync(token)).Trim());
         }
         catch (HttpRequestException fault)

@@ -13,6 +13,17 @@ internal sealed class HttpExchange(HttpContext context, AdminOperation operation
     public string Request =>
         $"{context.Request.Method} {context.Request.Path.ToUriComponent()}{context.Request.QueryString.Value}";
 
+    public static Task SendAsync(HttpContext context, string contentType, Download content, CancellationToken token)
+    {
+        HttpResponse response = context.Response;
+        response.ContentType = contentType;
+        response.Headers.CacheControl = "no-store";
+        response.ContentLength = content.SizeBytes;
+        return HttpMethods.IsHead(context.Request.Method)
+            ? Task.CompletedTask
+            : content.WriteAsync(response.Body, token);
+    }
+
     public async Task<object> ReadAsync(CancellationToken token)
     {
         if (operation.Action.Right != OperatorRight.None)
@@ -42,11 +53,16 @@ internal sealed class HttpExchange(HttpContext context, AdminOperation operation
             context.Response.Headers.ETag = $"\"{version}\"";
         }
 
+        context.Response.StatusCode = (int)result.Status;
         return result.Body switch
         {
             AdminError error => WriteLineAsync(result.Status, error.Message),
             TextLine line => WriteLineAsync(result.Status, line.Text),
-            _ => SendAsync(result.Status, result.Body as Download ?? Download.Of(AdminJson.Write(result.Body)), token),
+            _ => SendAsync(
+                context,
+                operation.ContentType,
+                result.Body as Download ?? Download.Of(AdminJson.Write(result.Body)),
+                token),
         };
     }
 
@@ -86,16 +102,4 @@ internal sealed class HttpExchange(HttpContext context, AdminOperation operation
 
     private Task WriteLineAsync(AdminStatus status, PlainText line) =>
         AdminServer.WriteAsync(context, (int)status, line.ToString());
-
-    private Task SendAsync(AdminStatus status, Download content, CancellationToken token)
-    {
-        HttpResponse response = context.Response;
-        response.StatusCode = (int)status;
-        response.ContentType = operation.ContentType;
-        response.Headers.CacheControl = "no-store";
-        response.ContentLength = content.SizeBytes;
-        return HttpMethods.IsHead(context.Request.Method)
-            ? Task.CompletedTask
-            : content.WriteAsync(response.Body, token);
-    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Ambry.ClusterMap.Status;
 
@@ -12,6 +13,7 @@ public sealed record NodeStatus(
     string Node, long MapVersion, IReadOnlyList<DiskStatus> Disks, IReadOnlyList<ReplicaStatus> Replicas)
 {
     /// <summary>A fault for the operator's attention; null if the node is healthy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
 
     /// <summary>Problems that need attention although the node serves, one per line.</summary>
@@ -46,7 +48,7 @@ public sealed record DiskStatus(string MountPath, string State, long CapacityByt
 public sealed record ReplicaStatus(
     uint Partition,
     string MountPath,
-    ReplicaState State,
+    [property: JsonConverter(typeof(ReplicaStateConverter))] ReplicaState State,
     bool Sealed,
     bool Level,
     bool Drained,
@@ -61,13 +63,19 @@ public sealed record ReplicaStatus(
     public IReadOnlyList<GapStatus> Gaps { get; init; } = [];
 
     /// <summary>Why the store does not serve; null when it does.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
 }
 
 /// <param name="LastContact">Null when the peer has not answered since the start.</param>
-public sealed record PeerLagStatus(string Peer, long LagBytes, double LagSeconds, DateTimeOffset? LastContact)
+public sealed record PeerLagStatus(
+    string Peer,
+    long LagBytes,
+    double LagSeconds,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? LastContact)
 {
     /// <summary>Why replication from the peer is blocked; null if it is not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 }
 

@@ -1,4 +1,6 @@
+using System.Text;
 using Ambry.Admin;
+using Ambry.Admin.Api;
 using Ambry.Admin.Metrics;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
@@ -100,9 +102,14 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
         bool isAllowed = options.Minio!.HasPublicMetrics
             || (shown.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
                 && MetricsToken.IsValid(shown[Bearer.Length..], root, TimeProvider.System.GetUtcNow()));
-        return isAllowed
-            ? new AdminCall(context, [], context.RequestAborted).TextAsync(MetricsRoute.ContentType, metrics.Render())
-            : AdminServer.WriteAsync(
+        if (!isAllowed)
+        {
+            return AdminServer.WriteAsync(
                 context, StatusCodes.Status403Forbidden, "send the token of 'mc admin prometheus generate'");
+        }
+
+        byte[] text = Encoding.UTF8.GetBytes(metrics.Render());
+        return HttpExchange.SendAsync(
+            context, HealthApi.Metrics.ContentType, Download.Of(text), context.RequestAborted);
     }
 }

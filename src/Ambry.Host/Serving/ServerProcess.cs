@@ -82,8 +82,9 @@ internal sealed class ServerProcess(ServerOptions options)
         using var telemetry = TelemetryExport.TryStart(options.Variables, logger);
         AdminAccess access = await OpenAccessAsync(stop);
         var view = new ProcessView(readiness, metrics, TimeProvider.System);
+        metrics.WatchReadiness(() => view.UnreadyCause);
         var operations = new AdminDispatcher(AdminHandler.FindAll(), view, logs);
-        AdminEndpoint.Serve(admin, operations, ServerRoutes.Create(readiness, () => node, metrics), access);
+        AdminEndpoint.Serve(admin, operations, ServerRoutes.Create(() => node), access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
         {

@@ -15,7 +15,7 @@ internal sealed class ClusterMapStore : IDisposable
     public const string FileName = "cluster-map.json";
 
     /// <summary>The maximum size of a layout.</summary>
-    public const int JsonBytesMax = 64 * 1024 * 1024;
+    public const int JsonBytesMax = ClusterLayout.JsonBytesMax;
 
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly IDisk _disk;

@@ -2,6 +2,7 @@ using System.Net;
 using Ambry.Access;
 using Ambry.Admin;
 using Ambry.Admin.Api;
+using Ambry.Admin.Handlers;
 using Ambry.Admin.Metrics;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
@@ -41,6 +42,7 @@ internal sealed class AdminListener : IAsyncDisposable
         WebApplication app = AdminEndpoint.Create(address, LogLevel.None, certificate);
         AdminHandler[] handlers =
         [
+            HealthHandlers.Live, HealthHandlers.Ready, HealthHandlers.Read,
             Echo("GET /metrics", OperatorRight.Metrics), Echo("GET /mapping/backup", OperatorRight.Operate),
             Echo(AccountApi.List), Echo(AccountApi.Create), Echo(AccountApi.Delete), .. more,
         ];
@@ -49,7 +51,7 @@ internal sealed class AdminListener : IAsyncDisposable
         AdminEndpoint.Serve(
             app,
             new AdminDispatcher(handlers, view, NullLoggerFactory.Instance),
-            [.. HealthRoutes.Create(view.Readiness, () => null, () => null)],
+            [],
             await AdminAccess.OpenAsync(address, tokens ?? [], default));
         await app.StartAsync();
         return new AdminListener(app, metrics, certificate is null ? null : "https");

@@ -1,13 +1,15 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
+using System.Reflection;
 using System.Text.Json;
 using Ambry.Access;
 using Ambry.Admin;
+using Ambry.Admin.Api;
+using Ambry.Admin.Handlers;
+using Ambry.Admin.Metrics;
 using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Integration.Tests.Support;
-using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Integration.Tests.Host;
 
@@ -88,23 +90,13 @@ public sealed class DevAdminTests
     [InlineData("Read", "disk /mnt/d7 is Failed")]
     public async Task Only_operators_are_told_why_it_is_not_ready(string? right, string word)
     {
-        var readiness = new ReadinessState();
-        readiness.SetReady();
-        AdminRoute ready = HealthRoutes.Create(readiness, () => "disk /mnt/d7 is Failed", () => null)
-            .Single(route => route.Template == "/health/ready");
-        using var body = new MemoryStream();
-        var context = new DefaultHttpContext();
-        context.Response.Body = body;
+        Principal caller = right is null
+            ? Principal.Anonymous
+            : AdminAccess.ToOperator("x", Enum.Parse<OperatorRight>(right));
 
-        await ready.Answer(new AdminCall(context, [], default)
-        {
-            Caller = right is null
-                ? Principal.Anonymous
-                : AdminAccess.ToOperator("x", Enum.Parse<OperatorRight>(right)),
-        });
+        AdminResult result = await AskAsync(HealthHandlers.Ready, caller, "disk /mnt/d7 is Failed", writeFault: null);
 
-        context.Response.StatusCode.ShouldBe(503);
-        Encoding.UTF8.GetString(body.ToArray()).ShouldBe(word + "\n");
+        result.Error.ShouldBe(AdminError.Unavailable(word));
     }
 
     [Theory]
@@ -114,19 +106,8 @@ public sealed class DevAdminTests
     public async Task While_uploads_are_refused_reads_are_served(
         string? degraded, string? refused, int ready, int read)
     {
-        var readiness = new ReadinessState();
-        readiness.SetReady();
-        AdminRoute[] routes = [.. HealthRoutes.Create(readiness, () => degraded, () => refused)];
-
-        (await AskAsync("/health/ready")).ShouldBe(ready);
-        (await AskAsync("/health/read")).ShouldBe(read);
-
-        async Task<int> AskAsync(string path)
-        {
-            var context = new DefaultHttpContext();
-            await routes.Single(route => route.Template == path).Answer(new AdminCall(context, [], default));
-            return context.Response.StatusCode;
-        }
+        ((int)(await AskAsync(HealthHandlers.Ready, Principal.Anonymous, degraded, refused)).Status).ShouldBe(ready);
+        ((int)(await AskAsync(HealthHandlers.Read, Principal.Anonymous, degraded, refused)).Status).ShouldBe(read);
     }
 
     [Fact]
@@ -137,5 +118,25 @@ public sealed class DevAdminTests
         (await ambry.RunAsync("--durability", "@none")).ShouldBe(2);
 
         ambry.Output.ToString().ShouldContain("@none");
+    }
+
+    private static async Task<AdminResult> AskAsync(
+        AdminHandler handler, Principal caller, string? fault, string? writeFault)
+    {
+        INodeComponents node = DispatchProxy.Create<INodeComponents, FaultyNode>();
+        ((FaultyNode)node).Faults = (fault, writeFault);
+        using var metrics = new MetricsText();
+        var process = new ProcessView(new ReadinessState(), metrics, TimeProvider.System) { Opened = node };
+        process.Readiness.SetReady();
+        return await handler.RunAsync(new AdminContext(caller, process, default), new NoRequest());
+    }
+
+    /// <summary>A node that has nothing but its faults.</summary>
+    public class FaultyNode : DispatchProxy
+    {
+        public (string? All, string? Writes) Faults { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod!.Name == $"get_{nameof(INodeComponents.WriteFault)}" ? Faults.Writes : Faults.All;
     }
 }

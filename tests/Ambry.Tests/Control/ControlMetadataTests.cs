@@ -73,8 +73,8 @@ public sealed class ControlMetadataTests : IAsyncDisposable
             request => request switch
             {
                 "POST /mapping/verify" => ("202 Accepted", Running),
-                "GET /jobs" when ++asked < 3 => ("200 OK", Running),
-                "GET /jobs" => ("200 OK", $$"""
+                "GET /jobs?id=a1" when ++asked < 3 => ("200 OK", Running),
+                "GET /jobs?id=a1" => ("200 OK", $$"""
                     { "id": "a1", "kind": "verify", "state": "{{state}}", "startedAt": "2026-01-02T03:04:05Z",
                       "line": "20 names", "counters": { "names": 20 },
                       "findingCount": {{(state == "found" ? 2 : 0)}}, "findings": [{{findings}}] }
@@ -112,6 +112,33 @@ public sealed class ControlMetadataTests : IAsyncDisposable
         run.Error.ShouldContain("the process was started anew");
     }
 
+    [Theory]
+    [InlineData("done", 0, "verify (names 10)\n", "")]
+    [InlineData("interrupted", 1, "", "ambryctl: verify interrupted (names 10)\n")]
+    public async Task A_job_is_followed_through_a_restart(string state, int exit, string output, string error)
+    {
+        int asked = 0;
+        ControlRun run = await RunAsync(
+            _ => ++asked switch
+            {
+                1 => ("202 Accepted", Running),
+                < 40 => ("503 Service Unavailable", "starting"),
+                _ => ("200 OK", Running.Replace("running", state)),
+            },
+            "verify");
+
+        run.ShouldBe(new ControlRun(exit, output, error));
+    }
+
+    [Fact]
+    public async Task Another_job_than_the_named_one_is_not_cancelled()
+    {
+        ControlRun run = await RunAsync(_ => ("200 OK", Running), "job", "b2", "--cancel");
+
+        run.Error.ShouldContain("there is no such job");
+        _node.Requests.ShouldHaveSingleItem().ShouldStartWith("GET /jobs?id=b2 ");
+    }
+
     [Fact]
     public async Task A_refused_job_is_told_as_it_came()
     {
@@ -125,9 +152,9 @@ public sealed class ControlMetadataTests : IAsyncDisposable
     [InlineData("POST /mapping/members/10.0.0.4%3A6001/add", "add-member", "10.0.0.4:6001")]
     [InlineData("POST /mapping/members/10.0.0.4%3A6001/remove", "remove-member", "10.0.0.4:6001")]
     [InlineData("POST /mapping/balance", "balance")]
-    [InlineData("POST /mapping/orphans?delete=false", "orphans")]
+    [InlineData("POST /mapping/orphans ", "orphans")]
     [InlineData("POST /mapping/orphans?delete=true&minAge=2d", "orphans", "--delete", "--min-age", "2d")]
-    [InlineData("POST /mapping/orphans?delete=false&giveUp=a%2Cb", "orphans", "--give-up", "a", "--give-up", "b")]
+    [InlineData("POST /mapping/orphans?giveUp=a%2Cb", "orphans", "--give-up", "a", "--give-up", "b")]
     [InlineData("POST /mapping/rebuild", "rebuild", "--yes")]
     public async Task Verbs_ask_for_what_they_say(string request, params string[] words)
     {

@@ -56,10 +56,19 @@ internal sealed class AdminClient : IDisposable
     public Task<AdminAnswer> SendAsync<TRequest, TResponse>(
         DataNodeId admin, AdminOperation<TRequest, TResponse> operation, TRequest request, CancellationToken token)
         where TRequest : class
+        where TResponse : class => SendAsync(admin, operation, request, operation.Timeout, token);
+
+    public Task<AdminAnswer> SendAsync<TRequest, TResponse>(
+        DataNodeId admin,
+        AdminOperation<TRequest, TResponse> operation,
+        TRequest request,
+        TimeSpan limit,
+        CancellationToken token)
+        where TRequest : class
         where TResponse : class
     {
         (string target, string? header, byte[]? body) = RequestCodec.Encode(operation, request);
-        return SendAsync(admin, target, new HttpMethod(operation.Method), operation.Timeout, Prepare, token);
+        return SendAsync(admin, target, new HttpMethod(operation.Method), limit, Prepare, token);
 
         void Prepare(HttpRequestMessage message)
         {
@@ -76,28 +85,9 @@ internal sealed class AdminClient : IDisposable
         }
     }
 
-    public Task<AdminAnswer> GetAsync(DataNodeId admin, string pathAndQuery, CancellationToken token) =>
-        SendAsync(admin, pathAndQuery, HttpMethod.Get, RequestLimit, _ => { }, token);
-
-    /// <summary>Sends a GET with a custom timeout.</summary>
-    public Task<AdminAnswer> GetAsync(
-        DataNodeId admin, string pathAndQuery, TimeSpan limit, CancellationToken token) =>
-        SendAsync(admin, pathAndQuery, HttpMethod.Get, limit, _ => { }, token);
-
     /// <summary>Sends a node a map derived from its version <paramref name="baseVersion"/>.</summary>
     public Task<AdminAnswer> PutMapAsync(DataNodeId admin, byte[] map, long baseVersion, CancellationToken token) =>
-        SendAsync(
-            admin,
-            "/cluster/map",
-            HttpMethod.Put,
-            PutLimit,
-            request =>
-            {
-                request.Content = new ByteArrayContent(map);
-                request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-                request.Headers.TryAddWithoutValidation("If-Match", Formats.Number(baseVersion));
-            },
-            token);
+        SendAsync(admin, ClusterApi.PutMap, new PutMapRequest(Formats.Number(baseVersion), map), PutLimit, token);
 
     /// <summary>Sends a request without a body.</summary>
     public Task<AdminAnswer> SendAsync(
@@ -127,13 +117,17 @@ internal sealed class AdminClient : IDisposable
     /// <param name="copied">Called with the number of bytes copied so far.</param>
     /// <returns>The response without its body; a failure if it was truncated.</returns>
     public async Task<AdminAnswer> DownloadAsync(
-        DataNodeId admin, string pathAndQuery, Stream target, Action<long> copied, CancellationToken token)
+        DataNodeId admin,
+        AdminOperation<NoRequest, Download> operation,
+        Stream target,
+        Action<long> copied,
+        CancellationToken token)
     {
         using var timed = CancellationTokenSource.CreateLinkedTokenSource(token);
         timed.CancelAfter(SilenceLimit);
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, UriOf(admin, pathAndQuery));
+            using var request = new HttpRequestMessage(HttpMethod.Get, UriOf(admin, operation.Template));
             using HttpResponseMessage answer = await _http.SendAsync(
                 request, HttpCompletionOption.ResponseHeadersRead, timed.Token);
             if (!answer.IsSuccessStatusCode)

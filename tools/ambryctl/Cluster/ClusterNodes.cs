@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
@@ -14,8 +15,6 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
 {
     /// <summary>The maximum number of concurrent requests.</summary>
     private const int MaxAtOnce = 16;
-
-    private const string MapPath = "/cluster/map";
 
     /// <summary>A node that hangs does not hold up those that answer.</summary>
     private static readonly TimeSpan OthersLimit = TimeSpan.FromSeconds(5);
@@ -41,7 +40,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         IEnumerable<DataNodeId> rest = AdminsOf(newest).Values.Where(admin => admin != entry);
         await Parallel.ForEachAsync(rest, options, async (admin, stop) =>
         {
-            AdminAnswer answer = await client.GetAsync(admin, MapPath, OthersLimit, stop);
+            AdminAnswer answer = await client.SendAsync(admin, ClusterApi.GetMap, new(), OthersLimit, stop);
             if (answer.IsSuccess && ClusterLayout.Parse(answer.Body).Layout is { } map)
             {
                 others[admin] = map;
@@ -127,10 +126,10 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
     /// <summary>Reads the map from the given node or, if that is down and a map is known, from any other.</summary>
     private async Task<ClusterLayout> ReadAnyAsync(CancellationToken token)
     {
-        AdminAnswer answer = await client.GetAsync(entry, MapPath, token);
+        AdminAnswer answer = await client.SendAsync(entry, ClusterApi.GetMap, new(), token);
         foreach (DataNodeId other in _known.Where(_ => !answer.IsSuccess))
         {
-            AdminAnswer second = await client.GetAsync(other, MapPath, OthersLimit, token);
+            AdminAnswer second = await client.SendAsync(other, ClusterApi.GetMap, new(), OthersLimit, token);
             answer = second.IsSuccess ? second : answer;
         }
 
@@ -146,7 +145,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
 
     private async Task<NodeAnswer> AskAsync(DataNodeId admin, CancellationToken token)
     {
-        AdminAnswer answer = await client.GetAsync(admin, "/cluster/status", token);
+        AdminAnswer answer = await client.SendAsync(admin, ClusterApi.GetStatus, new(), token);
         if (!answer.IsSuccess)
         {
             return new NodeAnswer(null, answer.Problem);

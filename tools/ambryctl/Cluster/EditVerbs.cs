@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
@@ -181,8 +182,7 @@ internal static class EditVerbs
             return null;
         }
 
-        AdminAnswer answer = await nodes.Client.GetAsync(
-            admin, $"/disks/check?path={Uri.EscapeDataString(disk.MountPath)}", token);
+        AdminAnswer answer = await nodes.Client.SendAsync(admin, StorageApi.CheckDisk, new(disk.MountPath), token);
         return answer.Status == HttpStatusCode.Conflict ? $"node {node}: {answer.Text}" : null;
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
@@ -88,8 +89,7 @@ internal static class GiveUpCommand
         bool isDone = true;
         foreach (DataNodeId node in missing)
         {
-            AdminAnswer answer = await client.SendAsync(
-                HttpMethod.Post, admins[node], $"/gaps/{blob}/give-up", token);
+            AdminAnswer answer = await client.SendAsync(admins[node], ReplicaApi.GiveUp, new(blob), token);
             io.Result.Append("replicas", new { Blob = blob, Node = node.ToString(), Ok = answer.IsSuccess });
             isDone &= answer.IsSuccess;
             await (answer.IsSuccess

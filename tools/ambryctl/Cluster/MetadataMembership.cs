@@ -1,6 +1,6 @@
 using System.Net;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap;
-using Ambry.Control.MetadataStore;
 using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
@@ -34,12 +34,13 @@ internal static class MetadataHolds
             .OrderBy(pair => pair.Key == node ? 0 : 1);
         foreach ((DataNodeId asked, DataNodeId admin) in admins)
         {
-            AdminAnswer answer = await nodes.Client.GetAsync(
-                admin, "/mapping/status", TimeSpan.FromSeconds(10), token);
-            if (answer.IsSuccess && MetadataReport.TryParse(answer.Body) is { } report)
+            AdminAnswer answer = await nodes.Client.SendAsync(
+                admin, MetadataApi.GetStatus, new(), TimeSpan.FromSeconds(10), token);
+            if (answer.IsSuccess && answer.TryRead<MetadataReport>() is { } report)
             {
                 string name = node.ToString();
-                return report.Place == "local" ? (asked == node ? MetadataMembership.Alone : MetadataMembership.None)
+                return report.Place == MetadataReport.Local
+                    ? (asked == node ? MetadataMembership.Alone : MetadataMembership.None)
                     : report.Shards.Any(
                         shard => shard.Members.Any(member => member.Node == name)) ? MetadataMembership.Member
                     : MetadataMembership.None;

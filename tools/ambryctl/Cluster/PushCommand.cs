@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap;
 using Ambry.Control.Access;
 using Ambry.Protocol;
@@ -67,7 +68,7 @@ internal static class PushCommand
     private static async Task<(bool IsInSync, string Line)> PushAsync(
         AdminClient client, DataNodeId admin, ClusterLayout layout, CancellationToken token)
     {
-        AdminAnswer had = await client.GetAsync(admin, "/cluster/map", token);
+        AdminAnswer had = await client.SendAsync(admin, ClusterApi.GetMap, new(), token);
         if (!had.IsSuccess)
         {
             return (false, $"{admin}: {had.Problem}");

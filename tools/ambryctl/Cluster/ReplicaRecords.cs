@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
 
@@ -10,13 +10,8 @@ namespace Ambry.Control.Cluster;
 /// </summary>
 internal sealed class ReplicaRecords(AdminClient client, DataNodeId admin, PartitionId partition, bool withContent)
 {
-    /// <summary>The largest page that a node returns.</summary>
-    private const int PageRecords = 4096;
-
     /// <summary>At most 1 GiB of chunks: seconds on a normal disk, minutes on a throttled one.</summary>
     private const int PageRecordsWithContent = 256;
-
-    private static readonly TimeSpan PageLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>The newest record of the replica, as of the last page that was read.</summary>
     public long LastLsn { get; private set; }
@@ -47,11 +42,9 @@ internal sealed class ReplicaRecords(AdminClient client, DataNodeId admin, Parti
 
     private async Task<(List<RecordLine> Lines, RecordsEnd End)> ReadPageAsync(long after, CancellationToken token)
     {
-        int max = withContent ? PageRecordsWithContent : PageRecords;
-        string path = string.Create(
-            CultureInfo.InvariantCulture, $"/partitions/{partition}/blobs?after={after}&max={max}");
-        AdminAnswer answer = await client.GetAsync(
-            admin, withContent ? $"{path}&content=verify" : path, PageLimit, token);
+        int max = withContent ? PageRecordsWithContent : ReplicaApi.PageRecordsMax;
+        var request = new ListBlobsRequest(partition.Value, after, max, withContent ? "verify" : null);
+        AdminAnswer answer = await client.SendAsync(admin, ReplicaApi.ListBlobs, request, token);
         if (!answer.IsSuccess)
         {
             throw new IOException($"partition {partition} at {admin}: {answer.Problem}");

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.MetadataStore;
@@ -42,16 +43,12 @@ internal static class BackupCommand
             await using (FileStream file = Create(part))
             {
                 answer = await target.Client.DownloadAsync(
-                    target.Address, "/mapping/backup", file, total => io.Show(Formats.Bytes(bytes = total)), token);
+                    target.Address, BackupApi.Stream, file, total => io.Show(Formats.Bytes(bytes = total)), token);
                 file.Flush(flushToDisk: true);
             }
 
             io.Show("");
-            if (await target.TakeAsync(answer) is null)
-            {
-                return ControlLine.Failed;
-            }
-
+            target.Read(BackupApi.Stream, answer);
             File.Move(part, path, overwrite: false);
         }
         finally

@@ -1,11 +1,18 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.MetadataStore;
 
-/// <summary>`ambryctl mapping job`: the job that runs in a process, or the last one that did.</summary>
+/// <summary>`ambryctl mapping job` shows, follows or stops one job of a process; `ambryctl jobs` lists all.</summary>
 internal static class JobCommand
 {
+    private static readonly Argument<string?> Id = new("ID")
+    {
+        Description = "The job, as 'ambryctl jobs' lists it. The default is the one that started last.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
     private static readonly Option<bool> Wait = new("--wait")
     {
         Description = "Wait for its end.",
@@ -24,13 +31,34 @@ internal static class JobCommand
     public static Command Create(ControlStreams io)
     {
         var command = new Command(
-            "job",
-            "Show the job that runs in a process, or the last one with its result. Exit 1 when that failed or found "
-            + "something.")
+            "job", "Show a job of a process, with its result. Exit 1 when it failed or found something.")
         {
-            AdminTarget.Admin, ClusterOptions.Token, Wait, Cancel, Json,
+            Id, AdminTarget.Admin, ClusterOptions.Token, Wait, Cancel, Json,
         };
         command.SetAction((parsed, token) => RunAsync(parsed, io, token));
+        return command;
+    }
+
+    [TopLevelVerb]
+    public static Command CreateList(ControlStreams io)
+    {
+        var command = new Command("jobs", "List the running jobs of a process and its last results, newest first.")
+        {
+            AdminTarget.Admin, ClusterOptions.Token, Json,
+        };
+        command.SetAction(async (parsed, token) =>
+        {
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            (JobList list, string json) = await target.CallAsync(JobApi.List, new NoRequest(), token);
+            var table = new TextTable("ID", "KIND", "STATE", "STARTED", "RESULT");
+            foreach (JobReport job in list.Jobs)
+            {
+                table.Add(job.Id, job.Kind, job.State, Formats.Time(job.StartedAt), job.Line ?? JobWatch.Counters(job));
+            }
+
+            await (parsed.GetValue(Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
+            return 0;
+        });
         return command;
     }
 
@@ -38,19 +66,18 @@ internal static class JobCommand
     {
         using AdminTarget target = AdminTarget.Of(parsed, io);
         var watch = new JobWatch(target, io, parsed.GetValue(Json));
-        if (await target.TrySendAsync(HttpMethod.Get, "/jobs", token) is not { } body
-            || await watch.ReadAsync(body) is not { } job)
+        string? id = parsed.GetValue(Id);
+        (JobReport job, string json) = await target.CallAsync(JobApi.Get, new GetJobRequest(id), token);
+
+        // An earlier release ignores the id, and answers with its last job.
+        if (id is not null && id != job.Id)
         {
-            return ControlLine.Failed;
+            throw new IOException($"{target.Address}: there is no such job");
         }
 
         if (parsed.GetValue(Cancel))
         {
-            if (await target.TrySendAsync(HttpMethod.Delete, $"/jobs/{job.Id}", token) is null)
-            {
-                return ControlLine.Failed;
-            }
-
+            await target.CallAsync(JobApi.Cancel, new CancelJobRequest(job.Id), token);
             await io.Output.WriteLineAsync(
                 parsed.GetValue(Json) ? Formats.ToJson(new { Ok = true, job.Id, job.Kind }) : $"{job.Kind} stops");
             return 0;
@@ -58,10 +85,10 @@ internal static class JobCommand
 
         if (job.IsRunning && parsed.GetValue(Wait))
         {
-            return await watch.FollowAsync(job, body, token);
+            return await watch.FollowAsync(job, json, token);
         }
 
-        await watch.PrintAsync(job, body);
+        await watch.PrintAsync(job, json);
         return job.IsClean || job.IsRunning ? 0 : ControlLine.Failed;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.MetadataStore;
@@ -53,31 +54,35 @@ internal static class JobVerbs
             "add-member",
             "Make a process that waits to be added a member of every shard. It gets what the others have first; the "
             + "verb ends when it is in sync and counts.",
-            (parsed, faults) => $"/mapping/members/{NodeOf(parsed, faults)}/add",
+            MetadataApi.AddMember,
+            ToMember,
             Node);
         yield return Verb(
             io,
             "remove-member",
             "Take a member out of every shard, whether it runs or not. Its process may be stopped afterwards; its "
             + "folder is of no more use.",
-            (parsed, faults) => $"/mapping/members/{NodeOf(parsed, faults)}/remove",
+            MetadataApi.RemoveMember,
+            ToMember,
             Node);
         yield return Verb(
             io,
             "balance",
             "Spread the leaders of the shards evenly over the members.",
-            (_, _) => "/mapping/balance");
+            MetadataApi.Balance,
+            (_, _) => new NoRequest());
         yield return Verb(
             io,
             "verify",
             "Look up the blobs of every key in the data nodes. Exit 1 when a key has none.",
-            (_, _) => "/mapping/verify");
+            MetadataApi.Verify,
+            (_, _) => new VerifyKeysRequest());
         yield return Verb(
             io,
             "orphans",
             "Look for blobs that no key references, and with --delete delete them. Exit 1 when there are some left.",
-            (parsed, _) => $"/mapping/orphans?delete={(parsed.GetValue(Delete) ? "true" : "false")}{AgeOf(parsed)}"
-                + GivenUpOf(parsed),
+            MetadataApi.ScanGarbage,
+            ToScan,
             Delete,
             Age,
             GiveUp);
@@ -86,40 +91,57 @@ internal static class JobVerbs
             "rebuild",
             "Rebuild the keys from the blobs' metadata, into a metadata store that begins empty; "
             + "one that has buckets is left alone.",
-            RebuildPath,
+            MetadataApi.Rebuild,
+            ToRebuild,
             Yes);
     }
 
-    private static string RebuildPath(ParseResult parsed, Faults faults)
+    private static RebuildRequest ToRebuild(ParseResult parsed, Faults faults)
     {
         if (!parsed.GetValue(Yes))
         {
             faults.Add("rebuild writes keys into the metadata store; confirm with --yes.");
         }
 
-        return "/mapping/rebuild";
+        return new RebuildRequest();
     }
 
-    private static string NodeOf(ParseResult parsed, Faults faults) =>
-        ClusterArguments.Node(parsed.GetValue(Node)!, "NODE", faults) is { } node
-            ? Uri.EscapeDataString(node.ToString())
-            : "";
+    private static MemberRequest ToMember(ParseResult parsed, Faults faults) =>
+        new(ClusterArguments.Node(parsed.GetValue(Node)!, "NODE", faults)?.ToString() ?? "");
 
-    private static string AgeOf(ParseResult parsed) =>
-        parsed.GetValue(Age) is { } age ? $"&minAge={Uri.EscapeDataString(age)}" : "";
+    private static ScanGarbageRequest ToScan(ParseResult parsed, Faults faults) => new(
+        parsed.GetValue(Delete),
+        parsed.GetValue(Age),
+        parsed.GetValue(GiveUp) is { Length: > 0 } generations ? string.Join(',', generations) : null);
 
-    private static string GivenUpOf(ParseResult parsed) =>
-        parsed.GetValue(GiveUp) is { Length: > 0 } generations
-            ? $"&giveUp={Uri.EscapeDataString(string.Join(',', generations))}"
-            : "";
-
-    /// <summary>Creates a verb that starts the job at a route and waits for its end.</summary>
+    /// <summary>For the routes that are not typed operations yet. It goes with the last of them.</summary>
     public static Command Verb(
         ControlStreams io,
         string name,
         string description,
         Func<ParseResult, Faults, string> path,
         params ReadOnlySpan<Symbol> symbols)
+    {
+        Command command = Verb(io, name, description, MetadataApi.Balance, (_, _) => new NoRequest(), symbols);
+        command.SetAction(async (parsed, token) =>
+        {
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            var operation = new AdminOperation<NoRequest, JobReport>($"POST {path(parsed, new())}", "", default, "");
+            return await new JobWatch(target, io, parsed.GetValue(Json))
+                .RunAsync(operation, new NoRequest(), parsed.GetValue(Detach), token);
+        });
+        return command;
+    }
+
+    /// <summary>Creates a verb that starts the job of an operation and waits for its end.</summary>
+    public static Command Verb<TRequest>(
+        ControlStreams io,
+        string name,
+        string description,
+        AdminOperation<TRequest, JobReport> operation,
+        Func<ParseResult, Faults, TRequest> toRequest,
+        params ReadOnlySpan<Symbol> symbols)
+        where TRequest : class
     {
         var command = new Command(name, description)
         {
@@ -140,11 +162,11 @@ internal static class JobVerbs
         command.SetAction(async (parsed, token) =>
         {
             var faults = new Faults();
-            string where = path(parsed, faults);
+            TRequest request = toRequest(parsed, faults);
             faults.ThrowIfAny();
             using AdminTarget target = AdminTarget.Of(parsed, io);
             var watch = new JobWatch(target, io, parsed.GetValue(Json));
-            return await watch.RunAsync(where, parsed.GetValue(Detach), token);
+            return await watch.RunAsync(operation, request, parsed.GetValue(Detach), token);
         });
         return command;
     }

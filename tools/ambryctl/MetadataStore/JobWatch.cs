@@ -1,4 +1,5 @@
-using System.Text;
+using System.Net;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
 
@@ -7,68 +8,70 @@ namespace Ambry.Control.MetadataStore;
 /// <summary>Starts a job in a process, shows its progress and prints its result.</summary>
 internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJson)
 {
-    /// <summary>The limit on consecutive failed polls; a restart ends the job.</summary>
-    private const int FailuresMax = 10;
+    /// <summary>Longer than a restart of the process or its machine takes.</summary>
+    private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Starts a job and, unless detached, waits for it to end.</summary>
-    public async Task<int> RunAsync(string path, bool isDetached, CancellationToken token)
-    {
-        if (await target.TrySendAsync(HttpMethod.Post, path, token) is not { } body
-            || await ReadAsync(body) is not { } job)
-        {
-            return ControlLine.Failed;
-        }
+    public static string Counters(JobReport job) => string.Join(
+        ", ",
+        job.Counters.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{pair.Key} {pair.Value}"));
 
+    /// <summary>Starts a job and, unless detached, waits for it to end.</summary>
+    public async Task<int> RunAsync<TRequest>(
+        AdminOperation<TRequest, JobReport> operation, TRequest request, bool isDetached, CancellationToken token)
+        where TRequest : class
+    {
+        (JobReport job, string json) = await target.CallAsync(operation, request, token);
         if (isDetached)
         {
-            await io.Output.WriteLineAsync(
-                asJson ? Encoding.UTF8.GetString(body).Trim() : $"job {job.Id} runs; see 'ambryctl mapping job'");
+            await io.Output.WriteLineAsync(asJson ? json : $"job {job.Id} runs; see 'ambryctl mapping job'");
             return 0;
         }
 
-        return await FollowAsync(job, body, token);
+        return await FollowAsync(job, json, token);
     }
 
-    /// <summary>Waits for the end of a job and prints it.</summary>
-    public async Task<int> FollowAsync(JobReport job, byte[] body, CancellationToken token)
+    /// <summary>Waits for the end of a job, also through a restart of its process, and prints it.</summary>
+    public async Task<int> FollowAsync(JobReport job, string json, CancellationToken token)
     {
-        int failures = 0;
+        long answeredAt = io.Time.GetTimestamp();
         while (job.IsRunning)
         {
             await Task.Delay(PollPause, io.Time, token);
-            AdminAnswer answer = await target.Client.GetAsync(target.Address, "/jobs", token);
-            JobReport? next = answer.IsSuccess ? JobReport.TryParse(answer.Body) : null;
-            if (next is null && ++failures < FailuresMax)
+            AdminAnswer answer = await target.Client.SendAsync(target.Address, JobApi.Get, new(job.Id), token);
+            JobReport? next = answer.IsSuccess ? answer.TryRead<JobReport>() : null;
+            if (next?.Id == job.Id)
             {
+                (job, json, answeredAt) = (next, answer.Text, io.Time.GetTimestamp());
+                io.Show($"{job.Kind}: {Counters(job)}");
                 continue;
             }
 
-            if (next is null || next.Id != job.Id)
+            // An earlier release ignores the id, and answers with its last job.
+            bool isGone = next is not null || answer.Status == HttpStatusCode.NotFound;
+            if (isGone || io.Time.GetElapsedTime(answeredAt) >= SilenceLimit)
             {
                 io.Show("");
-                await target.FailAsync(next is null
-                    ? answer.Problem
-                    : $"job {job.Id} is not there any more: the process was started anew");
-                return ControlLine.Failed;
+                throw new IOException($"{target.Address}: " + (isGone
+                    ? $"job {job.Id} is not there any more: the process was started anew"
+                    : answer.Problem));
             }
 
-            (job, body, failures) = (next, answer.Body, 0);
-            io.Show($"{job.Kind}: {Counters(job)}");
+            io.Show($"{job.Kind}: waiting for the process to answer");
         }
 
         io.Show("");
-        await PrintAsync(job, body);
+        await PrintAsync(job, json);
         return job.IsClean ? 0 : ControlLine.Failed;
     }
 
     /// <summary>Prints a job's current state.</summary>
-    public async Task PrintAsync(JobReport job, byte[] body)
+    public async Task PrintAsync(JobReport job, string json)
     {
         if (asJson)
         {
-            await io.Output.WriteAsync(Encoding.UTF8.GetString(body));
+            await io.Output.WriteLineAsync(json);
             return;
         }
 
@@ -85,25 +88,8 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
         string counters = Counters(job);
         PlainText line = string.IsNullOrEmpty(job.Line) ? "" : $": {job.Line}";
         string state = job.IsClean || job.IsRunning ? "" : $" {job.State}";
-        TextWriter output = job.State is "failed" or "cancelled" ? io.Error : io.Output;
-        string prefix = job.State is "failed" or "cancelled" ? "ambryctl: " : "";
-        await output.WriteLineAsync(
-            $"{prefix}{job.Kind}{state}{line}{(counters.Length > 0 ? $" ({counters})" : "")}");
+        bool isError = job.State is "failed" or "cancelled" or "interrupted";
+        await (isError ? io.Error : io.Output).WriteLineAsync(
+            $"{(isError ? "ambryctl: " : "")}{job.Kind}{state}{line}{(counters.Length > 0 ? $" ({counters})" : "")}");
     }
-
-    /// <summary>Parses a job from a response; prints an error and returns null when it is invalid.</summary>
-    public async Task<JobReport?> ReadAsync(byte[] body)
-    {
-        if (JobReport.TryParse(body) is { } job)
-        {
-            return job;
-        }
-
-        await target.FailAsync("its answer is no job");
-        return null;
-    }
-
-    private static string Counters(JobReport job) => string.Join(
-        ", ",
-        job.Counters.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{pair.Key} {pair.Value}"));
 }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.MetadataStore;
@@ -31,26 +31,10 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
     {
         using AdminTarget target = AdminTarget.Of(parsed, io);
-        if (await target.TrySendAsync(HttpMethod.Get, "/mapping/status", token) is not { } body)
-        {
-            return ControlLine.Failed;
-        }
-
-        if (MetadataReport.TryParse(body) is not { } report)
-        {
-            await target.FailAsync("its answer is no status of a metadata store");
-            return ControlLine.Failed;
-        }
-
-        if (parsed.GetValue(Json))
-        {
-            await io.Output.WriteAsync(Encoding.UTF8.GetString(body));
-        }
-        else
-        {
-            await PrintAsync(io.Output, report);
-        }
-
+        AdminAnswer answer = await target.Client.SendAsync(target.Address, MetadataApi.GetStatus, new(), token);
+        MetadataReport report = answer.TryRead<MetadataReport>() ?? throw new IOException(
+            $"{target.Address}: {(answer.IsSuccess ? "its answer is no status of a metadata store" : answer.Problem)}");
+        await (parsed.GetValue(Json) ? io.Output.WriteLineAsync(answer.Text) : PrintAsync(io.Output, report));
         return report.Members.All(member => member.Fault is null)
             && report.Shards.All(shard => shard.Leader is not null)
             ? 0

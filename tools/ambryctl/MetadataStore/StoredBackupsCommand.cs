@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
 
@@ -9,8 +9,6 @@ namespace Ambry.Control.MetadataStore;
 /// <summary>`ambryctl mapping backups`: the automatic backups, which are kept on the data disks.</summary>
 internal static class StoredBackupsCommand
 {
-    private const string Route = "/mapping/backups";
-
     private static readonly Argument<string> Id = new("ID")
     {
         Description = "The backup, as 'list' or 'find' prints it.",
@@ -26,13 +24,14 @@ internal static class StoredBackupsCommand
         {
             CreateList(io),
             JobVerbs.Verb(
-                io, "take", "Take a backup now, and delete those beyond the bound.", (_, _) => $"{Route}/take"),
+                io, "take", "Take a backup now, and delete those beyond the bound.", BackupApi.Take, (_, _) => new()),
             JobVerbs.Verb(
                 io,
                 "find",
                 "Search the data nodes for all backups, also those from before a restore, which stay until you delete "
                 + "them. Exit 1 when a replica did not answer.",
-                (_, _) => $"{Route}/find"),
+                BackupApi.Find,
+                (_, _) => new()),
             CreateDelete(io),
         };
 
@@ -45,12 +44,7 @@ internal static class StoredBackupsCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (await target.TrySendAsync(HttpMethod.Get, Route, token) is not { } reply)
-            {
-                return ControlLine.Failed;
-            }
-
-            var report = JsonSerializer.Deserialize<Report>(reply, JsonSerializerOptions.Web)!;
+            (BackupList report, _) = await target.CallAsync(BackupApi.List, new NoRequest(), token);
             io.Result.Set("report", report);
             await PrintAsync(report, io.Output);
             return 0;
@@ -58,17 +52,17 @@ internal static class StoredBackupsCommand
         return command;
     }
 
-    private static async Task PrintAsync(Report report, TextWriter output)
+    private static async Task PrintAsync(BackupList report, TextWriter output)
     {
         var table = new TextTable("ID", "TAKEN", "ITEMS", "SIZE");
-        foreach (Row row in report.Backups)
+        foreach (ListedBackup row in report.Backups)
         {
             string items = row.Items.ToString(CultureInfo.InvariantCulture);
             table.Add(row.Id, Formats.Time(row.TakenAt), items, Formats.Bytes(row.Bytes));
         }
 
-        await (report.Backups.Length > 0 ? table.PrintAsync(output) : Task.CompletedTask);
-        await output.WriteLineAsync(report.Backups.Length > 0
+        await (report.Backups.Count > 0 ? table.PrintAsync(output) : Task.CompletedTask);
+        await output.WriteLineAsync(report.Backups.Count > 0
             ? $"the newest one equalled the store at {Formats.Time(report.CurrentAt)}"
             : "this store has no backup yet");
         if (report.IntervalSeconds == 0)
@@ -97,20 +91,11 @@ internal static class StoredBackupsCommand
 
             using AdminTarget target = AdminTarget.Of(parsed, io);
             string id = parsed.GetValue(Id)!;
-            if (await target.TrySendAsync(HttpMethod.Delete, $"{Route}/{Uri.EscapeDataString(id)}", token) is null)
-            {
-                return ControlLine.Failed;
-            }
-
+            await target.CallAsync(BackupApi.Delete, new DeleteBackupRequest(id), token);
             io.Result.Set("id", id);
             await io.Output.WriteLineAsync($"the backup {id} is deleted");
             return 0;
         });
         return command;
     }
-
-    private sealed record Report(
-        long IntervalSeconds, int KeptMax, DateTimeOffset? CurrentAt, string? Fault, Row[] Backups);
-
-    private sealed record Row(string Id, DateTimeOffset TakenAt, long Items, long Bytes);
 }

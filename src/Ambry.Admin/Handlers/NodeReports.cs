@@ -1,23 +1,16 @@
 using System.Text.Json;
-using Ambry.Admin;
 using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
 using Ambry.Replication;
-using Microsoft.AspNetCore.Http;
 using DiskStatus = Ambry.ClusterMap.Status.DiskStatus;
 using ReplicaStatus = Ambry.ClusterMap.Status.ReplicaStatus;
 
-namespace Ambry.Host.Serving;
+namespace Ambry.Admin.Handlers;
 
-/// <summary>GET /cluster/status returns the state of this node and its replicas.</summary>
-internal static class StatusRoute
+/// <summary>Describes the state of a node and its replicas.</summary>
+internal static class NodeReports
 {
-    /// <param name="node">Null until it is open.</param>
-    public static AdminRoute Create(Func<ServerNode?> node) => new("GET", "/cluster/status", call => node() is { } open
-        ? call.BytesAsync(StatusCodes.Status200OK, "application/json", ToStatus(open).ToJson())
-        : call.LineAsync(StatusCodes.Status503ServiceUnavailable, "starting"));
-
-    private static NodeStatus ToStatus(ServerNode open)
+    public static NodeStatus Of(INodeComponents open)
     {
         long version = open.Maps.Live.Current.Layout.Version;
         if (open.Storage is not { } storage)

@@ -1,0 +1,67 @@
+using Ambry.Admin.Api;
+using Ambry.Admin.Jobs;
+using Ambry.Configuration;
+using Ambry.Metadata;
+using Ambry.Protocol;
+
+namespace Ambry.Admin.Handlers;
+
+internal static class MetadataHandlers
+{
+    private const StringSplitOptions Trimmed = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+
+    public static readonly AdminHandler GetStatus = AdminHandler.Of(MetadataApi.GetStatus, async (call, _) =>
+    {
+        ShardedMetadataStore store = StoreOf(call);
+        return store is IMetadataAdmin admin
+            ? MetadataReports.Of(await admin.StatusAsync(call.Token))
+            : MetadataReports.Of(store);
+    });
+
+    public static readonly AdminHandler AddMember = JobHandlers.Starting(
+        MetadataApi.AddMember, (call, request) => MembersOf(call).Add(NodeOf(request)));
+
+    public static readonly AdminHandler RemoveMember = JobHandlers.Starting(
+        MetadataApi.RemoveMember, (call, request) => MembersOf(call).Remove(NodeOf(request)));
+
+    public static readonly AdminHandler Balance = JobHandlers.Starting(
+        MetadataApi.Balance, (call, _) => MembersOf(call).Balance());
+
+    public static readonly AdminHandler Verify = JobHandlers.Starting(
+        MetadataApi.Verify, (call, request) => ConsistencyOf(call).Verify(request.Bucket, request.Content));
+
+    public static readonly AdminHandler ScanGarbage = JobHandlers.Starting(MetadataApi.ScanGarbage, (call, request) =>
+        ConsistencyOf(call).ScanGarbage(
+            request.Delete,
+            request.MinAge is null ? null : AgeOf(request.MinAge),
+            Array.ConvertAll(request.GiveUp?.Split(',', Trimmed) ?? [], GenerationOf)));
+
+    public static readonly AdminHandler Rebuild = JobHandlers.Starting(
+        MetadataApi.Rebuild, (call, request) => ConsistencyOf(call).Rebuild(request.DryRun));
+
+    public static ShardedMetadataStore StoreOf(AdminContext call) => call.Process.Opened?.MetadataStore.Store
+        ?? throw new AdminException(
+            AdminError.Unavailable("the metadata store has not answered yet, or there is none here"));
+
+    private static MemberJobs MembersOf(AdminContext call) => new(
+        call.Process.Node.MetadataStore.Store as IMetadataAdmin
+        ?? throw Refuse("the metadata store of this process has no members: it is not replicated"));
+
+    private static ConsistencyJobs ConsistencyOf(AdminContext call) => call.Process.Node.Consistency
+        ?? throw Refuse("keys and blobs are compared by a process that serves S3: ask a gateway, when it is ready");
+
+    private static DataNodeId NodeOf(MemberRequest request) =>
+        PeerRoutes.TryNode(request.Node, out DataNodeId node) ? node : throw Refuse("a member is HOST:PORT");
+
+    private static TimeSpan AgeOf(string text) =>
+        Quantity.TryParseDuration(text, out TimeSpan age) && age >= TimeSpan.FromHours(1)
+            ? age
+            : throw Refuse("minAge has to be a duration of an hour or more, such as 2d");
+
+    private static Guid GenerationOf(string text) => Guid.TryParse(text, out Guid generation)
+        ? generation
+        : throw Refuse("giveUp has to be generations, as the answer without it names them");
+
+    /// <summary>These routes answer 404 to every job that cannot be planned, also for a bad argument.</summary>
+    private static AdminException Refuse(string line) => new(AdminError.NotFound(line));
+}
