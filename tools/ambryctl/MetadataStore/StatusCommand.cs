@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
@@ -34,7 +35,9 @@ internal static class StatusCommand
         AdminAnswer answer = await target.Client.SendAsync(target.Address, MetadataApi.GetStatus, new(), token);
         MetadataReport report = answer.TryRead<MetadataReport>() ?? throw new IOException(
             $"{target.Address}: {(answer.IsSuccess ? "its answer is no status of a metadata store" : answer.Problem)}");
-        await (parsed.GetValue(Json) ? io.Output.WriteLineAsync(answer.Text) : PrintAsync(io.Output, report));
+        await (parsed.GetValue(Json)
+            ? io.Output.WriteAsync(Encoding.UTF8.GetString(answer.Body))
+            : PrintAsync(io.Output, report));
         return report.Members.All(member => member.Fault is null)
             && report.Shards.All(shard => shard.Leader is not null)
             ? 0
