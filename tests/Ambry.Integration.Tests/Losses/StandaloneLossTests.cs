@@ -84,8 +84,7 @@ public sealed class StandaloneLossTests : IAsyncLifetime
 
         table.ShouldBe(LossTable.Refuses, "disk0/partitions/0/log/manifest", "removed", "emptied");
         table.ShouldBe(LossTable.Recovers, "mapping/manifest", "removed");
-        string job = table.Rows.Keys.First(row => row.Path.StartsWith("jobs/")).Path;
-        table.ShouldBe(LossTable.Recovers, job, "emptied");
+        table.ShouldBe(LossTable.Recovers, "jobs", "removed", "emptied");
         foreach (string part in (string[])["fence", "disk0/ambry.fence", "disk0/partitions/0/index"])
         {
             table.ShouldBe(LossTable.Recovers, part, "removed", "emptied", "older");
