@@ -20,8 +20,4 @@ internal static class AdminToken
     /// <summary>Returns a token's validation error; null when it is valid.</summary>
     public static string? FaultOf(string token) =>
         token.Length < LengthMin ? $"must have {LengthMin} characters or more" : null;
-
-    /// <summary>Null when there is none.</summary>
-    public static string? Read(Func<string, string?> environment) =>
-        environment(Variable)?.Trim() is { Length: > 0 } token ? token : null;
 }

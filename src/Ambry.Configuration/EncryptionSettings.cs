@@ -8,9 +8,6 @@ internal sealed record EncryptionSettings
         "a program and its arguments",
         "Prints the key ring, in place of `keyRing`. Runs once at the start, without a shell, for at most 30 seconds.");
 
-    public static readonly SettingsKey<bool> WithoutTlsKey = SettingsKeys.Switch(
-        "s3.customerKeysWithoutTls", false, "Accept SSE-C keys over plain HTTP, where the network can read them.");
-
     public static readonly SettingsKey<string> VaultKey = SettingsKeys.Text(
         "vault.address",
         null,
@@ -20,40 +17,32 @@ internal sealed record EncryptionSettings
     public static readonly SettingsKey<string> VaultTokenKey = SettingsKeys.Text(
         "vault.tokenFile", null, "a file", "The file with the Vault token; reloaded within seconds of a change.");
 
-    public static readonly IReadOnlyList<SettingsKey> Keys = [RingCommandKey, WithoutTlsKey, VaultKey, VaultTokenKey];
-
     /// <summary>Empty for none.</summary>
     public IReadOnlyList<string> RingCommand { get; init; } = [];
-
-    public bool AllowsCustomerKeysWithoutTls { get; init; }
 
     /// <summary>Null without Vault.</summary>
     public Uri? VaultEngine { get; init; }
 
     public string? VaultTokenFile { get; init; }
 
-    /// <param name="folder">The base of relative paths.</param>
-    public static EncryptionSettings Read(SettingsReader file, string folder)
+    public static EncryptionSettings Read(SettingsReader settings)
     {
-        const string why = "vault needs address and tokenFile";
-        string? address = file.Has("vault") ? file.Require(VaultKey, why) : null;
-        string? tokenFile = file.Has("vault") ? file.Require(VaultTokenKey, why) : null;
+        string? address = settings.HasPair(VaultKey, VaultTokenKey) ? settings.Get(VaultKey) : null;
         if (address is not null && ParseEngine(address) is null)
         {
-            file.AddFault(VaultKey.Name, $"must be {VaultKey.Range}");
+            settings.AddFault(VaultKey.Name, $"must be {VaultKey.Range}");
         }
 
-        if (file.Get(RingCommandKey)!.Count > 0 && file.Has(ServerSettings.KeyRing.Name))
+        if (settings.Get(RingCommandKey)!.Count > 0 && settings.Has(ServerSettings.KeyRing.Name))
         {
-            file.AddFault(RingCommandKey.Name, $"cannot be combined with {ServerSettings.KeyRing.Name}");
+            settings.AddFault(RingCommandKey.Name, $"cannot be combined with {ServerSettings.KeyRing.Name}");
         }
 
         return new EncryptionSettings
         {
-            RingCommand = file.Get(RingCommandKey)!,
-            AllowsCustomerKeysWithoutTls = file.Get(WithoutTlsKey),
+            RingCommand = settings.Get(RingCommandKey)!,
             VaultEngine = ParseEngine(address),
-            VaultTokenFile = tokenFile is null ? null : Path.GetFullPath(tokenFile, folder),
+            VaultTokenFile = settings.GetPath(VaultTokenKey),
         };
     }
 

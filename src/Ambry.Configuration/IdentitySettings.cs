@@ -9,7 +9,10 @@ internal sealed record IdentitySettings
         "iam.listen", "An additional listener that serves only IAM and STS. The S3 listener serves them too.");
 
     public static readonly SettingsKey<string> CertificateKey = SettingsKeys.Text(
-        "iamTls.certificate", null, "a PEM file", "Certificate of that listener, like `s3Tls.certificate`.");
+        "iamTls.certificate",
+        null,
+        "a PEM file",
+        "Certificate of that listener, like `s3Tls.certificate`. A single server uses that one by default.");
 
     public static readonly SettingsKey<string> PrivateKeyKey = SettingsKeys.Text(
         "iamTls.key", null, "a PEM file", "Private key of that certificate.");
@@ -17,16 +20,16 @@ internal sealed record IdentitySettings
     public static readonly SettingsKey<IReadOnlyList<string>> PrivateOriginsKey = SettingsKeys.TextList(
         "oidc.privateOrigins",
         "origins, such as https://keycloak.internal:8443",
-        "OIDC providers that the gateway may contact at a private address or over plain HTTP.");
+        "OIDC providers that the gateway may contact at a private address or over plain HTTP.") with
+        {
+            Flag = "--oidc-private-origin",
+        };
 
     public static readonly SettingsKey<string> AccessFileKey = SettingsKeys.Text(
         "accessFile",
         null,
         "a YAML or JSON file",
         "IAM users, groups, roles, policies and keys as code, applied at the start and whenever the file changes.");
-
-    public static readonly IReadOnlyList<SettingsKey> Keys =
-        [ListenKey, CertificateKey, PrivateKeyKey, PrivateOriginsKey, AccessFileKey];
 
     /// <summary>Null without a listener of its own.</summary>
     public ListenAddress? Listen { get; init; }
@@ -38,24 +41,26 @@ internal sealed record IdentitySettings
     /// <summary>The full path of the access file; null for none.</summary>
     public string? AccessFile { get; init; }
 
-    /// <param name="toPath">Resolves a path against the folder of the configuration file.</param>
-    public static IdentitySettings Read(SettingsReader file, TlsFiles? tls, Func<string?, string?> toPath)
+    /// <param name="usualTls">Applies without `iamTls`.</param>
+    public static IdentitySettings Read(SettingsReader settings, TlsFiles? usualTls)
     {
-        ListenAddress? listen = file.Get(ListenKey);
-        IReadOnlyList<string> origins = file.Get(PrivateOriginsKey)!;
+        TlsFiles? tls = settings.GetTls(CertificateKey, PrivateKeyKey) ?? usualTls;
+        ListenAddress? listen = settings.Get(ListenKey);
+        IReadOnlyList<string> origins = settings.Get(PrivateOriginsKey)!;
         if (!origins.All(OutboundGuard.IsOrigin))
         {
-            file.AddFault(PrivateOriginsKey.Name, $"must be {PrivateOriginsKey.Range}");
+            settings.AddFault(PrivateOriginsKey.Name, $"must be {PrivateOriginsKey.Range}");
         }
 
-        if (tls is not null && !file.Has(ListenKey.Name))
+        if (settings.Has("iamTls") && !settings.Has(ListenKey.Name))
         {
-            file.AddFault("iamTls", $"means nothing without {ListenKey.Name}");
+            settings.AddFault("iamTls", $"means nothing without {ListenKey.Name}");
         }
 
-        foreach (SettingsKey key in Keys.Where(key => file.Has(key.Name) && !file.Has("s3")))
+        IReadOnlyList<SettingsKey> needS3 = settings.Has("s3") ? [] : SettingsKeys.DeclaredIn(typeof(IdentitySettings));
+        foreach (SettingsKey key in needS3.Where(key => settings.Has(key.Name)))
         {
-            file.AddFault(key.Name, $"means nothing without {ServerSettings.S3Listen.Name}");
+            settings.AddFault(key.Name, $"means nothing without {S3Settings.Listen.Name}");
         }
 
         return new IdentitySettings
@@ -63,7 +68,7 @@ internal sealed record IdentitySettings
             Listen = listen is null ? null : listen with { IsSecure = tls is not null },
             Tls = tls,
             PrivateOrigins = origins,
-            AccessFile = toPath(file.Get(AccessFileKey)),
+            AccessFile = settings.GetPath(AccessFileKey),
         };
     }
 }

@@ -25,15 +25,6 @@ internal sealed record MaintenanceSettings
     public static readonly SettingsKey<int> ScanRateKey = SettingsKeys.Number(
         "garbageScan.rate", 50, 0, 1_000_000, "Blobs a second that such a scan examines at most; 0 for no limit.");
 
-    public static readonly IReadOnlyList<SettingsKey> Keys =
-        [BackupIntervalKey, BackupsKeptKey, ScanIntervalKey, ScanRateKey];
-
-    public static readonly MaintenanceSettings Off = new()
-    {
-        BackupInterval = TimeSpan.Zero,
-        ScanInterval = TimeSpan.Zero,
-    };
-
     /// <summary>Zero for never.</summary>
     public TimeSpan BackupInterval { get; init; } = BackupIntervalKey.Absent;
 
@@ -45,11 +36,11 @@ internal sealed record MaintenanceSettings
     /// <summary>Blobs per second; 0 for no limit.</summary>
     public int ScanRate { get; init; } = ScanRateKey.Absent;
 
-    public static MaintenanceSettings Read(SettingsReader file) => new()
+    public static MaintenanceSettings Read(SettingsReader settings) => new()
     {
-        BackupInterval = file.Get(BackupIntervalKey),
-        BackupsKept = file.Get(BackupsKeptKey),
-        ScanInterval = file.Get(ScanIntervalKey),
-        ScanRate = file.Get(ScanRateKey),
+        BackupInterval = settings.Get(BackupIntervalKey),
+        BackupsKept = settings.Get(BackupsKeptKey),
+        ScanInterval = settings.Get(ScanIntervalKey),
+        ScanRate = settings.Get(ScanRateKey),
     };
 }

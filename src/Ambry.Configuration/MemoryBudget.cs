@@ -65,7 +65,7 @@ internal sealed record MemoryBudget(long HeapBytes)
         else if (router + cache > HeapBytes - FixedBytes)
         {
             string settings =
-                $"{options.NameOf(ServerSettings.RouterMemory)} and {options.NameOf(ServerSettings.MetadataCache)}";
+                $"{options.NameOf(ServerSettings.RouterMemory)} and {options.NameOf(MetadataSettings.CacheKey)}";
             Log.MemoryOvercommitted(logger, settings, (router + cache) / Mebibyte, HeapBytes / Mebibyte);
         }
         else if (Share < 1)

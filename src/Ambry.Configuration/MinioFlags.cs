@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 
 namespace Ambry.Configuration;
 
@@ -44,12 +45,18 @@ internal static class MinioFlags
         (new Option<string[]>("--sftp") { Hidden = true }, "there is no SFTP server"),
     ];
 
+    private static readonly Option[] All =
+        [Address, ConsoleAddress, CertsDir, Quiet, Satisfied, .. Unsupported.Select(row => row.Flag)];
+
     public static void AddTo(Command command)
     {
         command.Add(Folders);
-        Option[] flags = [Address, ConsoleAddress, CertsDir, Quiet, Satisfied, .. Unsupported.Select(row => row.Flag)];
-        Array.ForEach(flags, command.Add);
+        Array.ForEach(All, command.Add);
     }
+
+    /// <summary>The name of one of these flags on the command line; null when there is none.</summary>
+    public static string? FindGiven(CommandResult result) =>
+        Array.Find(All, flag => result.GetResult(flag) is { Implicit: false })?.Name;
 
     /// <summary>One line for each given flag that has no effect.</summary>
     public static IEnumerable<string> FindUnsupported(ParseResult parsed) => Unsupported
@@ -57,7 +64,7 @@ internal static class MinioFlags
         .Select(row => $"{row.Flag.Name} has no effect: {row.Reason}.");
 
     public static string NameOf(SettingsKey key) =>
-        key == ServerSettings.S3Listen ? Address.Name
+        key == S3Settings.Listen ? Address.Name
         : key == ServerSettings.Admin ? ConsoleAddress.Name
-        : DevFlags.NameOf(key);
+        : key.Flag;
 }

@@ -24,17 +24,15 @@ internal sealed record PeerTimeouts(TimeSpan Answer, TimeSpan Connect)
         "How long a node waits for another node to accept a connection; by default half of "
         + "`metadata.electionTimeout`.");
 
-    public static readonly IReadOnlyList<SettingsKey> Keys = [AnswerKey, ConnectKey];
-
     /// <summary>For the default election timeout.</summary>
     public static readonly PeerTimeouts Default = For(TimeSpan.FromSeconds(1));
 
     private TimeSpan Stall => Answer * 2.5;
 
-    public static PeerTimeouts Read(SettingsReader file)
+    public static PeerTimeouts Read(SettingsReader settings)
     {
-        PeerTimeouts derived = For(file.Get(ServerSettings.MetadataElectionTimeout));
-        (TimeSpan answer, TimeSpan connect) = (file.Get(AnswerKey), file.Get(ConnectKey));
+        PeerTimeouts derived = For(settings.Get(MetadataSettings.ElectionTimeoutKey));
+        (TimeSpan answer, TimeSpan connect) = (settings.Get(AnswerKey), settings.Get(ConnectKey));
         return new PeerTimeouts(
             answer == TimeSpan.Zero ? derived.Answer : answer, connect == TimeSpan.Zero ? derived.Connect : connect);
     }
@@ -63,11 +61,8 @@ internal sealed record PeerTimeouts(TimeSpan Answer, TimeSpan Connect)
     };
 
     /// <summary>A duration that reads as zero when it is absent.</summary>
-    private static SettingsKey<TimeSpan> Key(string name, string least, string most, string meaning)
-    {
-        SettingsKey<TimeSpan> key = SettingsKeys.Duration(name, least, least, most, meaning);
-        return new() { Name = name, Type = key.Type, Range = key.Range, Meaning = meaning, Parse = key.Parse };
-    }
+    private static SettingsKey<TimeSpan> Key(string name, string least, string most, string meaning) =>
+        SettingsKeys.Duration(name, null, least, most, meaning) with { Absent = TimeSpan.Zero };
 
     private static PeerTimeouts For(TimeSpan election) => new(election * 2, election / 2);
 

@@ -1,9 +1,8 @@
-using System.Net;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
 using Ambry.Replication;
-using Ambry.S3.Xml;
+using Ambry.Router;
 
 namespace Ambry.Configuration;
 
@@ -20,7 +19,7 @@ internal sealed record ServerOptions
     public MinioOptions? Minio { get; init; }
 
     /// <summary>Looks up the variables that hold the root keys and the key ring.</summary>
-    public Func<string, string?> Variables { get; init; } = Environment.GetEnvironmentVariable;
+    public required Func<string, string?> Variables { get; init; }
 
     public required IReadOnlyList<NodeRole> Roles { get; init; }
 
@@ -83,11 +82,16 @@ internal sealed record ServerOptions
 
     public MaintenanceSettings Maintenance { get; init; } = new();
 
-    public required long RouterMemoryBytes { get; init; }
+    public required RouterOptions Router { get; init; }
 
     public required TimeSpan DrainLimit { get; init; }
 
     public required LogVerbosity LogLevel { get; init; }
+
+    /// <summary>See <see cref="SettingsReader.NameOf"/>.</summary>
+    public required Func<SettingsKey, string> NameOf { get; init; }
+
+    public long RouterMemoryBytes => Router.MemoryBudgetBytes;
 
     /// <summary>Whether unauthenticated peers are served.</summary>
     public bool AllowsUnauthenticated =>
@@ -95,44 +99,8 @@ internal sealed record ServerOptions
 
     public bool Has(NodeRole role) => Roles.Contains(role);
 
-    /// <summary>The key or its flag, whichever the operator of this process uses.</summary>
-    public string NameOf(SettingsKey key) =>
-        Minio is not null ? MinioFlags.NameOf(key) : IsDev ? DevFlags.NameOf(key) : key.Name;
-
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => nameof(ServerOptions);
-}
-
-/// <summary>The S3 listener settings of a process.</summary>
-/// <param name="Tls">Null when clients connect without TLS.</param>
-internal sealed record S3Options(
-    ListenAddress Listen,
-    TlsFiles? Tls,
-    string Region,
-    IReadOnlyList<string> Domains,
-    IReadOnlyList<string> CorsOrigins,
-    bool LogsRequests)
-{
-    public OwnershipControls DefaultOwnership { get; init; } = OwnershipControls.Default;
-
-    /// <summary>Zero for never.</summary>
-    public TimeSpan AbandonedUploadsAfter { get; init; }
-
-    /// <summary>Removals per second; 0 for no limit.</summary>
-    public int LifecycleRate { get; init; } = ServerSettings.S3LifecycleRate.Absent;
-
-    public TimeSpan LifecycleDay { get; init; } = ServerSettings.S3LifecycleDay.Absent;
-
-    public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
-
-    /// <summary>Whether signatures may also name other regions than <see cref="Region"/>.</summary>
-    public bool AcceptsAnyRegion { get; init; }
-
-    /// <summary>The buckets that are created before the listener opens, unless they exist.</summary>
-    public IReadOnlyList<StartupBucket> Buckets { get; init; } = [];
-
-    /// <summary>The maximum lifetime of version 2 URLs; zero rejects them all.</summary>
-    public required TimeSpan OldUrlLifeMax { get; init; }
 }
 
 /// <summary>PEM files of mutual TLS between nodes.</summary>

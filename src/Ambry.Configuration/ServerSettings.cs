@@ -1,14 +1,15 @@
 using System.Net;
 using System.Text.Json;
-using Ambry.Handles;
 using Ambry.Log;
-using Ambry.Network;
 using Ambry.Protocol;
-using Ambry.Replication;
+using Ambry.Router;
 
 namespace Ambry.Configuration;
 
-/// <summary>Every key of the file that `ambry server --config` reads. Immutable.</summary>
+/// <summary>
+/// The keys of the process as a whole, and the list of all keys. A type that declares keys also reads them into its
+/// component's options. Immutable.
+/// </summary>
 internal static class ServerSettings
 {
     public static readonly SettingsKey<IReadOnlyList<NodeRole>> Roles = SettingsKeys.ChoiceList<NodeRole>(
@@ -38,7 +39,11 @@ internal static class ServerSettings
         "dataDir",
         null,
         "a folder; made when missing",
-        "The folder for the stored cluster map, the metadata store, and disks whose mount path is relative. Required.");
+        "The folder for the stored cluster map, the metadata store, and disks whose mount path is relative. A cluster "
+        + "requires it.") with
+        {
+            Flag = "--data",
+        };
 
     public static readonly SettingsKey<string> ClusterMap = SettingsKeys.Text(
         "clusterMap",
@@ -48,15 +53,17 @@ internal static class ServerSettings
 
     public static readonly SettingsKey<ListenAddress> Admin = SettingsKeys.Address(
         "admin",
-        "The operators' listener. Required; beyond the loopback only with `adminToken` or `adminTokens`. Without "
-        + "either it answers requests that name `localhost` or a loopback address as their host.");
+        "The operators' listener. A cluster requires it, and beyond the loopback `adminToken` or `adminTokens`. "
+        + "Without either it answers requests that name `localhost` or a loopback address as their host.");
 
     public static readonly SettingsKey<string> AdminToken = SettingsKeys.Text(
         "adminToken",
         null,
         "16 characters or more",
-        "The token that operators send as `Authorization: Bearer …`. It has all rights. The environment variable "
-        + "`AMBRY_ADMIN_TOKEN` takes precedence.");
+        "The token that operators send as `Authorization: Bearer …`. It has all rights.") with
+        {
+            IsSecret = true,
+        };
 
     public static readonly SettingsKey<IReadOnlyList<AdminTokenSetting>> AdminTokens = new()
     {
@@ -68,6 +75,7 @@ internal static class ServerSettings
             + "and `operate` has all rights. A `file` has one token per line and is reloaded when it changes. The log "
             + "identifies a token by its `name`.",
         Absent = [],
+        IsSecret = true,
         Parse = AdminTokensReader.TryRead,
     };
 
@@ -87,181 +95,25 @@ internal static class ServerSettings
         "a file",
         "Keys that seal access keys and master keys in the metadata store, the same for every process of a cluster: "
         + "64 hexadecimal digits each, as `openssl rand -hex 32` prints them. The first key encrypts, and all keys "
-        + "decrypt. A changed file is reloaded within seconds. The environment variable `AMBRY_KEY_RING` takes "
-        + "precedence; the default is `keys` in `dataDir`.");
-
-    public static readonly SettingsKey<ListenAddress> S3Listen = SettingsKeys.Address(
-        "s3.listen", "The address of the S3 listener. For `gateway`.");
-
-    public static readonly SettingsKey<string> S3Region = SettingsKeys.Text(
-        "s3.region", "us-east-1", "a name", "Region that signatures must name.");
-
-    public static readonly SettingsKey<IReadOnlyList<string>> S3Domains = SettingsKeys.TextList(
-        "s3.domains", "host names", "Names whose sub-domains are buckets (virtual-host style).");
-
-    public static readonly SettingsKey<IReadOnlyList<string>> S3CorsOrigins = SettingsKeys.TextList(
-        "s3.corsOrigins", "origins or `*`", "Origins whose pages may use buckets without CORS rules of their own.");
-
-    public static readonly SettingsKey<IReadOnlyList<IPNetwork>> S3TrustedProxies = SettingsKeys.Networks(
-        "s3.trustedProxies",
-        "Proxies whose `X-Forwarded-For` and `X-Forwarded-Proto` set `aws:SourceIp` and `aws:SecureTransport`.");
-
-    public static readonly SettingsKey<TimeSpan> S3OldUrlLifeMax = SettingsKeys.Duration(
-        "s3.oldUrlLifeMax",
-        null,
-        "0s",
-        "3650d",
-        "The longest life of a URL with signature version 2, which is boto3's default; `0s` disables version 2. "
-        + "Without it there is no bound, and a life above a year is logged. "
-        + "URLs of version 4 live for 7 days at most.");
-
-    public static readonly SettingsKey<bool> S3RequestLog = SettingsKeys.Switch(
-        "s3.requestLog",
-        false,
-        "Logs every request, without its bucket and key. The `logLevel` `debug` logs requests with both.");
-
-    public static readonly SettingsKey<string> S3Certificate = SettingsKeys.Text(
-        "s3Tls.certificate",
-        null,
-        "a PEM file",
-        "Certificate of the S3 listener, followed by its chain. With it clients connect with TLS, over HTTP/1.1 or "
-        + "HTTP/2. A replaced file is reloaded within seconds.");
-
-    public static readonly SettingsKey<string> S3Key = SettingsKeys.Text(
-        "s3Tls.key", null, "a PEM file", "Private key of that certificate.");
-
-    public static readonly SettingsKey<int> S3LifecycleRate = SettingsKeys.Number(
-        "s3.lifecycleRate",
-            400, 0, 1_000_000, "The most items that lifecycle rules remove per second; 0 for no limit.");
-
-    public static readonly SettingsKey<TimeSpan> S3LifecycleDay = SettingsKeys.Duration(
-        "s3.lifecycleDay", "1d", "1s", "1d", "For test systems only: the length of a day in lifecycle rules.");
-
-    public static readonly SettingsKey<TimeSpan> S3AbandonedUploadsAfter = SettingsKeys.Duration(
-        "s3.abandonedUploadsAfter",
-        "0s",
-        "0s",
-        "3650d",
-        "A multipart upload without a new part for this long is aborted; `0s` for never, as AWS does without a "
-        + "lifecycle rule.");
-
-    public static readonly SettingsKey<ListenAddress> HandleListen = SettingsKeys.Address(
-        "handle.listen", "The address of the handle API's listener. For `gateway`.");
-
-    public static readonly SettingsKey<IReadOnlyList<HandleAccount>> HandleAccounts = new()
-    {
-        Name = "handle.accounts",
-        Type = "list of accounts",
-        Default = "[]",
-        Range = "see [handle-api.md](handle-api.md)",
-        Meaning = "Tenants of the handle API with their containers.",
-        Absent = [],
-        Parse = HandleAccountsReader.TryRead,
-    };
-
-    public static readonly SettingsKey<string> HandleKey = SettingsKeys.Text(
-        "handle.key",
-        null,
-        "32 to 1,024 visible ASCII characters",
-        "The key that authenticates clients of the handle API and signs its URLs. All gateways need the same one. "
-        + "Without one it answers only requests that name `localhost` or a loopback address as their host.");
-
-    public static readonly SettingsKey<IReadOnlyList<string>> HandleKeys = SettingsKeys.TextList(
-        "handle.keys",
-        "as `handle.key`",
-        "More accepted keys. The first of `handle.key`, `handle.keys` and `handle.keyFile` signs, so distribute a new "
-        + "key before you put it first.");
-
-    public static readonly SettingsKey<string> HandleKeyFile = SettingsKeys.Text(
-        "handle.keyFile",
-        null,
-        "a file with keys as `handle.key`, one a line",
-        "A file with more keys, reloaded when it changes.");
-
-    public static readonly SettingsKey<string> HandleCertificate = SettingsKeys.Text(
-        "handleTls.certificate",
-        null,
-        "a PEM file",
-        "Certificate of the handle API's listener, as `s3Tls.certificate` is that of the S3 listener.");
-
-    public static readonly SettingsKey<string> HandleCertificateKey = SettingsKeys.Text(
-        "handleTls.key", null, "a PEM file", "Private key of that certificate.");
-
-    public static readonly SettingsKey<string> HandlePublicUrl = SettingsKeys.Text(
-        "handle.publicUrl",
-        null,
-        "http(s)://HOST[:PORT]",
-        "The prefix of signed URLs; left out, the Host that the client named.");
-
-    public static readonly SettingsKey<IReadOnlyList<string>> HandleCorsOrigins = SettingsKeys.TextList(
-        "handle.corsOrigins", "origins or `*`", "Origins whose pages may use the handle API.");
-
-    public static readonly SettingsKey<TimeSpan> HandleCacheTtl = SettingsKeys.Duration(
-        "handle.cacheTtl", "365d", "0s", "3650d", "How long caches may keep a cacheable blob.");
-
-    public static readonly SettingsKey<TimeSpan> HandleSignedUrlTtl = SettingsKeys.Duration(
-        "handle.signedUrlTtl", "5m", "1s", "1h", "How long a signed URL is valid by default.");
-
-    public static readonly SettingsKey<TimeSpan> HandleChunkTtl = SettingsKeys.Duration(
-        "handle.chunkTtl", "28d", "1h", "3650d", "How long a chunk is kept until it is stitched.");
-
-    public static readonly SettingsKey<string> ClusterSecretFile = SettingsKeys.Text(
-        "clusterSecret.file",
-        null,
-        "a file, for `ambry` alone to read",
-        "The secret by which the processes of a cluster authenticate each other; `ambryctl cluster init` and `cluster "
-        + "secret` create one. A process uses the first line and accepts every line. A changed file is reloaded "
-        + "within seconds. The environment variable `AMBRY_CLUSTER_SECRET` takes precedence.");
-
-    public static readonly SettingsKey<bool> ClusterSecretRequired = SettingsKeys.Switch(
-        "clusterSecret.required",
-        true,
-        "Whether this process refuses peers without the secret. Use `false` while you add the secret to a running "
-        + "cluster.");
-
-    public static readonly SettingsKey<string> PeerCertificate = SettingsKeys.Text(
-        "peerTls.certificate",
-        null,
-        "a PEM file",
-        "Certificate of this process towards other nodes. With it all connections between nodes use mutual TLS. "
-        + "Replaced files of `peerTls` are reloaded within seconds.");
-
-    public static readonly SettingsKey<string> PeerKey = SettingsKeys.Text(
-        "peerTls.key", null, "a PEM file", "Private key of that certificate.");
-
-    public static readonly SettingsKey<string> PeerAuthority = SettingsKeys.Text(
-        "peerTls.authority",
-        null,
-        "a PEM file",
-        "Authority that the certificates of other nodes must come from. List both while you replace one.");
-
-    public static readonly SettingsKey<string> PeerRefused = SettingsKeys.Text(
-        "peerTls.refused",
-        null,
-        "a file",
-        "Serial numbers of certificates that are refused, one a line. A changed file is reloaded within seconds, and "
-        + "ends their connections.");
-
-    public static readonly SettingsKey<IReadOnlyList<PeerRoute>> Routes = new()
-    {
-        Name = "routes",
-        Type = "list of {\"to\", \"via\"}",
-        Default = "[]",
-        Range = "`HOST:PORT` each",
-        Meaning = "Connections meant for the node `to` are made to `via`: tunnels between data centres, NAT.",
-        Absent = [],
-        Parse = (JsonElement element, out IReadOnlyList<PeerRoute>? value, out string fault) =>
+        + "decrypt. A changed file is reloaded within seconds. The environment variable `AMBRY_KEY_RING` holds the "
+        + "keys themselves and takes precedence; the default is `keys` in `dataDir`.") with
         {
-            fault = "must be a list of {\"to\": \"HOST:PORT\", \"via\": \"HOST:PORT\"}";
-            return SettingsKeys.TryList(element, PeerRoutes.TryRead, out value);
-        },
-    };
+            Variable = "AMBRY_KEY_RING_FILE",
+        };
 
     public static readonly SettingsKey<DurabilityMode> Durability = SettingsKeys.Choice(
         "durability",
         DurabilityMode.Group,
         "When a replica acknowledges a write: `group` after an fdatasync that concurrent writes share, `each` after "
-        + "one of its own, `interval` from the page cache.");
+        + "one of its own, `interval` from the page cache.") with
+        {
+            Parse = (JsonElement element, out DurabilityMode mode, out string fault) =>
+            {
+                fault = "must be one of group, interval, each";
+                return Enum.TryParse($"{element}", ignoreCase: true, out mode) && Enum.IsDefined(mode);
+            },
+            FlagFault = text => $"must be group, each or interval, not '{text}'",
+        };
 
     public static readonly SettingsKey<long> SegmentSize = SettingsKeys.Bytes(
         "segmentSize", "128MiB", "8MiB", "1GiB", "The unit in which a partition allocates and frees space.");
@@ -277,112 +129,6 @@ internal static class ServerSettings
         "Whether all writes go through the page cache, which makes first reads faster and uploads slower. Otherwise "
         + "content of 256 KiB or more bypasses it, and so do small writes while no client reads new objects.");
 
-    public static readonly SettingsKey<TimeSpan> DeletedRetention = SettingsKeys.Duration(
-        "deletedRetention", "7d", "0s", "3650d", "How long the space of deleted blobs is kept.");
-
-    public static readonly SettingsKey<TimeSpan> DeletedRetentionMin = SettingsKeys.Duration(
-        "deletedRetentionMin",
-        "1m",
-        "0s",
-        "3650d",
-        "The least that the retention of deleted S3 objects shrinks to as a disk fills. With the value of "
-        + "`deletedRetention` it never shrinks.");
-
-    public static readonly SettingsKey<long> CompactionRate = SettingsKeys.Bytes(
-        "compactionRate", "10MiB", "0", null, "Bytes a second that compaction copies at most; 0 for no limit.");
-
-    public static readonly SettingsKey<long> ScrubRate = SettingsKeys.Bytes(
-        "scrubRate", "1MiB", "0", null, "Bytes a second of stored data that are verified; 0 verifies none.");
-
-    public static readonly SettingsKey<bool> HardDelete = SettingsKeys.Switch(
-        "hardDelete", false, "Whether deleted content is overwritten with zeros once its retention is over.");
-
-    public static readonly SettingsKey<InterMode> ReplicationMode = SettingsKeys.Choice(
-        "replication.between",
-        InterMode.AllToAll,
-        "Which replicas pull between data centres: `allToAll` all, `leaderBased` the leader of each data centre.");
-
-    public static readonly SettingsKey<int> WorkersWithin = SettingsKeys.Number(
-        "replication.workersWithin", 4, 1, 64, "Concurrent rounds with peers of the same data centre.");
-
-    public static readonly SettingsKey<int> WorkersBetween = SettingsKeys.Number(
-        "replication.workersBetween", 2, 1, 64, "Concurrent rounds with peers of other data centres.");
-
-    public static readonly SettingsKey<long> RateWithin = SettingsKeys.Bytes(
-        "replication.rateWithin", "0", "0", null, "Bytes a second pulled within the data centre; 0 for no limit.");
-
-    public static readonly SettingsKey<long> RateBetween = SettingsKeys.Bytes(
-        "replication.rateBetween", "0", "0", null, "Bytes a second pulled from other data centres; 0 for no limit.");
-
-    public static readonly SettingsKey<int> MetadataShards = SettingsKeys.Number(
-        "metadata.shards",
-        16,
-        1,
-        1024,
-        "Shards of the metadata store; fixed at its creation, and the same in all its first replicas. More shards "
-        + "hold more objects. Each costs a thread and some 13 MB of memory beside `metadata.cache`, once it was "
-        + "written to.");
-
-    public static readonly SettingsKey<int> MetadataBucketShards = SettingsKeys.Number(
-        "metadata.bucketWidth",
-        0,
-        0,
-        1024,
-        "How many shards a new bucket spans; 0 for all. Fewer make its listings cheaper, more let it be written "
-        + "faster.");
-
-    public static readonly SettingsKey<int> MetadataBucketsPerOwner = SettingsKeys.Number(
-        "metadata.bucketsPerOwner",
-        10_000,
-        1,
-        1_000_000,
-        "How many buckets an owner may have, as an AWS account by default. Every process keeps all buckets in memory, "
-        + "about 1 KB each. For `gateway`, the same in all of them.");
-
-    public static readonly SettingsKey<long> MetadataDocumentsPerOwner = SettingsKeys.Bytes(
-        "metadata.documentsPerOwner",
-        "64MiB",
-        "1MiB",
-        null,
-        "How long the CORS rules, tags and other documents of all buckets of an owner may be together. For `gateway`, "
-        + "the same in all of them.");
-
-    public static readonly SettingsKey<long> MetadataCache = SettingsKeys.Bytes(
-        "metadata.cache",
-        "40MiB",
-        "0",
-        null,
-        "Memory for recently read keys, about 150 bytes each; each shard has 2 MiB at least. Others are read "
-        + "from the disk, which costs a request some 50 microseconds of a processor, and a listing of 1,000 about a "
-        + "millisecond.");
-
-    public static readonly SettingsKey<TimeSpan> MetadataElectionTimeout = SettingsKeys.Duration(
-        "metadata.electionTimeout",
-        "1s",
-        "1s",
-        "30s",
-        "How long metadata replicas wait for a heartbeat before they elect a new leader; the same in all of them and "
-        + "in gateways. Fail-over takes up to three times as long. More suits slow networks and busy machines.");
-
-    public static readonly SettingsKey<IReadOnlyList<DataNodeId>> MetadataMembers = new()
-    {
-        Name = "metadata.members",
-        Type = "list of nodes",
-        Range = "`HOST:PORT` each, as `node.host` and `node.port` there",
-        Meaning =
-            "The metadata replicas. A new replica (`metadata` with `node`) starts with this list, which must include "
-            + "it; with an empty list it waits for `ambryctl mapping add-member`. After its first start it uses the "
-            + "stored list. Other processes contact these replicas first: a gateway without `metadata` needs the "
-            + "list, and a data node learns new cluster maps sooner. Without the key, a process with `gateway` and "
-            + "`metadata` is the only replica.",
-        Parse = (JsonElement element, out IReadOnlyList<DataNodeId>? value, out string fault) =>
-        {
-            fault = "must be a list of different \"HOST:PORT\"";
-            return SettingsKeys.TryList(element, PeerRoutes.TryNode, out value)
-                && value!.Distinct().Count() == value!.Count;
-        },
-    };
-
     public static readonly SettingsKey<long> RouterMemory = SettingsKeys.Bytes(
         "router.memory", "160MiB", "16MiB", null, "Memory for the content of all requests of a gateway.");
 
@@ -392,22 +138,102 @@ internal static class ServerSettings
     public static readonly SettingsKey<LogVerbosity> LogLevel = SettingsKeys.Choice(
         "logLevel", LogVerbosity.Information, "The lowest level that is logged; `debug` logs every request.");
 
-    public static readonly IReadOnlyList<SettingsKey> All =
+    /// <summary>Keys and objects about peers and the cluster map. A single server has no capacity to reserve.</summary>
+    public static readonly IReadOnlyList<string> ClusterOnly =
     [
-        Roles, NodeHost, NodePort, NodeListen, DataCenter, DataDir, ClusterMap, Admin, AdminToken, AdminTokens,
-        AdminCertificate, AdminKey,
-        S3Listen, S3Region, S3Domains, S3TrustedProxies,
-        S3CorsOrigins, S3AbandonedUploadsAfter, S3OldUrlLifeMax, S3RequestLog, OwnershipSetting.Key,
-        S3LifecycleRate, S3LifecycleDay, S3Certificate, S3Key,
-        .. IdentitySettings.Keys, KeyRing, .. EncryptionSettings.Keys,
-        HandleListen, HandleKey, HandleKeys, HandleKeyFile, HandleCertificate, HandleCertificateKey, HandleAccounts,
-        HandlePublicUrl, HandleCorsOrigins, HandleCacheTtl, HandleSignedUrlTtl, HandleChunkTtl,
-        ClusterSecretFile, ClusterSecretRequired, PeerCertificate, PeerKey, PeerAuthority, PeerRefused, Routes,
-        .. PeerTimeouts.Keys,
-        Durability, SegmentSize, ReserveSpace, CacheUploads, DeletedRetention, DeletedRetentionMin, CompactionRate,
-        ScrubRate, HardDelete,
-        ReplicationMode, WorkersWithin, WorkersBetween, RateWithin, RateBetween,
-        MetadataShards, MetadataBucketShards, MetadataBucketsPerOwner, MetadataDocumentsPerOwner, MetadataCache,
-        MetadataElectionTimeout, MetadataMembers, .. MaintenanceSettings.Keys, RouterMemory, DrainLimit, LogLevel,
+        "roles", "node", "dataCenter", "clusterMap", "reserveSpace", "metadata.electionTimeout", "metadata.members",
+        "clusterSecret", "peerTls", "routes", "replication", "peers",
     ];
+
+    public static IReadOnlyList<SettingsKey> All => field ??= SettingsKeys.DeclaredIn(
+        typeof(ServerSettings),
+        typeof(S3Settings),
+        typeof(OwnershipSetting),
+        typeof(IdentitySettings),
+        typeof(EncryptionSettings),
+        typeof(StorageSettings),
+        typeof(MetadataSettings),
+        typeof(MaintenanceSettings),
+        typeof(HandleSettings),
+        typeof(PeerSettings),
+        typeof(PeerTimeouts));
+
+    public static bool IsClusterOnly(SettingsKey key) => ClusterOnly.Any(name => SettingsKey.IsWithin(key.Name, name));
+
+    /// <summary>The options are usable only if the reader has no errors afterwards.</summary>
+    public static ServerOptions Read(SettingsReader settings)
+    {
+        bool isCluster = settings.Mode == ServerMode.Cluster;
+        IReadOnlyList<NodeRole> roles = settings.Require(Roles, "what this process does")!;
+        var metadata = MetadataSettings.Read(settings, roles.Contains(NodeRole.Metadata));
+        TlsFiles? adminTls = settings.GetTls(AdminCertificate, AdminKey);
+        ListenAddress admin = settings.RequireListener(Admin, adminTls, "where health is asked for");
+        const string why = "it names this node for its peers";
+        DataNodeId? node = roles.Contains(NodeRole.Data) || metadata.Place == MetadataPlace.Member
+            ? new DataNodeId(settings.Require(NodeHost, why) ?? "", settings.Require(NodePort, why))
+            : null;
+        S3Options? s3 = S3Settings.Read(settings);
+        return new ServerOptions
+        {
+            IsDev = !isCluster,
+            Minio = settings.Get(ModeSettings.Minio),
+            Variables = settings.Get(ModeSettings.Variables)!,
+            AcceptedLoss = settings.Get(ModeSettings.Loss),
+            NameOf = settings.NameOf,
+            Roles = roles,
+            Node = node,
+            PeerListen = isCluster && node is { } id ? settings.Get(NodeListen) ?? ToListen(id) : null,
+            DataCenter = new((byte)settings.Require(DataCenter, "the id of a data centre of the cluster map")),
+            DataFolder = settings.RequirePath(DataDir, "where this process keeps its files"),
+            FirstClusterMap = settings.GetPath(ClusterMap),
+            Admin = admin,
+            AdminTls = adminTls,
+
+            // A single server generates the token that it lacks.
+            AdminTokens = ReadAdminTokens(settings, isCluster ? admin : null),
+            KeyRing = settings.GetPath(KeyRing),
+            Encryption = EncryptionSettings.Read(settings),
+            S3 = s3,
+            Identity = IdentitySettings.Read(settings, isCluster ? null : s3?.Tls),
+            Handle = HandleSettings.Read(settings),
+            ClusterSecret = isCluster ? PeerSettings.ReadSecret(settings) : null,
+            PeerTls = isCluster ? PeerSettings.ReadTls(settings) : null,
+            Routes = settings.Get(PeerSettings.Routes)!,
+            Durability = settings.Get(Durability),
+            CachesUploads = settings.Get(CacheUploads),
+            SegmentBytes = settings.Get(SegmentSize),
+            ReserveSpace = settings.Get(ReserveSpace),
+            Storage = StorageSettings.Read(settings),
+            Replication = PeerSettings.ReadReplication(settings),
+            Maintenance = MaintenanceSettings.Read(settings),
+            MetadataStore = metadata,
+            Router = new RouterOptions { MemoryBudgetBytes = settings.Get(RouterMemory) },
+            DrainLimit = settings.Get(DrainLimit),
+            LogLevel = settings.Get(LogLevel),
+        };
+    }
+
+    /// <summary>Binds an IP address as given. A host name may resolve to any address.</summary>
+    private static ListenAddress ToListen(DataNodeId node) =>
+        new(IPAddress.TryParse(node.Host, out _) || node.Host == "localhost" ? node.Host : "*", node.Port);
+
+    /// <param name="admin">Null if no address needs a token.</param>
+    private static IReadOnlyList<AdminTokenSetting> ReadAdminTokens(SettingsReader settings, ListenAddress? admin)
+    {
+        string? first = settings.Get(AdminToken);
+        IReadOnlyList<AdminTokenSetting> others = settings.Get(AdminTokens)!;
+        bool isRefused = settings.IsRefused(AdminToken.Name) || settings.IsRefused(AdminTokens.Name);
+        if (Configuration.AdminToken.FaultOf(first, others.Count > 0 || isRefused ? null : admin) is { } fault)
+        {
+            settings.AddFault(AdminToken.Name, fault);
+        }
+
+        foreach (string wrong in AdminTokensReader.FaultsOf(others, hasFirst: first is not null || isRefused))
+        {
+            settings.AddFault(AdminTokens.Name, wrong);
+        }
+
+        AdminTokenSetting[] own = first is null ? [] : [AdminTokenSetting.First(first)];
+        return [.. own, .. others.Select(token => token with { File = settings.ToPath(AdminTokens, token.File) })];
+    }
 }

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using System.Reflection;
 using System.Text.Json;
 using Ambry.Access;
 using Ambry.ClusterMap;
@@ -9,8 +11,26 @@ namespace Ambry.Configuration;
 /// <summary>Creates configuration keys for each value type. Pure.</summary>
 internal static class SettingsKeys
 {
-    private const int TextLengthMax = 4096;
-    private const int ListLengthMax = 1024;
+    /// <summary>The keys in the public fields of some types, in the order of their declaration.</summary>
+    public static IReadOnlyList<SettingsKey> DeclaredIn(params Type[] types) =>
+    [
+        .. types
+            .SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.Static).OrderBy(f => f.MetadataToken))
+            .Select(declared => declared.GetValue(null))
+            .OfType<SettingsKey>(),
+    ];
+
+    /// <summary>A key that only code sets: no file, variable or flag has it.</summary>
+    public static SettingsKey<T> Unlisted<T>(string name, T? absent)
+        where T : notnull => new()
+        {
+            Name = name,
+            Type = "",
+            Range = "",
+            Meaning = "",
+            Absent = absent,
+            Parse = (JsonElement _, out T? _, out string _) => throw new UnreachableException(),
+        };
 
     public static SettingsKey<string> Text(string name, string? absent, string range, string meaning) => new()
     {
@@ -32,19 +52,20 @@ internal static class SettingsKeys
         Parse = ReadAddress,
     };
 
-    public static SettingsKey<int> Number(string name, int? absent, int least, int most, string meaning) => new()
+    public static SettingsKey<int> Number(string name, int? absent, int least, int? most, string meaning) => new()
     {
         Name = name,
         Type = "number",
         Default = absent?.ToString(CultureInfo.InvariantCulture),
-        Range = $"{least} to {most}",
+        Range = most is null ? $"at least {least}" : $"{least} to {most}",
         Meaning = meaning,
         Absent = absent ?? 0,
         Parse = (JsonElement element, out int value, out string fault) =>
         {
-            bool isValid = JsonFile.TryGetInteger(element, out long number) && number >= least && number <= most;
+            int max = most ?? int.MaxValue;
+            bool isValid = JsonFile.TryGetInteger(element, out long number) && number >= least && number <= max;
             value = isValid ? (int)number : 0;
-            fault = $"must be a whole number from {least} to {most}";
+            fault = $"must be a whole number from {least} to {max}";
             return isValid;
         },
     };
@@ -80,6 +101,9 @@ internal static class SettingsKeys
             Range = range,
             Meaning = meaning,
             Absent = value,
+            FlagFault = text => Quantity.TryParseBytes(text, out _)
+                ? $"must be between {min} and {max} bytes"
+                : "not a number of bytes, such as 64MiB",
             Parse = (JsonElement element, out long bytes, out string fault) =>
             {
                 bytes = 0;
@@ -160,7 +184,7 @@ internal static class SettingsKeys
         Absent = [],
         Parse = (JsonElement element, out IReadOnlyList<string>? value, out string fault) =>
         {
-            fault = $"must be a list of at most {ListLengthMax} texts";
+            fault = "must be a list of texts";
             return TryList(element, TryText, out value);
         },
     };
@@ -175,7 +199,7 @@ internal static class SettingsKeys
         Absent = [],
         Parse = (JsonElement element, out IReadOnlyList<IPNetwork>? value, out string fault) =>
         {
-            fault = $"must be a list of at most {ListLengthMax} addresses or ranges, such as 10.0.0.0/8";
+            fault = "must be a list of addresses or ranges, such as 10.0.0.0/8";
             return TryList(
                 element,
                 (JsonElement item, out IPNetwork range) => AddressRanges.TryParse($"{item}", out range),
@@ -186,14 +210,14 @@ internal static class SettingsKeys
     public static bool TryText(JsonElement element, out string value)
     {
         value = element.ValueKind == JsonValueKind.String ? element.GetString()! : "";
-        return value.Length is > 0 and <= TextLengthMax;
+        return value.Length > 0;
     }
 
     /// <summary>Parses a possibly empty list whose items must all be valid.</summary>
     public static bool TryList<T>(JsonElement element, TryRead<T> tryRead, out IReadOnlyList<T>? items)
     {
         items = null;
-        if (element.ValueKind != JsonValueKind.Array || element.GetArrayLength() > ListLengthMax)
+        if (element.ValueKind != JsonValueKind.Array)
         {
             return false;
         }
@@ -215,7 +239,7 @@ internal static class SettingsKeys
 
     private static bool ReadText(JsonElement element, out string? value, out string fault)
     {
-        fault = $"must be a text of 1 to {TextLengthMax} characters";
+        fault = "must be a text of one or more characters";
         return TryText(element, out value);
     }
 

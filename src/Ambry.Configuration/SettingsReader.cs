@@ -1,63 +1,105 @@
 using System.Text.Json;
 using Ambry.ClusterMap;
-using Ambry.Protocol;
 
 namespace Ambry.Configuration;
 
 /// <summary>
-/// Collects a configuration file's values and all its errors in one pass: values out of range, duplicate keys and
-/// unknown keys. A misspelt key must not silently fall back to a default. Not thread safe.
+/// Collects the values of all layers and all their errors. A key has the value of its highest layer, and there the
+/// first one; only a default can be replaced within its layer. Each error names the line, variable or flag that caused
+/// it. Not thread safe.
 /// </summary>
 internal sealed class SettingsReader
 {
+    private const string ClusterOnly = "applies only to a process of a cluster, not to one that holds a whole store";
+
     private readonly Dictionary<string, object> _values = new(StringComparer.Ordinal);
+
+    // Also holds the invalid keys, and the objects and unknown keys of the file.
+    private readonly Dictionary<string, SettingsOrigin> _origins = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
     private readonly List<string> _faults = [];
 
     // Set when the file cannot be parsed; key errors are then not reported.
     private string? _unreadable;
 
-    private readonly HashSet<string> _present = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _lines = new(StringComparer.Ordinal);
-
-    private SettingsReader()
+    /// <summary>Starts with the defaults of the mode.</summary>
+    public SettingsReader(ServerMode mode)
     {
+        Mode = mode;
+        ModeSettings.AddDefaults(this);
     }
 
-    /// <summary>The errors, each with its key.</summary>
+    public ServerMode Mode { get; }
+
+    /// <summary>The path of the configuration file, for messages; null without one.</summary>
+    public string? File { get; init; }
+
     public IReadOnlyList<string> Faults => _unreadable is null ? _faults : [_unreadable];
 
-    public static SettingsReader Read(ReadOnlyMemory<byte> utf8Json, IReadOnlyList<SettingsKey> known)
-    {
-        var reader = new SettingsReader();
-        using JsonFile? file = JsonFile.Parse(utf8Json, out string fault);
-        if (file is { Root.ValueKind: JsonValueKind.Object })
-        {
-            reader.ReadObject(file, file.Root, "", known.ToDictionary(key => key.Name, StringComparer.Ordinal));
-        }
-        else
-        {
-            reader._unreadable = file is null ? $"the file {fault}" : "the file must hold one object";
-        }
+    /// <summary>One line for each setting that is unsafe or has no effect.</summary>
+    public List<string> Warnings { get; } = [];
 
-        return reader;
+    /// <summary>Whether the command line is wrong. For `ambry dev`, that includes its variables.</summary>
+    public bool IsUsageError { get; private set; }
+
+    private string FilePrefix => File is null ? "" : $"{File}: ";
+
+    public void SetDefault<T>(SettingsKey<T> key, T value)
+        where T : notnull => Set(key, value, SettingsOrigin.Default);
+
+    /// <summary>Offers a value that needs no validation.</summary>
+    public void Set<T>(SettingsKey<T> key, T value, SettingsOrigin origin)
+        where T : notnull => Offer(key.Name, value, origin);
+
+    /// <summary>Offers a value of the file.</summary>
+    public void Read(SettingsKey key, JsonElement element, SettingsOrigin origin)
+    {
+        object? value = key.Read(element, out string fault);
+        Accept(key, value, key.IsSecret ? fault : fault.TrimEnd('.') + JsonFile.Quote(element), origin);
     }
 
-    /// <summary>Whether the file has the key or one of its members, valid or not.</summary>
-    public bool Has(string name) => _present.Any(key => IsWithin(key, name));
+    /// <summary>Offers the text of a variable, or the occurrences of a flag.</summary>
+    public void Read(SettingsKey key, IReadOnlyList<string> texts, SettingsOrigin origin)
+    {
+        object? value = key.Read(texts, out string fault);
+        bool isReworded = origin.Layer == SettingsLayer.Flag && key.FlagFault is not null;
+        Accept(key, value, isReworded ? key.FlagFault!(texts[^1]) : fault, origin);
+    }
+
+    /// <summary>Records a name without a value: an object of the file, or an unknown key.</summary>
+    public void Note(string name, SettingsOrigin origin) => Offer(name, null, origin);
+
+    /// <summary>Whether a layer has the key or one of its members, valid or not.</summary>
+    public bool Has(string name) => OriginOf(name) is not null;
+
+    /// <summary>Whether the operator has set the key or one of its members.</summary>
+    public bool IsGiven(string name) => OriginOf(name) is { Layer: > SettingsLayer.Default };
 
     /// <summary>
     /// Whether the key, or the object around it, was reported as missing, misspelt or invalid. Checks that depend on
     /// such a key are skipped, so that one mistake gives one error.
     /// </summary>
-    public bool IsRefused(string name) => _refused.Any(key => IsWithin(name, key));
+    public bool IsRefused(string name) => _refused.Any(key => SettingsKey.IsWithin(name, key));
 
-    /// <summary>The value that the file gives to a key; null when it gives none.</summary>
+    /// <summary>The origin of a key, or that of an object's highest member; null when no layer has it.</summary>
+    public SettingsOrigin? OriginOf(string name) => _origins.GetValueOrDefault(name)
+        ?? _origins.Where(pair => SettingsKey.IsWithin(pair.Key, name)).Select(pair => pair.Value).MaxBy(o => o.Layer);
+
+    /// <summary>The key, variable or flag that sets a key; without one, the usual way in this mode.</summary>
+    public string NameOf(SettingsKey key) => (OriginOf(key.Name), Mode) switch
+    {
+        ({ Layer: > SettingsLayer.File } origin, _) => origin.Name,
+        ({ Layer: SettingsLayer.File }, _) or (_, ServerMode.Cluster) => key.Name,
+        (_, ServerMode.Minio) => MinioFlags.NameOf(key),
+        _ => key.Flag,
+    };
+
+    /// <summary>The value that a layer gives to a key; null when none does.</summary>
     public object? Find(SettingsKey key) => _values.GetValueOrDefault(key.Name);
 
     /// <summary>The value, or the default for an absent key.</summary>
     public T? Get<T>(SettingsKey<T> key)
-        where T : notnull => _values.TryGetValue(key.Name, out object? value) ? (T)value : key.Absent;
+        where T : notnull => Find(key) is { } value ? (T)value : key.Absent;
 
     /// <summary>The value of a required key. If absent, records an error and returns the type's default.</summary>
     public T? Require<T>(SettingsKey<T> key, string why)
@@ -71,95 +113,107 @@ internal sealed class SettingsReader
         return Get(key);
     }
 
-    public void AddFault(string key, string fault) =>
-        _faults.Add(_lines.TryGetValue(key, out int line) ? $"{key}: {fault} (line {line})" : $"{key}: {fault}");
+    /// <summary>The value as a full path; null when the key is absent.</summary>
+    public string? GetPath(SettingsKey<string> key) => ToPath(key, Get(key));
 
-    /// <param name="faults">Each with its key.</param>
-    public void AddFaults(IEnumerable<string> faults) => _faults.AddRange(faults);
+    /// <summary>Like <see cref="Require"/>, for a path. Returns an empty one after an error.</summary>
+    public string RequirePath(SettingsKey<string> key, string why) => ToPath(key, Require(key, why)) ?? "";
 
-    private static bool IsWithin(string key, string group) =>
-        key == group || key.StartsWith(group + ".", StringComparison.Ordinal);
+    /// <summary>Resolves a path in a key's value, against the file's folder or else the working directory.</summary>
+    public string? ToPath(SettingsKey key, string? path) => path is null ? null
+        : OriginOf(key.Name)?.Folder is { } folder ? Path.GetFullPath(path, folder)
+        : Path.GetFullPath(path);
 
-    private void Refuse(string key, string fault)
+    /// <summary>Whether an object of two keys is present. Records an error if it lacks one of them.</summary>
+    public bool HasPair(SettingsKey<string> first, SettingsKey<string> second)
     {
-        _refused.Add(key);
-        AddFault(key, fault);
-    }
-
-    /// <summary>Suggests a similar key of the same object, else the same key in another object.</summary>
-    private void RefuseUnknown(string prefix, string name, ICollection<string> known)
-    {
-        IEnumerable<string> siblings = known
-            .Where(key => key.StartsWith(prefix, StringComparison.Ordinal))
-            .Select(key => key[prefix.Length..])
-            .SelectMany(key => (string[])[key.Split('.')[0], key]);
-        string? meant = Spelling.FindNearest(name, siblings) is { } sibling
-            ? prefix + sibling
-            : known.FirstOrDefault(key => key.Split('.')[^1] == name);
-        if (meant is not null)
+        string[] name = first.Name.Split('.');
+        SettingsOrigin? origin = OriginOf(name[0]);
+        if (origin?.Layer == SettingsLayer.Flag && Has(first.Name) != Has(second.Name))
         {
-            _refused.Add(meant);
+            AddUsageFault($"{first.Flag} and {second.Flag} need each other.");
+        }
+        else if (origin is not null)
+        {
+            string why = $"{name[0]} needs {name[1]} and {second.Name.Split('.')[1]}";
+            Require(first, why);
+            Require(second, why);
         }
 
-        AddFault(prefix + name, meant is null ? "is not a known key" : $"is not a known key; did you mean {meant}?");
+        return origin is not null;
     }
 
-    private void ReadObject(JsonFile file, JsonElement element, string prefix, Dictionary<string, SettingsKey> known)
+    /// <summary>Null when the listener has no TLS.</summary>
+    public TlsFiles? GetTls(SettingsKey<string> certificate, SettingsKey<string> key) =>
+        HasPair(certificate, key) ? new TlsFiles(GetPath(certificate) ?? "", GetPath(key) ?? "") : null;
+
+    /// <summary>The address of a required listener. Returns a placeholder after an error.</summary>
+    public ListenAddress RequireListener(SettingsKey<ListenAddress> key, TlsFiles? tls, string why) =>
+        (Require(key, why) ?? new ListenAddress("localhost", 1)) with { IsSecure = tls is not null };
+
+    /// <param name="origin">Null for the origin of the key's value.</param>
+    public void AddFault(string name, string fault, SettingsOrigin? origin = null)
     {
-        foreach (JsonProperty member in element.EnumerateObject())
+        origin ??= OriginOf(name);
+        IsUsageError |= (origin?.Layer, Mode) is (SettingsLayer.Flag, _) or (SettingsLayer.Variable, ServerMode.Dev);
+        _faults.Add(origin?.Layer switch
         {
-            string name = prefix + member.Name;
-            _lines[name] = file.LineOf(member.Value);
-            if (!_present.Add(name))
-            {
-                AddFault(name, "is given twice");
-            }
-            else if (known.TryGetValue(name, out SettingsKey? key))
-            {
-                ReadValue(key, member.Value);
-            }
-            else if (known.Keys.Any(k => k.StartsWith(name + ".", StringComparison.Ordinal)))
-            {
-                ReadGroup(file, member.Value, name, known);
-            }
-            else
-            {
-                RefuseUnknown(prefix, member.Name, known.Keys);
-            }
-        }
+            SettingsLayer.Flag => $"{origin.Name}: {fault.TrimEnd('.')}.",
+            SettingsLayer.Variable => $"{name}: {fault.TrimEnd('.')} ({origin.Name})",
+            SettingsLayer.File => $"{FilePrefix}{name}: {fault} ({origin.Name})",
+            _ => $"{FilePrefix}{name}: {fault}",
+        });
     }
 
-    private void ReadGroup(JsonFile file, JsonElement element, string name, Dictionary<string, SettingsKey> known)
+    public void AddUsageFault(string sentence)
     {
-        if (element.ValueKind == JsonValueKind.Object)
+        IsUsageError = true;
+        _faults.Add(sentence);
+    }
+
+    /// <summary>Records an error, and skips the checks that depend on the key; see <see cref="IsRefused"/>.</summary>
+    public void Refuse(string name, string fault, SettingsOrigin? origin = null)
+    {
+        SkipChecksOf(name);
+        AddFault(name, fault, origin);
+    }
+
+    public void SkipChecksOf(string name) => _refused.Add(name);
+
+    public void RefuseFile(string fault) => _unreadable = $"{FilePrefix}the file {fault}";
+
+    private void Accept(SettingsKey key, object? value, string fault, SettingsOrigin origin)
+    {
+        if (Mode == ServerMode.Cluster || !ServerSettings.IsClusterOnly(key))
         {
-            ReadObject(file, element, name + ".", known);
+            Offer(key.Name, value, origin);
+            if (value is null)
+            {
+                Refuse(key.Name, fault, origin);
+            }
         }
-        else if (element.ValueKind == JsonValueKind.Null)
+        else if (origin.Layer == SettingsLayer.Variable)
         {
-            _present.Remove(name);
+            // A shell or a file of variables may serve a cluster too.
+            Warnings.Add($"{origin.Name} has no effect: it {ClusterOnly}.");
         }
         else
         {
-            var members = known.Keys.Where(key => IsWithin(key, name)).Select(key => key[(name.Length + 1)..]);
-            Refuse(name, $"must be an object; its keys are {string.Join(", ", members)}");
+            Refuse(key.Name, ClusterOnly, origin);
         }
     }
 
-    private void ReadValue(SettingsKey key, JsonElement element)
+    private void Offer(string name, object? value, SettingsOrigin origin)
     {
-        if (element.ValueKind == JsonValueKind.Null)
+        if (_origins.GetValueOrDefault(name) is { Layer: > SettingsLayer.Default } held && held.Layer >= origin.Layer)
         {
-            // Null counts as absent, so that a template can list every key.
-            _present.Remove(key.Name);
+            return;
         }
-        else if (key.Read(element, out string fault) is { } value)
+
+        _origins[name] = origin;
+        if (value is not null)
         {
-            _values.Add(key.Name, value);
-        }
-        else
-        {
-            Refuse(key.Name, SettingsReport.IsSecret(key) ? fault : fault.TrimEnd('.') + JsonFile.Quote(element));
+            _values[name] = value;
         }
     }
 }

@@ -2,38 +2,31 @@ using System.Collections;
 using Ambry.Handles;
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.S3.Xml;
 
 namespace Ambry.Configuration;
 
 /// <summary>Reports the effective configuration, without secrets. Pure.</summary>
 internal static class SettingsReport
 {
-    private static readonly SettingsKey[] Secrets =
-        [ServerSettings.AdminToken, ServerSettings.AdminTokens, ServerSettings.HandleKey, ServerSettings.HandleKeys];
-
-    public static bool IsSecret(SettingsKey key) => Secrets.Contains(key);
-
-    /// <summary>A line for each key that has a value, from the file or by default.</summary>
-    public static IEnumerable<string> Lines(SettingsReader file)
+    /// <summary>A line for each key that has a value, with its origin unless that is the file.</summary>
+    public static IEnumerable<string> Lines(SettingsReader settings)
     {
         foreach (SettingsKey key in ServerSettings.All)
         {
-            if (file.Find(key) is { } given)
+            bool applies = settings.Mode == ServerMode.Cluster || !ServerSettings.IsClusterOnly(key);
+            if (applies && ValueOf(key, settings) is { } text)
             {
-                PlainText value = IsSecret(key) ? "(set)" : Format(given);
-                yield return $"{key.Name} = {value}";
-            }
-            else if (key == ServerSettings.RouterMemory || key == ServerSettings.MetadataCache)
-            {
-                long bytes = MemoryBudget.OfProcess.DefaultOf((SettingsKey<long>)key);
-                yield return $"{key.Name} = {Format(bytes)} (by default)";
-            }
-            else if (key.Default is { } usual)
-            {
-                yield return $"{key.Name} = {usual.Trim('"')} (by default)";
+                PlainText value = text;
+                SettingsOrigin origin = settings.OriginOf(key.Name) ?? SettingsOrigin.Default;
+                yield return $"{key.Name} = {value}{(origin.Layer == SettingsLayer.File ? "" : $" ({origin.Name})")}";
             }
         }
     }
+
+    /// <summary>Null for a key without a value and without a default.</summary>
+    public static string? ValueOf(SettingsKey key, SettingsReader settings) =>
+        settings.Find(key) is not { } value ? key.Default?.Trim('"') : key.IsSecret ? "(set)" : Format(value);
 
     private static string Format(object value) => value switch
     {
@@ -44,6 +37,7 @@ internal static class SettingsReport
         ListenAddress address => $"{address.Host}:{address.Port}",
         PeerRoute route => $"{route.To} via {route.Via}",
         HandleAccount account => account.Name,
+        OwnershipControls controls => controls.ObjectOwnership,
         IEnumerable items => string.Join(", ", items.Cast<object>().Select(Format)),
         _ => value.ToString() ?? "",
     };

@@ -4,13 +4,42 @@ using Ambry.Store.Compaction;
 
 namespace Ambry.Configuration;
 
-/// <summary>The settings for background work on a node's disks. Rates are per disk and second.</summary>
+/// <summary>The background work on a node's disks, and its keys. Rates are per disk and second.</summary>
 /// <param name="CompactionBytesPerSecond">The compaction rate limit; 0 for no limit.</param>
 /// <param name="ScrubBytesPerSecond">The scrub rate; 0 disables scrubbing.</param>
 internal readonly record struct StorageSettings(
     TimeSpan DeletedRetention, long CompactionBytesPerSecond, long ScrubBytesPerSecond, bool HardDelete)
 {
-    public TimeSpan DeletedRetentionMin { get; init; } = ServerSettings.DeletedRetentionMin.Absent;
+    public static readonly SettingsKey<TimeSpan> RetentionKey = SettingsKeys.Duration(
+        "deletedRetention", "7d", "0s", "36500d", "How long the space of deleted blobs is kept.");
+
+    public static readonly SettingsKey<TimeSpan> RetentionMinKey = SettingsKeys.Duration(
+        "deletedRetentionMin",
+        "1m",
+        "0s",
+        "36500d",
+        "The least that the retention of deleted S3 objects shrinks to as a disk fills. With the value of "
+        + "`deletedRetention` it never shrinks.");
+
+    public static readonly SettingsKey<long> CompactionRateKey = SettingsKeys.Bytes(
+        "compactionRate", "10MiB", "0", null, "Bytes a second that compaction copies at most; 0 for no limit.");
+
+    public static readonly SettingsKey<long> ScrubRateKey = SettingsKeys.Bytes(
+        "scrubRate", "1MiB", "0", null, "Bytes a second of stored data that are verified; 0 verifies none.");
+
+    public static readonly SettingsKey<bool> HardDeleteKey = SettingsKeys.Switch(
+        "hardDelete", false, "Whether deleted content is overwritten with zeros once its retention is over.");
+
+    public TimeSpan DeletedRetentionMin { get; init; } = RetentionMinKey.Absent;
+
+    public static StorageSettings Read(SettingsReader settings) => new(
+        settings.Get(RetentionKey),
+        settings.Get(CompactionRateKey),
+        settings.Get(ScrubRateKey),
+        settings.Get(HardDeleteKey))
+    {
+        DeletedRetentionMin = settings.Get(RetentionMinKey),
+    };
 
     public MaintenanceOptions ToMaintenance()
     {

@@ -17,7 +17,7 @@ internal static class CommandLine
     {
         var root = new RootCommand("Ambry.S3: an S3-compatible object store.")
         {
-            DevCommand.Verb, ServerCommand.Create(), RestoreCommand.Create(),
+            DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(),
         };
         bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));
 

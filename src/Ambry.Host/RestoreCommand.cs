@@ -25,7 +25,6 @@ namespace Ambry.Host;
 internal static class RestoreCommand
 {
     private const int Failed = 1;
-    private const int ConfigBytesMax = 1024 * 1024;
     private const string LockFile = "lock";
 
     private static readonly Option<string> Data = new("--data")
@@ -36,7 +35,8 @@ internal static class RestoreCommand
 
     private static readonly Option<string> Config = new("--config")
     {
-        Description = "In place of --data: the configuration of that process. Its data nodes are searched for backups.",
+        Description = "The configuration of that process. Without --data it is that of a cluster, whose data nodes are "
+            + "searched for backups.",
         HelpName = "FILE",
     };
 
@@ -173,24 +173,26 @@ internal static class RestoreCommand
 
     private static async Task<ServerOptions> ReadOptionsAsync(ParseResult parsed, CancellationToken token)
     {
-        if (parsed.GetValue(Config) is not { } named)
+        // A restore has no admin listener, so a token for ambryctl need not be valid here.
+        string? data = parsed.GetValue(Data);
+        SettingsReader settings = await SettingsLayers.ReadAsync(
+            data is null ? ServerMode.Cluster : ServerMode.Dev,
+            parsed.GetValue(Config),
+            name => data is not null && name == AdminToken.Variable ? null : Environment.GetEnvironmentVariable(name),
+            token);
+        if (data is not null)
         {
-            return DevDefaults.For(Path.GetFullPath(parsed.GetValue(Data)!));
+            settings.Read(ServerSettings.DataDir, [data], SettingsOrigin.Flag(Data.Name));
         }
 
-        string file = Path.GetFullPath(named);
-        ServerOptionsResult read = ServerOptionsReader.Read(
-            await ConfigurationFile.ReadAsync(file, ConfigBytesMax, token),
-            Path.GetDirectoryName(file)!,
-            Environment.GetEnvironmentVariable);
-        return read.Options is not { } options ? throw new StartupException($"{file}: {string.Join("; ", read.Faults)}")
-            : options.Has(NodeRole.Metadata) ? options
-            : throw new StartupException($"{file}: name the configuration of a process with the role \"metadata\".");
+        ServerOptions options = ServerOptionsReader.Read(settings).Require();
+        return options.Has(NodeRole.Metadata) ? options : throw new StartupException(
+            $"{settings.File}: name the configuration of a process with the role \"metadata\".");
     }
 
     private static void RequireOneForm(CommandResult result)
     {
-        if (result.GetResult(Data) is null == result.GetResult(Config) is null)
+        if (result.GetResult(Data) is null && result.GetResult(Config) is null)
         {
             result.AddError($"Name either the folder with {Data.Name}, or its configuration with {Config.Name}.");
         }

@@ -51,36 +51,33 @@ internal sealed class EmbeddedSettings
 
     public ILoggerFactory Logs { get; }
 
-    public ServerOptions ToServerOptions(string folder)
+    public ServerOptions ToServerOptions(string folder) => DevDefaults.For(folder, settings =>
     {
-        ServerOptions dev = DevDefaults.For(folder);
-        return dev with
+        settings.SetDefault(S3Settings.Listen, new ListenAddress("127.0.0.1", _port));
+        settings.SetDefault(S3Settings.Region, Region);
+        settings.SetDefault(OwnershipSetting.Key, _ownership);
+        settings.SetDefault(ServerSettings.SegmentSize, DevLayout.SegmentBytesMin);
+        settings.SetDefault(ModeSettings.Buckets, _buckets);
+        settings.SetDefault(ModeSettings.Loss, _acceptedLoss);
+        settings.SetDefault(ModeSettings.MetadataSegment, MetadataSegmentBytes);
+
+        // The variables of the process belong to the program that hosts the server.
+        settings.SetDefault(ModeSettings.Variables, name => name switch
         {
-            S3 = dev.S3! with
-            {
-                Listen = dev.S3.Listen with { Port = _port },
-                Region = Region,
-                Buckets = _buckets,
-                DefaultOwnership = _ownership,
-            },
-            AcceptedLoss = _acceptedLoss,
-            SegmentBytes = DevLayout.SegmentBytesMin,
-            MetadataStore = dev.MetadataStore with { SegmentBytes = MetadataSegmentBytes },
+            RootCredentials.AccessKeyVariable => AccessKey,
+            RootCredentials.SecretKeyVariable => SecretKey,
+            _ => null,
+        });
 
-            // A temporary store does not outlive its process, so it neither syncs writes nor retains deleted content.
-            Durability = Folder is null ? DurabilityMode.Interval : dev.Durability,
-            Storage = Folder is null ? dev.Storage with { DeletedRetention = TimeSpan.Zero } : dev.Storage,
-            Maintenance = Folder is null ? MaintenanceSettings.Off : dev.Maintenance,
-
-            // The variables of the process belong to the program that hosts the server.
-            Variables = name => name switch
-            {
-                RootCredentials.AccessKeyVariable => AccessKey,
-                RootCredentials.SecretKeyVariable => SecretKey,
-                _ => null,
-            },
-        };
-    }
+        // A temporary store does not outlive its process, so it neither syncs writes nor retains deleted content.
+        if (Folder is null)
+        {
+            settings.SetDefault(ServerSettings.Durability, DurabilityMode.Interval);
+            settings.SetDefault(StorageSettings.RetentionKey, TimeSpan.Zero);
+            settings.SetDefault(MaintenanceSettings.BackupIntervalKey, TimeSpan.Zero);
+            settings.SetDefault(MaintenanceSettings.ScanIntervalKey, TimeSpan.Zero);
+        }
+    });
 
     private static string? FindFault(AmbryServerOptions options) => options switch
     {

@@ -77,8 +77,8 @@ internal static class ProjectTable
         new(
             "Configuration",
             [
-                "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Metadata",
-                "Metadata.Raft", "Objects", "S3", "Server", "Handles", "Identity",
+                "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
+                "Metadata", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles", "Identity",
             ],
             ["System.CommandLine"])
         {

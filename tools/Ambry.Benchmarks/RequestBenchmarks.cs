@@ -29,7 +29,7 @@ public class RequestBenchmarks
         var defaults = DevDefaults.For(_folder);
         var options = defaults with
         {
-            S3 = defaults.S3! with { Region = RequestSamples.Region },
+            S3 = defaults.S3! with { Gateway = defaults.S3.Gateway with { Region = RequestSamples.Region } },
             Durability = DurabilityMode.Interval,
             SegmentBytes = DevLayout.SegmentBytesMin,
             Storage = defaults.Storage with { ScrubBytesPerSecond = 0 },

@@ -1,6 +1,5 @@
 using Ambry.Gateway;
 using Ambry.Host.Connections;
-using Ambry.Host.Sessions;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Actions;
 using Ambry.Identity.Oidc;

@@ -21,7 +21,7 @@ internal static class Banner
             : $"kept in {keys}";
         PlainText folder = options.DataFolder;
         ShellArgument url = s3.Listen.ClientUrl;
-        ShellArgument region = s3.Region;
+        ShellArgument region = s3.Gateway.Region;
         ShellArgument accessKey = credentials.AccessKey;
         text.AppendLine(CultureInfo.InvariantCulture, $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).");
         text.AppendLine(CultureInfo.InvariantCulture, $"  S3          {s3.Listen.Url}");
@@ -34,9 +34,10 @@ internal static class Banner
 
         text.AppendLine(CultureInfo.InvariantCulture, $"  Durability  {Describe(options.Durability)}");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Root keys   {origin}");
-        PlainText token = options.AdminTokens.Count == 0
+        PlainText token = options.AdminTokens is not [var first, ..]
             ? $"kept in {Path.Combine(options.DataFolder, AdminTokenFile.FileName)}"
-            : $"from {AdminToken.Variable}";
+            : "from " + options.NameOf(
+                first.Name == AdminTokenSetting.FirstName ? ServerSettings.AdminToken : ServerSettings.AdminTokens);
         text.AppendLine(CultureInfo.InvariantCulture, $"  Admin token {token}");
         text.AppendLine();
         text.AppendLine("For the aws CLI, paste:");

@@ -23,10 +23,11 @@ internal static class DevFolder
 
         if (Path.Exists(options.DataFolder))
         {
-            throw new StartupException($"--data: {options.DataFolder} is a file; it must be a folder.");
+            throw new StartupException(
+                $"{options.NameOf(ServerSettings.DataDir)}: {options.DataFolder} is a file; it must be a folder.");
         }
 
-        HttpServers.CheckAddress(options.S3!.Listen, options.NameOf(ServerSettings.S3Listen));
+        HttpServers.CheckAddress(options.S3!.Listen, options.NameOf(S3Settings.Listen));
     }
 
     /// <exception cref="StartupException">The disk is too small for a new store.</exception>

@@ -22,11 +22,6 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
     private const string NoEvents =
         "<Error><Code>NotImplemented</Code><Message>Listening for events is not implemented</Message></Error>";
 
-    /// <summary>Whether a host name is a subdomain of one of the domains, and not itself one of them.</summary>
-    public static bool NamesBucket(string host, IReadOnlyList<string> domains) =>
-        !domains.Contains(host, StringComparer.OrdinalIgnoreCase)
-        && domains.Any(domain => host.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase));
-
     public static bool Claims(HttpRequest request) =>
         AsksForEvents(request) || request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
 
@@ -41,7 +36,7 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
         }
 
         bool isOwn = request.Path.StartsWithSegments("/minio", StringComparison.Ordinal, out PathString rest)
-            && !NamesBucket(request.Host.Host, options.S3!.Domains);
+            && !MinioOptions.NamesBucket(request.Host.Host, options.S3!.Gateway.Domains);
         return (isOwn ? TryAnswerAsync(context, rest.Value ?? "") : null) ?? gateway(context);
     }
 

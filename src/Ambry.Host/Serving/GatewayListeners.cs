@@ -41,14 +41,14 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
             RequestDelegate answer = Middleware?.Before(gateway) ?? gateway;
 
             // A full console blocks the thread that logs.
-            if (ServesInline && level > LogLevel.Debug && !s3.LogsRequests)
+            if (ServesInline && level > LogLevel.Debug && !s3.Gateway.LogsRequests)
             {
                 answer = new InlineRequests(answer, () => !node.ReadsMayBlock, TimeProvider.System, Middleware?.Claims)
                     .InvokeAsync;
             }
 
             WebApplication app = Add(s3.Listen, certificate, S3Component.Places, answer);
-            await HttpServers.StartAsync(app, s3.Listen, options.NameOf(ServerSettings.S3Listen), token);
+            await HttpServers.StartAsync(app, s3.Listen, options.NameOf(S3Settings.Listen), token);
         }
 
         if (options.Identity is { Listen: { } iam } identity)

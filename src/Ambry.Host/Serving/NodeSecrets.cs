@@ -87,12 +87,10 @@ internal sealed class NodeSecrets
         return Seal.IsAlone ? RingCheck.RequireAsync(metadata.Settings!, token) : Task.CompletedTask;
     }
 
-    public SignatureOptions SignatureOptionsOf(S3Options s3) => new()
+    public SignatureOptions SignatureOptionsOf(S3Options s3) => s3.Gateway.Signatures with
     {
-        OldUrlLifeMax = s3.OldUrlLifeMax,
-        AcceptsAnyRegion = s3.AcceptsAnyRegion,
         OnUnboundedUrl = new LongUrlWarnings(
-            _node.Options.NameOf(ServerSettings.S3OldUrlLifeMax),
+            _node.Options.NameOf(S3Settings.OldUrlLifeMax),
             _node.Time,
             _node.Logs.CreateLogger("Ambry.Host.Credentials")).OnUrl,
     };

@@ -283,20 +283,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
             return;
         }
 
-        var options = new GatewayOptions
-        {
-            Region = s3.Region,
-            Domains = s3.Domains,
-            DefaultOwnership = s3.DefaultOwnership,
-            TrustedProxies = s3.TrustedProxies,
-            Cors = new CorsOptions { AllowedOrigins = s3.CorsOrigins },
-            LogsRequests = s3.LogsRequests,
-            AccessCacheBytes = MemoryBudget.OfProcess.Scale(new GatewayOptions().AccessCacheBytes),
-            LifecycleDay = s3.LifecycleDay,
-            AllowsCustomerKeysWithoutTls = _options.Encryption.AllowsCustomerKeysWithoutTls,
-            Signatures = Secrets.SignatureOptionsOf(s3),
-            AllowsRegionDiscovery = _options.Minio is not null,
-        };
+        GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3) };
         var setup = new S3ComponentSetup(
             options,
             Secrets.Credentials!,
@@ -361,10 +348,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     private BlobRouter CreateRouter()
     {
-        var options = new RouterOptions { MemoryBudgetBytes = _options.RouterMemoryBytes };
         ILogger<BlobRouter> logger = _node.Logs.CreateLogger<BlobRouter>();
         var router = new BlobRouter(
-            Maps.Live, BlobClient(), options, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);
+            Maps.Live, BlobClient(), _options.Router, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);
         S3Component.DriveDiscards(_node.Lifetime, router, _node.Time, _node.WorkerLog);
         return router;
     }

@@ -16,16 +16,12 @@ internal static class DevLayout
     /// <summary>The folder of the one disk, below the data folder.</summary>
     public const string MountPath = "/disk0";
 
-    /// <summary>The only data centre's number in blob ids.</summary>
-    public static readonly DataCenterId DataCenter = new(1);
+    public static readonly DataCenterId DataCenter = ModeSettings.SingleDataCenter;
 
-    /// <summary>Only identifies the single node; nothing connects to this address.</summary>
-    public static readonly DataNodeId Node = new("localhost", 6667);
+    public static readonly DataNodeId Node = ModeSettings.SingleNode;
 
     /// <summary>The smallest log segment: the largest record is a little over 4 MiB.</summary>
     public const long SegmentBytesMin = 8L * 1024 * 1024;
-
-    public const long SegmentBytesMax = 1L << 30;
 
     private const int MaxFileBytes = 1024 * 1024;
 

@@ -175,15 +175,9 @@ internal sealed class ProcessMetadata
         }
     }
 
-    private MetadataOptions ToOptions() => new()
+    private MetadataOptions ToOptions() => _settings.ToOptions() with
     {
         Durability = _setup.Durability,
-        LogSegmentBytes = _settings.SegmentBytes,
-        MemoryShare = MemoryBudget.OfProcess.Share,
-        ShardCount = _settings.Shards,
-        BucketShardCount = _settings.BucketShards,
-        CacheBytes = _settings.CacheBytes,
-        Limits = _settings.Limits,
         Metrics = _metrics,
         Workers = _setup.Workers,
         OnLogOpened = _setup.Check is { } check ? check.OnLogOpened : null,

@@ -23,7 +23,7 @@ internal static class PeerWarnings
                 $"anybody who reaches {listen.Host}:{listen.Port} can read and change everything: "
                 + (options.ClusterSecret is null
                     ? "no cluster secret is set"
-                    : $"{ServerSettings.ClusterSecretRequired.Name} is false"));
+                    : $"{PeerSettings.SecretRequired.Name} is false"));
         }
 
         if (options.ClusterSecret is not null && unproven.Count > 0)

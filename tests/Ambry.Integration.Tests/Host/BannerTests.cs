@@ -8,7 +8,7 @@ namespace Ambry.Integration.Tests.Host;
 public sealed class BannerTests
 {
     private static readonly S3Options S3 =
-        DevDefaults.For("/data").S3! with { Listen = new ListenAddress("*", 9000), Region = "eu-x" };
+        DevDefaults.For("/data").S3! with { Listen = new("*", 9000), Gateway = new() { Region = "eu-x" } };
 
     private static readonly ServerOptions Options = DevDefaults.For("/data") with { S3 = S3 };
 
@@ -100,7 +100,7 @@ public sealed class BannerTests
     public void What_somebody_chose_is_one_word_of_the_line()
     {
         string text = Banner.Render(
-            Options with { S3 = S3 with { Region = "eu; reboot" }, DataFolder = "/data\n  rm -r" },
+            Options with { S3 = S3 with { Gateway = new() { Region = "eu; reboot" } }, DataFolder = "/data\n  rm -r" },
             new RootCredentials("A K", "SK", false),
             TimeSpan.Zero,
             isTerminal: false);

@@ -3,6 +3,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Ambry.Configuration;
 using Ambry.Host.Dev;
+using Ambry.Integration.Tests.Support;
 using Ambry.S3.Embedded;
 
 namespace Ambry.Integration.Tests.Host;
@@ -15,9 +16,10 @@ public sealed class DefaultOwnershipSettingTests
     [InlineData("BucketOwnerPreferred", "BucketOwnerPreferred")]
     public void The_key_and_the_flag_take_the_names_of_s3(string? text, string expected)
     {
-        ReadFile(text).Options!.S3!.DefaultOwnership.ObjectOwnership.ShouldBe(expected);
-        var parsed = DevCommand.Verb.Parse(text is null ? [] : ["--default-object-ownership", text]);
-        DevCommand.Read(parsed, "/d").S3!.DefaultOwnership.ObjectOwnership.ShouldBe(expected);
+        ReadFile(text).Options!.S3!.Gateway.DefaultOwnership.ObjectOwnership.ShouldBe(expected);
+        var parsed = DevCommand.Create().Parse(text is null ? [] : ["--default-object-ownership", text]);
+        DevDefaults.For("/d", settings => SettingsFlags.Read(settings, parsed))
+            .S3!.Gateway.DefaultOwnership.ObjectOwnership.ShouldBe(expected);
     }
 
     [Fact]
@@ -25,7 +27,7 @@ public sealed class DefaultOwnershipSettingTests
     {
         const string Choices = "must be one of BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter";
         ReadFile("public").Faults.ShouldHaveSingleItem().ShouldContain(Choices);
-        DevCommand.Verb.Parse(["--default-object-ownership", "public"]).Errors.ShouldHaveSingleItem().Message
+        DevCommand.Create().Parse(["--default-object-ownership", "public"]).Errors.ShouldHaveSingleItem().Message
             .ShouldContain(Choices);
         (await Should.ThrowAsync<ArgumentException>(
             () => AmbryServer.StartAsync(new() { DefaultObjectOwnership = "public" }))).Message.ShouldContain(Choices);
@@ -77,6 +79,6 @@ public sealed class DefaultOwnershipSettingTests
               "s3": { "listen": "localhost:9000"{{key}} }
             }
             """;
-        return ServerOptionsReader.Read(Encoding.UTF8.GetBytes(file), "/", _ => null);
+        return NodeFile.Read(Encoding.UTF8.GetBytes(file), "/", _ => null);
     }
 }

@@ -28,7 +28,7 @@ public sealed class DevAdminTests
     {
         ListenAddress.TryParse(admin, out ListenAddress? address, out _).ShouldBeTrue();
 
-        AdminToken.FaultOf(AdminToken.Read(_ => token), address).ShouldBe(fault);
+        AdminToken.FaultOf(token, address).ShouldBe(fault);
     }
 
     [Fact]

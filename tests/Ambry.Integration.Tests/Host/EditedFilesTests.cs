@@ -3,6 +3,7 @@ using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Identity.Secrets;
+using Ambry.Integration.Tests.Support;
 using Ambry.Node;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
@@ -62,7 +63,7 @@ public sealed class EditedFilesTests : IDisposable
         await Should.NotThrowAsync(() => WatchedFile.OpenAsync(
             path, 1024, text => text == $"{key} \n" ? "" : "was misread", NullLogger.Instance, default));
         RootCredentials.Parse("", Save(Keys)).SecretKey.ShouldBe(Secret);
-        ServerOptionsReader.Read(Save(Node), "/", _ => null).Options!.DataFolder.ShouldBe("/dir");
+        NodeFile.Read(Save(Node), "/", _ => null).Options!.DataFolder.ShouldBe("/dir");
         Encoding.UTF8.GetString(ClusterLayout.Parse(Save(Map)).Layout!.ToJson()).ShouldBe(Map);
     }
 
@@ -85,7 +86,7 @@ public sealed class EditedFilesTests : IDisposable
     [InlineData("dir", @"\u0000", "not a character (line 4)")]
     public void One_mistake_in_the_configuration_gives_one_error(string right, string wrong, string expected)
     {
-        string error = ServerOptionsReader.Read(Edit(Node, right, wrong), "/", _ => null).Faults.ShouldHaveSingleItem();
+        string error = NodeFile.Read(Edit(Node, right, wrong), "/", _ => null).Faults.ShouldHaveSingleItem();
 
         error.ShouldContain(expected);
         error.ShouldNotContain(Secret);
@@ -97,7 +98,7 @@ public sealed class EditedFilesTests : IDisposable
     [InlineData("\"data\"", "\"Data \"")]
     public void Unambiguous_spellings_of_a_value_are_accepted(string usual, string other)
     {
-        ServerOptions options = ServerOptionsReader.Read(Edit(Node, usual, other), "/", _ => null).Options!;
+        ServerOptions options = NodeFile.Read(Edit(Node, usual, other), "/", _ => null).Options!;
 
         (options.Node!.Value.Port, options.Roles[0]).ShouldBe((6001, NodeRole.Data));
     }
@@ -113,7 +114,7 @@ public sealed class EditedFilesTests : IDisposable
     {
         byte[] file = Edit(Node, "\"s3\":", "\"s3Tls.certificate\": \"c\", \"s3Tls.key\": \"k\", \"s3\":");
 
-        ServerOptionsReader.Read(file, "/", _ => null).Options!.S3!.Tls.ShouldBe(new TlsFiles("/c", "/k"));
+        NodeFile.Read(file, "/", _ => null).Options!.S3!.Tls.ShouldBe(new TlsFiles("/c", "/k"));
     }
 
     [Theory]
@@ -143,7 +144,8 @@ public sealed class EditedFilesTests : IDisposable
         using var disk = new FileDisk(_folder);
 
         (await RootCredentials.LoadAsync(disk, _ => $" {Secret}\t\r\n", default)).SecretKey.ShouldBe(Secret);
-        AdminToken.Read(_ => $" {Secret} \n").ShouldBe(Secret);
+        NodeFile.Read(Encoding.UTF8.GetBytes(Node), "/", n => n == AdminToken.Variable ? $" {Secret}2\n" : null)
+            .Options!.AdminTokens[0].Text.ShouldBe($"{Secret}2");
         RootCredentials.Parse("", Edit(Keys, Secret, $"{Secret} ")).SecretKey.ShouldBe(Secret);
     }
 

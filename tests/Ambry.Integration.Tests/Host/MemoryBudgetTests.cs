@@ -20,7 +20,7 @@ public sealed class MemoryBudgetTests
         var memory = new MemoryBudget(heap << 20);
 
         memory.DefaultOf(ServerSettings.RouterMemory).ShouldBe(router << 20);
-        memory.DefaultOf(ServerSettings.MetadataCache).ShouldBe(cache << 20);
+        memory.DefaultOf(MetadataSettings.CacheKey).ShouldBe(cache << 20);
         memory.ConnectionsMax.ShouldBe(connections);
     }
 

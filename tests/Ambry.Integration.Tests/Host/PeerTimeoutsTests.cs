@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Ambry.Configuration;
+using Ambry.Integration.Tests.Support;
 using Ambry.Network;
 
 namespace Ambry.Integration.Tests.Host;
@@ -40,7 +41,7 @@ public sealed class PeerTimeoutsTests
     public void A_timeout_out_of_range_is_refused_with_the_range() =>
         Read("""  "peers": {"answerTimeout": "1s"},  """).Faults.ShouldHaveSingleItem().ShouldContain("2s to 2m");
 
-    private static ServerOptionsResult Read(string keys) => ServerOptionsReader.Read(
+    private static ServerOptionsResult Read(string keys) => NodeFile.Read(
         Encoding.UTF8.GetBytes($$"""
             { {{keys}} "roles": ["data"], "node": {"host": "127.0.0.1", "port": 6001}, "dataCenter": 1,
               "dataDir": "d", "admin": "127.0.0.1:6101" }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Ambry.Configuration;
+using Ambry.Integration.Tests.Support;
 using Ambry.Node.Peers;
 
 namespace Ambry.Integration.Tests.Host;
@@ -44,7 +45,7 @@ public sealed class PeerWarningsTests
             {"roles": ["data"], "node": {{node}}, "dataCenter": 1, "dataDir": "d", "admin": "127.0.0.1:6101"
             {{(more is null ? "" : "," + more)}}}
             """;
-        ServerOptionsResult read = ServerOptionsReader.Read(Encoding.UTF8.GetBytes(file), "/etc", _ => null);
+        ServerOptionsResult read = NodeFile.Read(Encoding.UTF8.GetBytes(file), "/etc", _ => null);
         return read.Options.ShouldNotBeNull(string.Join("; ", read.Faults));
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Access;
 using Ambry.Configuration;
+using Ambry.Integration.Tests.Support;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
@@ -97,10 +98,10 @@ public sealed class ServerOptionsReaderTests
             """);
 
         options.S3!.Listen.Port.ShouldBe(9000);
-        options.S3.Region.ShouldBe("us-east-1");
+        options.S3.Gateway.Region.ShouldBe("us-east-1");
         options.S3.Listen.Url.ShouldBe("http://0.0.0.0:9000");
         options.S3.Tls.ShouldBeNull();
-        options.S3.LogsRequests.ShouldBeFalse();
+        options.S3.Gateway.LogsRequests.ShouldBeFalse();
         options.MetadataStore.ShouldBe(
             new MetadataSettings(MetadataPlace.Local, [], 8, 2, 1L << 30, TimeSpan.FromSeconds(1)));
         options.RouterMemoryBytes.ShouldBe(32L << 20);
@@ -167,12 +168,12 @@ public sealed class ServerOptionsReaderTests
     [InlineData("[]", "the file must hold one object")]
     [InlineData("{\"roles\": [\"data\"]", "the file is not JSON")]
     public void What_is_no_object_is_one_fault(string json, string fault) =>
-        ServerOptionsReader.Read(Encoding.UTF8.GetBytes(json), "/", _ => null).Faults
+        NodeFile.Read(Encoding.UTF8.GetBytes(json), "/", _ => null).Faults
             .ShouldHaveSingleItem().ShouldStartWith(fault);
 
     [Fact]
     public void An_encoding_that_is_none_of_these_is_named_with_the_line() =>
-        ServerOptionsReader.Read(
+        NodeFile.Read(
             Encoding.Latin1.GetBytes("{\n\"roles\": [\"data\"],\n\"dataDir\": \"/daten/größe\"}"), "/", _ => null)
             .Faults.ShouldBe(["the file is not in UTF-8 from line 3 on; save it in that encoding"]);
 
@@ -185,7 +186,7 @@ public sealed class ServerOptionsReaderTests
         const string Json = "{\r\n  // one data node\r\n  \"rols\": [\"data\",],\r\n}\r\n";
         var saved = Encoding.GetEncoding(encoding);
         byte[] file = [.. saved.GetPreamble(), .. saved.GetBytes(Json)];
-        ServerOptionsReader.Read(file, "/", _ => null).Faults[0].ShouldStartWith("rols: is not a known key");
+        NodeFile.Read(file, "/", _ => null).Faults[0].ShouldStartWith("rols: is not a known key");
     }
 
     [Theory]
@@ -336,8 +337,8 @@ public sealed class ServerOptionsReaderTests
         return read.Faults;
     }
 
-    private static ServerOptionsResult Read(string members, string? token = null) => ServerOptionsReader.Read(
+    private static ServerOptionsResult Read(string members, string? token = null) => NodeFile.Read(
         Encoding.UTF8.GetBytes($"{{{members}}}"),
         "/etc/ambry",
-        name => name == ServerOptionsReader.AdminTokenVariable ? token : null);
+        name => name == AdminToken.Variable ? token : null);
 }

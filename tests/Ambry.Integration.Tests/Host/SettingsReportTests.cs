@@ -7,7 +7,9 @@ public sealed class SettingsReportTests
     [Fact]
     public void Each_value_is_said_as_it_was_understood_and_no_secret_is()
     {
-        SettingsReader file = SettingsReader.Read(
+        var file = new SettingsReader(ServerMode.Cluster);
+        SettingsFile.Read(
+            file,
             """
             {
               "roles": ["data", "metadata"], "admin": "localhost:6101", "segmentSize": 67108864, "drainLimit": "90s",
@@ -16,7 +18,7 @@ public sealed class SettingsReportTests
               "adminTokens": [{"name": "n", "may": "read", "token": "0123456789-secret"}]
             }
             """u8.ToArray(),
-            ServerSettings.All);
+            "/");
 
         string[] lines = [.. SettingsReport.Lines(file)];
 

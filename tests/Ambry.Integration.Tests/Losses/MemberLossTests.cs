@@ -219,7 +219,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
               "metadata": {"shards": 2, "members": [{{string.Join(',', _ports.Select(p => $"\"127.0.0.1:{p}\""))}}]}
             }
             """;
-        ServerOptionsResult read = ServerOptionsReader.Read(Encoding.UTF8.GetBytes(json), _folder, _ => null);
+        ServerOptionsResult read = NodeFile.Read(Encoding.UTF8.GetBytes(json), _folder, _ => null);
         ServerOptions options = read.Options.ShouldNotBeNull(string.Join("; ", read.Faults));
         Directory.CreateDirectory(options.DataFolder);
         File.WriteAllText(Path.Combine(options.DataFolder, "keys"), _ringKey);

@@ -37,7 +37,7 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
         new AmazonS3Config
         {
             ServiceURL = _listeners!.S3Url.ToString(),
-            AuthenticationRegion = options.S3!.Region,
+            AuthenticationRegion = options.S3!.Gateway.Region,
             ForcePathStyle = true,
             MaxErrorRetry = 0,
         });

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Ambry.Configuration;
 using Ambry.Host;
-using Ambry.Host.Minio;
+using Ambry.Host.Serving;
 using Ambry.Log;
 
 namespace Ambry.Integration.Tests.Minio;
@@ -45,7 +45,7 @@ public sealed class MinioSetupTests : IDisposable
         _environment["MINIO_ROOT_PASSWORD"] = password;
         _environment["MINIO_API_CORS_ALLOW_ORIGIN"] = named ?? "";
 
-        string.Join(',', (await ReadAsync(_folder)).S3!.CorsOrigins).ShouldBe(allowed);
+        string.Join(',', (await ReadAsync(_folder)).S3!.Gateway.Cors.AllowedOrigins).ShouldBe(allowed);
 
         _warnings.Any(line => line.Contains("minioadmin, which is public")).ShouldBe(isWarned);
     }
@@ -62,9 +62,9 @@ public sealed class MinioSetupTests : IDisposable
         ServerOptions options = await ReadAsync("--address=:7000", "--durability", "each");
 
         (options.S3!.Listen.Url, options.Admin.Url).ShouldBe(("http://*:7000", "http://*:7001"));
-        (options.S3.Region, options.S3.AcceptsAnyRegion).ShouldBe(("newer", false));
+        (options.S3.Gateway.Region, options.S3.Gateway.Signatures.AcceptsAnyRegion).ShouldBe(("newer", false));
         (options.DataFolder, options.Durability).ShouldBe((_folder, DurabilityMode.Each));
-        options.NameOf(ServerSettings.S3Listen).ShouldBe("--address");
+        options.NameOf(S3Settings.Listen).ShouldBe("--address");
     }
 
     [Theory]
@@ -190,8 +190,8 @@ public sealed class MinioSetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--config node.json data", "'data' does not go with --config")]
-    [InlineData("--config node.json --durability each", "'--durability' does not go with --config")]
+    [InlineData("--config node.json --address :9000", "'--address' does not go with --config alone")]
+    [InlineData("data --data other", "'data' does not go with --data")]
     [InlineData("--confg node.json", "Did you mean '--config'?")]
     [InlineData("data --memlimit=1GiB", "Unknown option '--memlimit'")]
     [InlineData("data --segment-size 1", "--segment-size: must be between")]
@@ -202,9 +202,9 @@ public sealed class MinioSetupTests : IDisposable
     {
         (ParseResult parsed, string? error) = CommandLine.Parse(["server", .. arguments]);
         error.ShouldBeNull();
-        var setup = new MinioSetup(parsed, await MinioVariables.LoadAsync(_environment, default), _environment);
-        _warnings = setup.Warnings;
-        return await setup.ReadAsync(default);
+        SettingsReader settings = await ServerStart.ReadAsync(ServerMode.Minio, parsed, _environment, default);
+        _warnings = settings.Warnings;
+        return ServerOptionsReader.Read(settings).Require();
     }
 
     private async Task<string> RefusalAsync(params string[] arguments) =>

@@ -1,8 +1,6 @@
-using Ambry.Configuration;
-using Ambry.Host.Dev;
 using Ambry.S3.Names;
 
-namespace Ambry.Host.Minio;
+namespace Ambry.Configuration;
 
 /// <summary>Checks the drives of a MinIO command line. Changes nothing on disk.</summary>
 internal static class MinioFolder
@@ -36,10 +34,10 @@ internal static class MinioFolder
     }
 
     /// <summary>MinIO shows each subfolder as a bucket, and many set-ups create buckets with mkdir.</summary>
-    /// <returns>A warning about such folders in a new store; null when there are none.</returns>
+    /// <returns>A warning about such folders; null when there are none.</returns>
     public static string? FindBucketFolders(string folder, IReadOnlyList<StartupBucket> configured)
     {
-        if (!Directory.Exists(folder) || DevFolder.HoldsStore(folder))
+        if (!Directory.Exists(folder))
         {
             return null;
         }

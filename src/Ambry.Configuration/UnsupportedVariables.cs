@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Ambry.Configuration;
 using Ambry.Protocol;
 
-namespace Ambry.Host.Minio;
+namespace Ambry.Configuration;
 
 /// <summary>Explains the MINIO_ variables that have no effect. Never prints their values. Pure.</summary>
 internal static partial class UnsupportedVariables

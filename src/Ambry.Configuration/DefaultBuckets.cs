@@ -1,9 +1,7 @@
 using System.Text.Json;
-using Ambry.Configuration;
-using Ambry.Host.Dev;
 using Ambry.S3.Names;
 
-namespace Ambry.Host.Minio;
+namespace Ambry.Configuration;
 
 /// <summary>Parses MINIO_DEFAULT_BUCKETS: entries of NAME or NAME:ACCESS. Pure.</summary>
 internal static class DefaultBuckets

@@ -1,7 +1,6 @@
 using Ambry.ClusterMap;
-using Ambry.Configuration;
 
-namespace Ambry.Host.Minio;
+namespace Ambry.Configuration;
 
 /// <summary>
 /// The MINIO_ variables of the environment and of MINIO_CONFIG_ENV_FILE. Records the names that were looked up, so

@@ -1,0 +1,241 @@
+using System.CommandLine;
+
+namespace Ambry.Configuration;
+
+/// <summary>
+/// Translates MinIO's flags and variables into keys. It runs after the other layers, so that a key's own flag overrides
+/// MinIO's flag, and its own variable MinIO's variable. Not thread safe.
+/// </summary>
+/// <param name="environment">All variables of the process.</param>
+internal sealed class MinioSetup(
+    SettingsReader settings,
+    ParseResult parsed,
+    MinioVariables variables,
+    IReadOnlyDictionary<string, string> environment)
+{
+    private const string UserVariable = "MINIO_ROOT_USER";
+    private const string PasswordVariable = "MINIO_ROOT_PASSWORD";
+    private const string VolumesVariable = "MINIO_VOLUMES";
+    private const string DomainVariable = "MINIO_DOMAIN";
+    private const string OriginsVariable = "MINIO_API_CORS_ALLOW_ORIGIN";
+
+    /// <summary>MinIO's default, which many compose files repeat.</summary>
+    private const string PublicPassword = "minioadmin";
+
+    /// <param name="holdsStore">Whether a folder already holds a store.</param>
+    /// <exception cref="StartupException">A setting is invalid, or asks for a protection that is missing.</exception>
+    public async Task ReadAsync(Func<string, bool> holdsStore, CancellationToken token)
+    {
+        if (ReadFolder() is not { } folder)
+        {
+            settings.AddUsageFault("Option '--config' is required, or a folder.");
+            return;
+        }
+
+        settings.SetDefault(ModeSettings.Minio, new MinioOptions(ReadMetricsAccess(), ReadPublicUrl()));
+        ReadCertificate();
+        ReadRegion();
+        ReadAddress(S3Settings.Listen, MinioFlags.Address, "MINIO_ADDRESS");
+        ReadDomains();
+        IReadOnlyList<StartupBucket> buckets = DefaultBuckets.Parse(variables.FindList(DefaultBuckets.Variable));
+        settings.SetDefault(ModeSettings.Buckets, buckets);
+        IReadOnlyDictionary<string, string> withKeys = await ReadRootKeysAsync(token);
+        settings.SetDefault(ModeSettings.Variables, withKeys.GetValueOrDefault);
+        ReadOrigins(withKeys);
+        ReadConsole();
+        Warn(holdsStore(folder) ? null : MinioFolder.FindBucketFolders(folder, buckets));
+        settings.Warnings.AddRange([.. MinioFlags.FindUnsupported(parsed), .. UnsupportedVariables.Explain(variables)]);
+    }
+
+    /// <summary>Returns the data folder; null when no layer names one.</summary>
+    private string? ReadFolder()
+    {
+        string[] listed = variables.Find(VolumesVariable)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        if (parsed.GetValue(MinioFlags.Folders) is { Length: > 0 } given)
+        {
+            settings.Set(ServerSettings.DataDir, MinioFolder.Choose(given), SettingsOrigin.Flag("DIR"));
+        }
+        else if (listed.Length > 0)
+        {
+            settings.Set(ServerSettings.DataDir, MinioFolder.Choose(listed), SettingsOrigin.Variable(VolumesVariable));
+        }
+
+        return settings.IsGiven(ServerSettings.DataDir.Name) ? settings.GetPath(ServerSettings.DataDir) : null;
+    }
+
+    private void ReadRegion()
+    {
+        foreach (string name in (string[])["MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME"])
+        {
+            if (variables.Find(name) is { } region)
+            {
+                settings.Set(S3Settings.Region, region, SettingsOrigin.Variable(name));
+                if (settings.NameOf(S3Settings.Region) == name
+                    && !region.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+                {
+                    throw new StartupException($"the region '{region}' may have only letters, digits, '-' and '_'.");
+                }
+            }
+        }
+    }
+
+    /// <summary>MinIO allows every origin. With a public password, any web page could then sign as root.</summary>
+    private void ReadOrigins(IReadOnlyDictionary<string, string> withKeys)
+    {
+        if (variables.FindList(OriginsVariable) is { Length: > 0 } named)
+        {
+            settings.Set(S3Settings.CorsOrigins, named, SettingsOrigin.Variable(OriginsVariable));
+        }
+
+        if (withKeys.GetValueOrDefault(RootCredentials.SecretKeyVariable)?.Trim() != PublicPassword)
+        {
+            settings.SetDefault(S3Settings.CorsOrigins, ["*"]);
+            return;
+        }
+
+        Warn($"the root password is {PublicPassword}, which is public: anybody who reaches this server is root. "
+            + $"Change {PasswordVariable}. Until then, only the origins in {OriginsVariable} are allowed.");
+    }
+
+    /// <summary>The console's address serves the admin API, with the certificate of the S3 listener.</summary>
+    private void ReadConsole()
+    {
+        int port = settings.Get(S3Settings.Listen)!.Port;
+        settings.SetDefault(ServerSettings.Admin, new("127.0.0.1", port + (port < ushort.MaxValue ? 1 : -1)));
+        if (!ReadAddress(ServerSettings.Admin, MinioFlags.ConsoleAddress, "MINIO_CONSOLE_ADDRESS"))
+        {
+            return;
+        }
+
+        Warn("there is no web console: --console-address serves the admin API of ambryctl.");
+        if (!settings.Has("adminTls") && settings.GetPath(S3Settings.Certificate) is { } certificate
+            && settings.GetPath(S3Settings.PrivateKey) is { } key)
+        {
+            settings.SetDefault(ServerSettings.AdminCertificate, certificate);
+            settings.SetDefault(ServerSettings.AdminKey, key);
+        }
+    }
+
+    /// <summary>Returns whether the flag or the variable is set.</summary>
+    private bool ReadAddress(SettingsKey<ListenAddress> key, Option<string?> flag, string variable)
+    {
+        (string? given, string? fallback) = (parsed.GetValue(flag), variables.Find(variable));
+        if ((given ?? fallback)?.Trim() is not { } text)
+        {
+            return false;
+        }
+
+        SettingsOrigin origin = given is null ? SettingsOrigin.Variable(variable) : SettingsOrigin.Flag(flag.Name);
+        if (!ListenAddress.TryParse(text.StartsWith(':') ? $"*{text}" : text, out var address, out string fault))
+        {
+            throw new StartupException($"{origin.Name}: {fault}");
+        }
+
+        settings.Set(key, address!, origin);
+        return true;
+    }
+
+    /// <summary>Charts pass --certs-dir also without TLS, so an empty folder means plain HTTP.</summary>
+    private void ReadCertificate()
+    {
+        string? given = parsed.GetValue(MinioFlags.CertsDir);
+        string? home = settings.Has("s3Tls") ? null : environment.GetValueOrDefault("HOME");
+        if ((given ?? (home is null ? null : Path.Combine(home, ".minio", "certs"))) is not { Length: > 0 } folder)
+        {
+            return;
+        }
+
+        folder = Path.GetFullPath(folder);
+        (string certificate, string key) = (Path.Combine(folder, "public.crt"), Path.Combine(folder, "private.key"));
+        if (Path.Exists(certificate) != Path.Exists(key))
+        {
+            throw new StartupException($"{folder} must hold both public.crt and private.key, or neither.");
+        }
+
+        if (Path.Exists(key))
+        {
+            SettingsOrigin origin = given is null ? SettingsOrigin.Default : SettingsOrigin.Flag("--certs-dir");
+            settings.Set(S3Settings.Certificate, certificate, origin);
+            settings.Set(S3Settings.PrivateKey, key, origin);
+        }
+        else if (given is not null && !settings.Has("s3Tls"))
+        {
+            Warn($"TLS is off: {folder} has no readable public.crt and private.key.");
+        }
+    }
+
+    private void ReadDomains()
+    {
+        string[] domains = variables.FindList(DomainVariable);
+        if (domains.FirstOrDefault(domain => Uri.CheckHostName(domain) != UriHostNameType.Dns) is { } invalid)
+        {
+            throw new StartupException($"{DomainVariable}: '{invalid}' is not a host name such as s3.example.com.");
+        }
+
+        if (domains.Length > 0)
+        {
+            settings.Set(S3Settings.Domains, domains, SettingsOrigin.Variable(DomainVariable));
+        }
+    }
+
+    private Uri? ReadPublicUrl() => variables.Find("MINIO_SERVER_URL") switch
+    {
+        null => null,
+        var text when Uri.TryCreate(text, UriKind.Absolute, out Uri? url)
+            && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" } => url,
+        _ => throw new StartupException("MINIO_SERVER_URL must be like https://s3.example.com, without a path."),
+    };
+
+    private bool ReadMetricsAccess() => variables.Find("MINIO_PROMETHEUS_AUTH_TYPE")?.ToLowerInvariant() switch
+    {
+        null or "jwt" => false,
+        "public" => true,
+        _ => throw new StartupException("MINIO_PROMETHEUS_AUTH_TYPE must be jwt or public."),
+    };
+
+    /// <summary>Returns the environment with MinIO's root keys under Ambry's names.</summary>
+    private async Task<IReadOnlyDictionary<string, string>> ReadRootKeysAsync(CancellationToken token)
+    {
+        string? user = await variables.FindSecretAsync(UserVariable, token)
+            ?? await variables.FindSecretAsync("MINIO_ACCESS_KEY", token);
+        string? password = await variables.FindSecretAsync(PasswordVariable, token)
+            ?? await variables.FindSecretAsync("MINIO_SECRET_KEY", token);
+        if (user is null && password is null)
+        {
+            bool hasOwn = environment.GetValueOrDefault(RootCredentials.AccessKeyVariable) is { Length: > 0 };
+            Warn(hasOwn ? null : $"{UserVariable} is not set: the root keys are random, and minioadmin does not work.");
+            return environment;
+        }
+
+        if (user is not { Length: >= RootCredentials.AccessKeyLengthMin }
+            || password is not { Length: >= RootCredentials.SecretKeyLengthMin })
+        {
+            throw new StartupException(
+                $"set both {UserVariable}, with at least {RootCredentials.AccessKeyLengthMin} characters, and "
+                + $"{PasswordVariable}, with at least {RootCredentials.SecretKeyLengthMin}.");
+        }
+
+        var merged = new Dictionary<string, string>(environment);
+        AddKey(merged, RootCredentials.AccessKeyVariable, UserVariable, user);
+        AddKey(merged, RootCredentials.SecretKeyVariable, PasswordVariable, password);
+        return merged;
+    }
+
+    private static void AddKey(Dictionary<string, string> merged, string ownName, string minioName, string value)
+    {
+        if (merged.GetValueOrDefault(ownName)?.Trim() is { Length: > 0 } own && own != value)
+        {
+            throw new StartupException($"{ownName} and {minioName} differ; set only one of them.");
+        }
+
+        merged[ownName] = value;
+    }
+
+    private void Warn(string? line)
+    {
+        if (line is not null)
+        {
+            settings.Warnings.Add(line);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Ambry.Metadata;
+using Ambry.Protocol;
+using Ambry.Router;
+
+namespace Ambry.Configuration;
+
+/// <summary>The layer of the defaults, and the keys that only a mode can set. Immutable.</summary>
+internal static class ModeSettings
+{
+    /// <summary>The number of a single server's data centre in blob ids.</summary>
+    public static readonly DataCenterId SingleDataCenter = new(1);
+
+    /// <summary>Only identifies a single server; nothing connects to this address.</summary>
+    public static readonly DataNodeId SingleNode = new("localhost", 6667);
+
+    public static readonly SettingsKey<Func<string, string?>> Variables =
+        SettingsKeys.Unlisted<Func<string, string?>>("variables", Environment.GetEnvironmentVariable);
+
+    public static readonly SettingsKey<AcceptedLoss> Loss = SettingsKeys.Unlisted("acceptedLoss", AcceptedLoss.None);
+
+    public static readonly SettingsKey<MinioOptions> Minio = SettingsKeys.Unlisted<MinioOptions>("minio", null);
+
+    public static readonly SettingsKey<IReadOnlyList<StartupBucket>> Buckets =
+        SettingsKeys.Unlisted<IReadOnlyList<StartupBucket>>("startupBuckets", []);
+
+    public static readonly SettingsKey<int> MetadataSegment =
+        SettingsKeys.Unlisted("metadataSegment", MetadataSettings.SegmentBytesDefault);
+
+    public static void AddDefaults(SettingsReader settings)
+    {
+        MemoryBudget memory = MemoryBudget.OfProcess;
+        settings.SetDefault(MetadataSettings.CacheKey, memory.DefaultOf(MetadataSettings.CacheKey));
+        if (settings.Mode == ServerMode.Cluster)
+        {
+            settings.SetDefault(ServerSettings.RouterMemory, memory.DefaultOf(ServerSettings.RouterMemory));
+            return;
+        }
+
+        // More than in a cluster, where connections to peers need memory too.
+        settings.SetDefault(ServerSettings.RouterMemory, memory.Scale(new RouterOptions().MemoryBudgetBytes));
+        settings.SetDefault(ServerSettings.Roles, [NodeRole.Data, NodeRole.Gateway, NodeRole.Metadata]);
+        settings.SetDefault(ServerSettings.NodeHost, SingleNode.Host);
+        settings.SetDefault(ServerSettings.NodePort, SingleNode.Port);
+        settings.SetDefault(ServerSettings.DataCenter, SingleDataCenter.Value);
+        settings.SetDefault(ServerSettings.DataDir, "./ambry-data");
+        settings.SetDefault(ServerSettings.Admin, new ListenAddress("127.0.0.1", 9001));
+        settings.SetDefault(ServerSettings.LogLevel, LogVerbosity.Warning);
+        settings.SetDefault(
+            S3Settings.Listen, new ListenAddress(settings.Mode == ServerMode.Minio ? "*" : "127.0.0.1", 9000));
+        settings.SetDefault(MetadataSettings.ShardsKey, new MetadataOptions().ShardCount);
+        settings.SetDefault(PeerSettings.WorkersWithin, 1);
+        settings.SetDefault(PeerSettings.WorkersBetween, 1);
+    }
+}
+
+/// <summary>How a process was started.</summary>
+internal enum ServerMode
+{
+    /// <summary>`ambry server --config FILE`: one process of a cluster.</summary>
+    Cluster,
+
+    /// <summary>`ambry dev` and the embedded server: all roles, one folder, no peers.</summary>
+    Dev,
+
+    /// <summary>`ambry server DIR`: the same, with MinIO's flags, variables and defaults.</summary>
+    Minio,
+}

@@ -1,0 +1,32 @@
+using Ambry.Configuration;
+using Ambry.Host.Dev;
+using Ambry.Protocol;
+
+namespace Ambry.Host.Minio;
+
+/// <summary>The main settings of `ambry server DIR`, without secrets. Pure.</summary>
+internal static class MinioBanner
+{
+    public static string Render(ServerOptions options)
+    {
+        S3Options s3 = options.S3!;
+        string KeptIn(string file) => $"kept in {Path.Combine(options.DataFolder, file)}";
+        bool isTokenSet = options.NameOf(ServerSettings.AdminToken) == AdminToken.Variable;
+        (string Name, PlainText Value)[] rows =
+        [
+            ("S3", options.Minio!.PublicUrl is { } url ? $"{s3.Listen.Url}, known as {url}" : s3.Listen.Url),
+            ("Admin", options.Admin.Url),
+            ("Data", options.DataFolder),
+            ("Region", s3.Gateway.Signatures.AcceptsAnyRegion ? "any" : s3.Gateway.Region),
+            ("Domains", string.Join(", ", s3.Gateway.Domains.DefaultIfEmpty("none"))),
+            ("Buckets", string.Join(", ", s3.Buckets.Select(bucket => bucket.Name).DefaultIfEmpty("none configured"))),
+            ("Root keys", options.Variables(RootCredentials.AccessKeyVariable) is { Length: > 0 }
+                ? "from the environment"
+                : KeptIn(RootCredentials.FileName)),
+            ("Admin token", options.AdminTokens is []
+                ? KeptIn(AdminTokenFile.FileName)
+                : $"from the {(isTokenSet ? "environment" : "configuration")}"),
+        ];
+        return string.Concat(rows.Select(row => $"  {row.Name,-11} {row.Value}\n"));
+    }
+}

@@ -1,0 +1,73 @@
+using System.Collections;
+using System.CommandLine;
+using Ambry.Configuration;
+using Ambry.Host.Dev;
+using Ambry.Host.Minio;
+
+namespace Ambry.Host.Serving;
+
+/// <summary>What `ambry dev` and both forms of `ambry server` share: read the layers, report, and run.</summary>
+internal static class ServerStart
+{
+    private const int Failed = 1;
+
+    /// <summary>Returns the exit code.</summary>
+    public static async Task<int> RunAsync(
+        ServerMode mode, ParseResult parsed, Func<ServerOptions, ServerProcess> create, CancellationToken token)
+    {
+        Dictionary<string, string> environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .ToDictionary(entry => (string)entry.Key, entry => (string?)entry.Value ?? "");
+        SettingsReader settings;
+        try
+        {
+            settings = await ReadAsync(mode, parsed, environment, token);
+        }
+        catch (StartupException fault)
+        {
+            await ProcessLife.PrintErrorAsync(fault.Message);
+            return Failed;
+        }
+
+        if (ServerOptionsReader.Read(settings).Options is not { } options)
+        {
+            string hint = settings is { IsUsageError: true, Faults: [[.., '.']] } ? " Try 'ambry --help'." : "";
+            await PrintAsync(settings.Faults.Select(fault => fault + hint));
+            return settings.IsUsageError ? CommandLine.UsageError : Failed;
+        }
+
+        await PrintAsync(settings.Warnings.Select(warning => $"warning: {warning}"));
+        if (!parsed.GetValue(SettingsFlags.Check))
+        {
+            return await create(options).RunAsync(token);
+        }
+
+        await Console.Out.WriteAsync(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");
+        await Console.Out.WriteLineAsync(string.Join('\n', SettingsReport.Lines(settings)));
+        return 0;
+    }
+
+    /// <param name="environment">All variables of the process.</param>
+    /// <exception cref="StartupException">A file is unreadable, or one of MinIO's settings is invalid.</exception>
+    public static async Task<SettingsReader> ReadAsync(
+        ServerMode mode, ParseResult parsed, IReadOnlyDictionary<string, string> environment, CancellationToken token)
+    {
+        SettingsReader settings = await SettingsLayers.ReadAsync(
+            mode, parsed.GetValue(SettingsFlags.Config), environment.GetValueOrDefault, token);
+        SettingsFlags.Read(settings, parsed);
+        if (mode == ServerMode.Minio)
+        {
+            MinioVariables variables = await MinioVariables.LoadAsync(environment, token);
+            await new MinioSetup(settings, parsed, variables, environment).ReadAsync(DevFolder.HoldsStore, token);
+        }
+
+        return settings;
+    }
+
+    private static async Task PrintAsync(IEnumerable<string> lines)
+    {
+        foreach (string line in lines)
+        {
+            await ProcessLife.PrintErrorAsync(line);
+        }
+    }
+}
