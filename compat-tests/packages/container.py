@@ -34,8 +34,9 @@ else:
         variables["ENDPOINT"] = variables["ENDPOINT"].replace(objects["Service"]["metadata"]["name"], "127.0.0.1")
     mounts["/etc/ambry"] = volume + "-secret"
     os.makedirs(mounts["/etc/ambry"], exist_ok=True)
-    with open(mounts["/etc/ambry"] + "/access.json", "w", encoding="utf-8") as access:
-        access.write(secret["access.json"])
+    for name in ("access.json", "ambry.json"):
+        with open(f"{mounts['/etc/ambry']}/{name}", "w", encoding="utf-8") as mounted:
+            mounted.write(secret[name])
 
 with open(bundle + "/config.json", encoding="utf-8") as source:
     config = json.load(source)

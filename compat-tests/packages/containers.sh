@@ -85,6 +85,8 @@ chart() {
   signed --user $reporter "$s3/backups?prefix=reports%2Fa"
   refuses AccessDenied signed --user $reporter "$s3/backups?prefix=other"
   curl --fail --silent "$s3/minio/v2/metrics/cluster" | grep -q ambry_ready
+  curl --silent --head --header 'Origin: https://app.example' "$s3/assets/file" | grep -qi '^access-control-allow-origin'
+  test -z "$(curl --silent --head --header 'Origin: https://other.example' "$s3/assets/file" | grep -i ^access-control-allow)"
   stop charted
 }
 
@@ -94,4 +96,4 @@ need helm "micromamba install -c conda-forge kubernetes-helm"
 check "the chart takes MinIO's values and refuses those it cannot serve" values
 check "a larger volume changes the chart's claim and not its stateful set" growth
 check "the chart takes further volumes, and an ingress without hosts" extras
-check "the chart's containers create its buckets and users" chart
+check "the chart's containers create its buckets and users, and take its keys" chart

@@ -15,6 +15,8 @@ policies:
 users:
   - {accessKey: writer, secretKey: the-secret-of-the-writer, policy: readwrite}
   - {accessKey: reporter, secretKey: the-secret-of-the-reporter, policy: reports}
+config:
+  s3: {corsOrigins: [https://app.example], lifecycleRate: 2000000}
 environment:
   MINIO_BROWSER: "off"
 persistence:

@@ -33,10 +33,15 @@ policies: []
 #   policy: readwrite             # readonly, writeonly, consoleAdmin, or a name from policies
 users: []
 
+# Any key of docs/configuration.md for a single server. The chart sets dataDir and accessFile, and expects port 9000.
+#   s3: {oldUrlLifeMax: 0s, requestLog: true}
+#   router: {memory: 512MiB}
+config: {}
+
 environment: {}
 extraArgs: []
 
-# For a certificate, a private authority or a Vault token, which extraArgs or environment then name.
+# For a certificate, a private authority or a Vault token, which config then names.
 extraVolumes: []
 extraVolumeMounts: []
 

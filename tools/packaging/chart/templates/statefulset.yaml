@@ -1,5 +1,7 @@
 {{- $name := include "ambry.name" . -}}
 {{- $storage := .Values.persistence -}}
+{{- $args := list "server" "/data" "--access-file" "/etc/ambry/access.json" -}}
+{{- if .Values.config }}{{ $args = concat $args (list "--config" "/etc/ambry/ambry.json") }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -17,6 +19,9 @@ spec:
       annotations:
         # Variables are read at the start, so changed keys need a new pod.
         checksum/keys: {{ list .Values.rootUser .Values.rootPassword .Values.users | toJson | sha256sum | quote }}
+        {{- with .Values.config }}
+        checksum/config: {{ toJson . | sha256sum | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
@@ -31,7 +36,7 @@ spec:
       containers:
         - name: ambry
           {{- include "ambry.container" . | nindent 10 }}
-          args: {{ concat (list "server" "/data" "--access-file" "/etc/ambry/access.json") .Values.extraArgs | toJson }}
+          args: {{ concat $args .Values.extraArgs | toJson }}
           env:
             {{- include "ambry.rootKeys" . | nindent 12 }}
             - name: MINIO_DEFAULT_BUCKETS
@@ -65,7 +70,11 @@ spec:
         - name: access
           secret:
             secretName: {{ $name }}
-            items: [{key: access.json, path: access.json}]
+            items:
+              - {key: access.json, path: access.json}
+              {{- if .Values.config }}
+              - {key: ambry.json, path: ambry.json}
+              {{- end }}
         {{- if not $storage.enabled }}
         - {name: data, emptyDir: {}}
         {{- else if $storage.existingClaim }}
