@@ -22,7 +22,7 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
     public ComponentLifetime Lifetime { get; } =
         new(new WorkerRegistry(TimeProvider.System), logs.CreateLogger("Ambry.Host.Components"));
 
-    public TimeProvider Time { get; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public RandomIdSource Ids { get; } = new();
 

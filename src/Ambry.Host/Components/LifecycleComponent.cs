@@ -1,5 +1,6 @@
 using Ambry.Gateway.Lifecycle;
 using Ambry.Metadata;
+using Ambry.Node;
 using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Lifecycle;
@@ -16,11 +17,12 @@ internal static class LifecycleComponent
     public static LifecycleServices Open(
         ComponentLifetime lifetime, S3ComponentSetup setup, ShardedMetadataStore metadata, ObjectsMetrics? metrics)
     {
-        var logger = setup.Logs.CreateLogger<LifecycleWorker>();
-        var services = new LifecycleServices(metadata, LifecycleDocument.RulesOf, setup.Ids, setup.Time, logger)
+        NodeContext node = setup.Node;
+        var logger = node.Logs.CreateLogger<LifecycleWorker>();
+        var services = new LifecycleServices(metadata, LifecycleDocument.RulesOf, node.Ids, node.Time, logger)
         {
             Day = setup.Options.LifecycleDay,
-            RemovalsPerSecond = setup.LifecycleRate,
+            RemovalsPerSecond = node.Options.S3!.LifecycleRate,
             Metrics = metrics,
         };
         if (services.Day.TotalDays < 1)
@@ -29,7 +31,7 @@ internal static class LifecycleComponent
         }
 
         var poll = LoopInterval.WhenIdle(TimeSpan.FromSeconds(Math.Min(PollSecondsMax, services.Day.TotalSeconds / 4)));
-        lifetime.Drive("lifecycle", new LifecycleWorker(services).RunOnceAsync, poll, setup.Time, logger);
+        lifetime.Drive("lifecycle", new LifecycleWorker(services).RunOnceAsync, poll, node.Time, logger);
         return services;
     }
 }

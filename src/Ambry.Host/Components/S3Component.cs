@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Ambry.Admin.Jobs;
 using Ambry.Configuration;
 using Ambry.Gateway;
@@ -6,13 +5,13 @@ using Ambry.Host.Connections;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Node;
 using Ambry.Node.Credentials;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
 using Ambry.Objects.Lifecycle;
-using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.S3.Auth;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -53,16 +52,17 @@ internal static class S3Component
     /// <summary>Opens the gateway on top of the already open components.</summary>
     public static OpenS3 Open(ComponentLifetime parts, S3ComponentSetup setup, ShardedMetadataStore metadataStore)
     {
-        (TimeProvider time, ILoggerFactory logs) = (setup.Time, setup.Logs);
-        ObjectsMetrics? metrics = setup.Meters is null ? null : new ObjectsMetrics(setup.Meters);
+        NodeContext node = setup.Node;
+        (TimeProvider time, ILoggerFactory logs) = (node.Time, node.Logs);
+        ObjectsMetrics? metrics = node.Meters is null ? null : new ObjectsMetrics(node.Meters);
         var objects = new ObjectStore(
             metadataStore,
             setup.Router,
-            setup.Ids,
+            node.Ids,
             time,
             logs.CreateLogger<ObjectStore>(),
             quotas: metadataStore.Quotas);
-        var gateway = parts.Own(new S3Gateway(objects, setup.Accounts, time, setup.Ids, logs, setup.Options));
+        var gateway = parts.Own(new S3Gateway(objects, setup.Accounts, time, node.Ids, logs, setup.Options));
         var garbageCollector = new GarbageCollector(
             metadataStore,
             setup.Router,
@@ -73,14 +73,13 @@ internal static class S3Component
             setup.Leads);
         DriveGarbageCollection(
             parts, garbageCollector.FollowReleasesAsync, () => garbageCollector.QueueLengths.Sum(), time, logs);
-        if (setup.AbandonedUploadsAfter > TimeSpan.Zero)
+        if (node.Options.S3!.AbandonedUploadsAfter is { Ticks: > 0 } after)
         {
-            var sweep = new UploadSweep(
-                metadataStore, time, setup.AbandonedUploadsAfter, logs.CreateLogger<UploadSweep>());
+            var sweep = new UploadSweep(metadataStore, time, after, logs.CreateLogger<UploadSweep>());
             parts.Drive("uploads", sweep.RunOnceAsync, SweepInterval, time, logs.CreateLogger("Ambry.Host.Workers"));
         }
 
-        var usage = new UsageWorker(metadataStore.Quotas, setup.Meters);
+        var usage = new UsageWorker(metadataStore.Quotas, node.Meters);
         parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
         var lifecycle = LifecycleComponent.Open(parts, setup, metadataStore, metrics);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
@@ -110,28 +109,16 @@ internal static class S3Component
 }
 
 /// <summary>The dependencies of a process's S3 gateway. Immutable.</summary>
+/// <param name="Options">The configured ones, with the services that the node has opened.</param>
 /// <param name="Listing">Lists the existing blobs.</param>
 internal sealed record S3ComponentSetup(
-    GatewayOptions Options,
-    ICredentialStore Accounts,
-    BlobRouter Router,
-    IBlobListing Listing,
-    IIdSource Ids,
-    TimeProvider Time,
-    ILoggerFactory Logs,
-    IMeterFactory? Meters)
+    NodeContext Node, GatewayOptions Options, ICredentialStore Accounts, BlobRouter Router, IBlobListing Listing)
 {
     /// <summary>Whether this process leads a metadata shard; null for an unreplicated store.</summary>
     public Func<int, bool>? Leads { get; init; }
 
     /// <summary>Null until the metadata store is available.</summary>
     public QuerySetup? Query { get; init; }
-
-    /// <summary>Zero for never.</summary>
-    public TimeSpan AbandonedUploadsAfter { get; init; }
-
-    /// <summary>Removals per second; 0 for no limit.</summary>
-    public int LifecycleRate { get; init; }
 }
 
 /// <param name="Consistency">Compares keys with blobs.</param>

@@ -284,18 +284,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3) };
-        var setup = new S3ComponentSetup(
-            options,
-            Secrets.Credentials!,
-            Router,
-            new ClusterBlobListing(Maps.Live, ReplicationClient()),
-            _node.Ids,
-            _node.Time,
-            _node.Logs,
-            _node.Meters)
+        var listing = new ClusterBlobListing(Maps.Live, ReplicationClient());
+        var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
         {
-            AbandonedUploadsAfter = s3.AbandonedUploadsAfter,
-            LifecycleRate = s3.LifecycleRate,
             Leads = MetadataStore.Leads,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
@@ -340,8 +331,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>A shard's leader deletes the blobs of its deleted objects, regardless of the process's roles.</summary>
     private void OpenGarbageCollection(BlobRouter router)
     {
-        var garbageCollection = new LeaderGarbageCollection(
-            MetadataStore, router, _node.Meters!, _node.Time, _node.Logs);
+        var garbageCollection = new LeaderGarbageCollection(_node, MetadataStore, router);
         S3Component.DriveGarbageCollection(
             _node.Lifetime, garbageCollection.RunOnceAsync, () => garbageCollection.Backlog, _node.Time, _node.Logs);
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Router;
@@ -9,8 +8,7 @@ namespace Ambry.Node.MetadataStore;
 /// <summary>
 /// Deletes the blobs of deleted objects in a process that leads metadata shards and serves no S3. One caller at a time.
 /// </summary>
-internal sealed class LeaderGarbageCollection(
-    ProcessMetadata metadataStore, IBlobRouter router, IMeterFactory meters, TimeProvider time, ILoggerFactory logs)
+internal sealed class LeaderGarbageCollection(NodeContext node, ProcessMetadata metadataStore, IBlobRouter router)
 {
     private volatile GarbageCollector? _garbageCollector;
 
@@ -27,9 +25,9 @@ internal sealed class LeaderGarbageCollection(
     private GarbageCollector Create(IMetadataStore store) => new(
         store,
         router,
-        logs.CreateLogger<GarbageCollector>(),
-        time,
+        node.Logs.CreateLogger<GarbageCollector>(),
+        node.Time,
         itemsPerSecond: 0,
-        new ObjectsMetrics(meters),
+        new ObjectsMetrics(node.Meters!),
         metadataStore.Leads);
 }
