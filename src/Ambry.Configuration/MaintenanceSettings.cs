@@ -1,6 +1,6 @@
 namespace Ambry.Configuration;
 
-/// <summary>The configuration of automatic backups and garbage scans, and its keys. Immutable.</summary>
+/// <summary>The configuration of automatic backups and garbage collection, and its keys. Immutable.</summary>
 internal sealed record MaintenanceSettings
 {
     /// <summary>An expired backup holds its space for `deletedRetention`, so a shorter default costs much.</summary>
@@ -25,6 +25,14 @@ internal sealed record MaintenanceSettings
     public static readonly SettingsKey<int> ScanRateKey = SettingsKeys.Number(
         "garbageScan.rate", 50, 0, 1_000_000, "Blobs a second that such a scan examines at most; 0 for no limit.");
 
+    public static readonly SettingsKey<int> CollectionRateKey = SettingsKeys.Number(
+        "garbageCollection.rate",
+        0,
+        0,
+        1_000_000,
+        "Deleted or overwritten objects and parts a second whose blobs a process deletes at most; 0 for no limit. A "
+        + "limit leaves the disks to reads during a mass deletion, and returns the space later.");
+
     /// <summary>Zero for never.</summary>
     public TimeSpan BackupInterval { get; init; } = BackupIntervalKey.Absent;
 
@@ -36,11 +44,15 @@ internal sealed record MaintenanceSettings
     /// <summary>Blobs per second; 0 for no limit.</summary>
     public int ScanRate { get; init; } = ScanRateKey.Absent;
 
+    /// <summary>Items of the garbage queues per second; 0 for no limit.</summary>
+    public int CollectionRate { get; init; }
+
     public static MaintenanceSettings Read(SettingsReader settings) => new()
     {
         BackupInterval = settings.Get(BackupIntervalKey),
         BackupsKept = settings.Get(BackupsKeptKey),
         ScanInterval = settings.Get(ScanIntervalKey),
         ScanRate = settings.Get(ScanRateKey),
+        CollectionRate = settings.Get(CollectionRateKey),
     };
 }

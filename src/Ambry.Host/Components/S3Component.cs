@@ -68,7 +68,7 @@ internal static class S3Component
             setup.Router,
             logs.CreateLogger<GarbageCollector>(),
             time,
-            itemsPerSecond: 0,
+            node.Options.Maintenance.CollectionRate,
             metrics,
             setup.Leads);
         DriveGarbageCollection(

@@ -27,7 +27,7 @@ internal sealed class LeaderGarbageCollection(NodeContext node, ProcessMetadata 
         router,
         node.Logs.CreateLogger<GarbageCollector>(),
         node.Time,
-        itemsPerSecond: 0,
+        node.Options.Maintenance.CollectionRate,
         new ObjectsMetrics(node.Meters!),
         metadataStore.Leads);
 }
