@@ -24,10 +24,11 @@ public sealed class EmbeddedPackageTests
     [Fact]
     public void The_package_depends_on_the_packages_of_the_assemblies_that_it_carries()
     {
+        // Only the flags of the executable load System.CommandLine.
         var needed = Directory.GetDirectories(Path.Combine(Repository.Root, "src"))
             .Where(folder => Path.GetFileName(folder) is not ("Ambry.Host" or "Ambry.S3.Embedded"))
             .SelectMany(PackagesOf)
-            .Except(ProjectTable.CommonPackages);
+            .Except([.. ProjectTable.CommonPackages, "System.CommandLine"]);
 
         PackagesOf(Folder).ShouldBe(needed, ignoreOrder: true);
     }
