@@ -27,9 +27,8 @@ internal static class CommandLine
         return (parsed, UsageErrors.Find(parsed));
     }
 
-    public static async Task<int> InvokeAsync(string[] args)
+    public static async Task<int> InvokeAsync(ParseResult parsed, string? error)
     {
-        (ParseResult parsed, string? error) = Parse(args);
         if (error is not null)
         {
             await ProcessLife.PrintErrorAsync($"{error} Try 'ambry --help'.");

@@ -1,3 +1,5 @@
 using Ambry.Host;
 
-return await CommandLine.InvokeAsync(args);
+var (parsed, error) = CommandLine.Parse(args);
+ProcessRuntime.Apply(error is null ? ProcessRuntime.ProfileOf(parsed) : RuntimeProfile.Default);
+return await CommandLine.InvokeAsync(parsed, error);

@@ -7,6 +7,7 @@ using Ambry.Faults.Local;
 using Ambry.Faults.Plans;
 using Ambry.Faults.Targets;
 using Ambry.Faults.Upgrade;
+using Ambry.Host;
 using Ambry.Host.Serving;
 
 namespace Ambry.Faults;
@@ -97,6 +98,7 @@ internal static class FaultsCommand
             return await parsed.InvokeAsync();
         }
 
+        ProcessRuntime.Apply(ProcessRuntime.ProfileOf(parsed));
         _ = FollowStarterAsync(disks);
 
         // A server exits by itself after draining in-flight requests.

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 
@@ -10,22 +9,9 @@ namespace Ambry.Host.Connections;
 /// </summary>
 internal static class SocketThreads
 {
-    /// <summary>The runtime reads it at the first use of a socket. Without it, thirty cores share one thread.</summary>
-    private const string CountVariable = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
-
-    /// <summary>
-    /// Asks for one thread per core. Call it before the process uses a socket. Returns false if the operator has
-    /// chosen a count, or if this runtime cannot run a socket's events on these threads.
-    /// </summary>
-    public static bool TryStartOnePerCore()
+    /// <summary>Whether this runtime can run a socket's events on these threads. Asking starts the threads.</summary>
+    public static bool CanRunInline()
     {
-        if (!OperatingSystem.IsLinux() || Environment.GetEnvironmentVariable(CountVariable) is { Length: > 0 })
-        {
-            return false;
-        }
-
-        Environment.SetEnvironmentVariable(
-            CountVariable, Environment.ProcessorCount.ToString(CultureInfo.InvariantCulture));
         try
         {
             using var trial = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

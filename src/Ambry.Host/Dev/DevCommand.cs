@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Ambry.Configuration;
-using Ambry.Host.Connections;
 using Ambry.Host.Serving;
 
 namespace Ambry.Host.Dev;
@@ -12,21 +11,15 @@ internal static class DevCommand
     {
         var command = new Command("dev", "Run everything in one process on one disk (the default verb).");
         SettingsFlags.AddTo(command, ServerMode.Dev);
-        command.SetAction((parsed, token) =>
-        {
-            var pool = PoolThreads.KeepOnePerCore();
-            return ServerStart.RunAsync(ServerMode.Dev, parsed, options => CreateProcess(options, pool), token);
-        });
+        command.SetAction((parsed, token) => ServerStart.RunAsync(ServerMode.Dev, parsed, CreateProcess, token));
         return command;
     }
 
-    private static ServerProcess CreateProcess(ServerOptions options, PoolThreads pool)
+    private static ServerProcess CreateProcess(ServerOptions options)
     {
         bool isNewStore = !DevFolder.HoldsStore(options.DataFolder);
         return new ServerProcess(options)
         {
-            Pool = pool,
-            ServesInline = SocketThreads.TryStartOnePerCore(),
             OnReady = (node, startup) => Console.Out.WriteAsync(Banner.Render(
                 options, node.Secrets.Root!, startup, isTerminal: !Console.IsOutputRedirected, isNewStore)),
         };

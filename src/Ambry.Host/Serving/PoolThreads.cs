@@ -17,16 +17,6 @@ internal sealed class PoolThreads
 
     private bool _hasGrown;
 
-    /// <summary>
-    /// Stops the runtime's experiments with more threads than cores. They cost thread switches, and take time from the
-    /// compiler after a start. The runtime reads this with its first pool thread, so it must precede every await.
-    /// </summary>
-    public static PoolThreads KeepOnePerCore()
-    {
-        AppContext.SetSwitch("System.Threading.ThreadPool.HillClimbing.Disable", true);
-        return new PoolThreads();
-    }
-
     /// <summary>Allows more threads once reads turn out to block. A disk's first read decides that.</summary>
     /// <param name="readsMayBlock">See <see cref="ServerNode.ReadsMayBlock"/>.</param>
     public BackgroundLoop Watch(Func<bool> readsMayBlock, WorkerRegistry workers, ILogger logger)

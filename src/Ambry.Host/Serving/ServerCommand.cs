@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Connections;
 using Ambry.Host.Minio;
 
 namespace Ambry.Host.Serving;
@@ -20,13 +19,18 @@ internal static class ServerCommand
         SettingsFlags.AddTo(command, ServerMode.Cluster, ServerMode.Minio);
         command.Validators.Add(RequireOneForm);
         command.SetAction((parsed, token) => IsCluster(parsed.CommandResult)
-            ? RunNodeAsync(parsed, layer ?? (disk => disk), token)
-            : RunMinioAsync(parsed, token));
+            ? ServerStart.RunAsync(
+                ServerMode.Cluster, parsed, options => new(options) { Layer = layer ?? (disk => disk) }, token)
+            : ServerStart.RunAsync(
+                ServerMode.Minio,
+                parsed,
+                options => CreateMinioProcess(options, parsed.GetValue(MinioFlags.Quiet)),
+                token));
         return command;
     }
 
     /// <summary>Without a folder, a file or the roles mean a cluster. Otherwise a variable names the folder.</summary>
-    private static bool IsCluster(CommandResult result) => FoldersOf(result) is []
+    public static bool IsCluster(CommandResult result) => FoldersOf(result) is []
         && (result.GetResult(SettingsFlags.Config) is not null
             || SettingsFlags.Has(result, ServerSettings.Roles)
             || !string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(ServerSettings.Roles.Variable)));
@@ -52,26 +56,9 @@ internal static class ServerCommand
         }
     }
 
-    private static Task<int> RunNodeAsync(ParseResult parsed, Func<FileDisk, IDisk> layer, CancellationToken token)
+    private static ServerProcess CreateMinioProcess(ServerOptions options, bool isQuiet) => new(options)
     {
-        // Idle pool threads of a node do not spin: nodes that share cores lost a quarter of their small reads to it.
-        // The runtime reads this when it starts its first pool thread, so it must precede every await.
-        AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", "0");
-        return ServerStart.RunAsync(ServerMode.Cluster, parsed, options => new(options) { Layer = layer }, token);
-    }
-
-    private static Task<int> RunMinioAsync(ParseResult parsed, CancellationToken token)
-    {
-        var pool = PoolThreads.KeepOnePerCore();
-        return ServerStart.RunAsync(ServerMode.Minio, parsed, CreateProcess, token);
-
-        ServerProcess CreateProcess(ServerOptions options) => new(options)
-        {
-            Pool = pool,
-            ServesInline = SocketThreads.TryStartOnePerCore(),
-            OnReady = (_, startup) => Console.Out.WriteAsync(parsed.GetValue(MinioFlags.Quiet)
-                ? ""
-                : $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).\n{MinioBanner.Render(options)}"),
-        };
-    }
+        OnReady = (_, startup) => Console.Out.WriteAsync(
+            isQuiet ? "" : $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).\n{MinioBanner.Render(options)}"),
+    };
 }

@@ -28,12 +28,6 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <summary>Called once clients are served, with the duration of the start. Null logs the addresses.</summary>
     public Func<ServerNode, TimeSpan, Task>? OnReady { get; init; }
 
-    /// <summary>See <see cref="GatewayListeners.ServesInline"/>.</summary>
-    public bool ServesInline { get; init; }
-
-    /// <summary>Null leaves the size of the thread pool to the runtime.</summary>
-    public PoolThreads? Pool { get; init; }
-
     /// <summary>Serves until SIGTERM or SIGINT, and returns the exit code.</summary>
     public Task<int> RunAsync(CancellationToken token) => ProcessLife.RunAsync(
         ServeAsync,
@@ -102,10 +96,11 @@ internal sealed class ServerProcess(ServerOptions options)
                 access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
             }
 
-            await using BackgroundLoop? pool = Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
+            await using BackgroundLoop? pool =
+                ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
-                ServesInline = ServesInline,
+                ServesInline = ProcessRuntime.ServesInline,
                 Middleware = options.Minio is null
                     ? null
                     : new(MinioRoutes.Claims, new MinioRoutes(options, node, readiness, metrics).InvokeAsync),
