@@ -81,7 +81,7 @@ internal sealed class AdminJobs(IDisk disk, IJobHost host, TimeProvider time, II
             });
             _jobs.RemoveAll(expired.Contains);
             Array.ForEach(expired, job => _runs.Remove(job.Id));
-            stored = run.Start(plan);
+            stored = run.StartAsync(plan);
         }
 
         Array.ForEach(expired, job => _files.Delete(job.Id));

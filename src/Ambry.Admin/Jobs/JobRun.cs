@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Admin.Jobs;
 
 /// <summary>
-/// Runs one job in this process and keeps its record on disk. Call <see cref="Start"/> or <see cref="Resume"/> once;
-/// the other members are thread safe.
+/// Runs one job in this process and keeps its record on disk. Call <see cref="StartAsync"/> or <see cref="Resume"/>
+/// once; the other members are thread safe.
 /// </summary>
 internal sealed class JobRun
 {
@@ -42,7 +42,7 @@ internal sealed class JobRun
     public AdminJob Job { get; }
 
     /// <summary>Returns a task that completes when the job's first record is stored.</summary>
-    public Task Start(JobPlan plan)
+    public Task StartAsync(JobPlan plan)
     {
         Task stored = Task.Run(() => BeginAsync(plan), CancellationToken.None);
         _running = Task.Run(() => RunAsync(WorkWhenStoredAsync), CancellationToken.None);
