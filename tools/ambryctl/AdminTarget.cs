@@ -66,22 +66,6 @@ internal sealed class AdminTarget : IDisposable
         ? answer.TryRead<TResponse>() ?? throw new IOException($"{Address}: its answer is no response to {operation}")
         : throw new IOException($"{Address}: {answer.Problem}");
 
-    /// <summary>Returns the body on success; otherwise prints the error and returns null.</summary>
-    public async Task<byte[]?> TrySendAsync(HttpMethod method, string pathAndQuery, CancellationToken token) =>
-        await TakeAsync(await Client.SendAsync(method, Address, pathAndQuery, token));
-
-    /// <summary>Returns the body on success; otherwise prints the error and returns null.</summary>
-    public async Task<byte[]?> TakeAsync(AdminAnswer answer)
-    {
-        if (answer.IsSuccess)
-        {
-            return answer.Body;
-        }
-
-        await FailAsync(answer.Problem);
-        return null;
-    }
-
     public Task FailAsync(string problem) => _io.Error.WriteLineAsync($"ambryctl: {Address}: {problem}");
 
     public void Dispose() => Client.Dispose();

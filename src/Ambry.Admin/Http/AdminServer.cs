@@ -12,7 +12,7 @@ namespace Ambry.Admin;
 
 /// <summary>The HTTP front end of the admin operations: it routes a request and identifies its caller.</summary>
 /// <param name="refused">Called for every request that is not authorized.</param>
-internal sealed partial class AdminServer(
+internal sealed class AdminServer(
     AdminDispatcher dispatcher, AdminAccess access, Action<IPAddress?, Refusal> refused, ILoggerFactory logs)
 {
     private readonly ILogger _logger = logs.CreateLogger("Ambry.Host.Admin");
@@ -33,12 +33,10 @@ internal sealed partial class AdminServer(
         app.Use(ExplainMissAsync);
         foreach (AdminOperation operation in dispatcher.Operations)
         {
-            app.MapMethods(operation.Template, MethodsOf(operation.Method), context => AnswerAsync(context, operation));
+            string[] methods = HttpMethods.IsGet(operation.Method) ? ["GET", "HEAD"] : [operation.Method];
+            app.MapMethods(operation.Template, methods, context => AnswerAsync(context, operation));
         }
     }
-
-    private static string[] MethodsOf(string method) =>
-        HttpMethods.IsGet(method) ? [HttpMethods.Get, HttpMethods.Head] : [method];
 
     /// <summary>Adds a line to the 404 or 405 of the framework, which has no body.</summary>
     private static async Task ExplainMissAsync(HttpContext context, RequestDelegate next)

@@ -31,13 +31,10 @@ internal static class AdminEndpoint
         ListenAddress address, LogLevel level, ListenerCertificate? certificate = null) =>
         HttpServers.Create(address, Limit, level, certificate, Places, hasRouting: true);
 
-    public static void Serve(
-        WebApplication app, AdminDispatcher dispatcher, IReadOnlyList<AdminRoute> oldRoutes, AdminAccess access)
+    public static void Serve(WebApplication app, AdminDispatcher dispatcher, AdminAccess access)
     {
         var logs = app.Services.GetRequiredService<ILoggerFactory>();
-        var server = new AdminServer(dispatcher, access, RefusalLog.Create(Places.Listener, app, logs).Note, logs);
-        server.MapTo(app);
-        server.MapOldRoutes(app, oldRoutes);
+        new AdminServer(dispatcher, access, RefusalLog.Create(Places.Listener, app, logs).Note, logs).MapTo(app);
     }
 
     private static void Limit(KestrelServerOptions kestrel)

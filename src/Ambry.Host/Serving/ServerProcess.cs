@@ -71,14 +71,12 @@ internal sealed class ServerProcess(ServerOptions options)
         long started = TimeProvider.System.GetTimestamp();
         ILogger logger = logs.CreateLogger("Ambry.Host");
         var readiness = new ReadinessState();
-        ServerNode? node = null;
         using var metrics = new MetricsText();
         using var telemetry = TelemetryExport.TryStart(options.Variables, logger);
         AdminAccess access = await OpenAccessAsync(stop);
         var view = new ProcessView(readiness, metrics, TimeProvider.System);
         metrics.WatchReadiness(() => view.UnreadyCause);
-        var operations = new AdminDispatcher(AdminHandler.FindAll(), view, logs);
-        AdminEndpoint.Serve(admin, operations, ServerRoutes.Create(() => node), access);
+        AdminEndpoint.Serve(admin, new AdminDispatcher(AdminHandler.FindAll(), view, logs), access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
         {
@@ -87,7 +85,7 @@ internal sealed class ServerProcess(ServerOptions options)
 
         bool drained;
         var meters = admin.Services.GetRequiredService<IMeterFactory>();
-        await using (node = await ServerNode.OpenAsync(options, Layer, logs, meters, stop))
+        await using (ServerNode node = await ServerNode.OpenAsync(options, Layer, logs, meters, stop))
         {
             view.Opened = node;
             if (options is { IsDev: true, AdminTokens: [] })

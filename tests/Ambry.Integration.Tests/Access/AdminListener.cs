@@ -51,7 +51,6 @@ internal sealed class AdminListener : IAsyncDisposable
         AdminEndpoint.Serve(
             app,
             new AdminDispatcher(handlers, view, NullLoggerFactory.Instance),
-            [],
             await AdminAccess.OpenAsync(address, tokens ?? [], default));
         await app.StartAsync();
         return new AdminListener(app, metrics, certificate is null ? null : "https");

@@ -58,9 +58,8 @@ public sealed partial class AdminOperationsTests
     [InlineData("/mapping/backup")]
     [InlineData("/disks/check")]
     [InlineData("/kms/export")]
-    public void A_read_of_secrets_is_for_operators_alone(string path) => All
-        .Where(operation => operation.Template == path)
-        .ShouldAllBe(operation => operation.Action.Right == OperatorRight.Operate);
+    public void A_read_of_secrets_is_for_operators_alone(string path) =>
+        All.Single(operation => operation.Template == path).Action.Right.ShouldBe(OperatorRight.Operate);
 
     [GeneratedRegex(@"\{\w+\}")]
     private static partial Regex Placeholder();

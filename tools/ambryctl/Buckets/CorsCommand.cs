@@ -1,6 +1,5 @@
 using System.CommandLine;
-using System.Text;
-using System.Text.Json;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control.Buckets;
@@ -44,17 +43,10 @@ internal static class CorsCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            byte[] body = JsonSerializer.SerializeToUtf8Bytes(new { origins = parsed.GetValue(Origin) });
-            string path = $"/buckets/{Uri.EscapeDataString(parsed.GetValue(Bucket)!)}/cors/uploads";
-            AdminAnswer answer = await target.Client.PostAsync(target.Address, path, body, token);
-            if (await target.TakeAsync(answer) is not { } reply)
-            {
-                return ControlLine.Failed;
-            }
-
-            io.Result.Set("bucket", parsed.GetValue(Bucket)!);
-            io.Result.Set("origins", parsed.GetValue(Origin)!);
-            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(reply).Trim());
+            var request = new AllowUploadsRequest(parsed.GetValue(Bucket)!, parsed.GetValue(Origin)!);
+            await target.PrintAsync(CorsApi.AllowUploads, request, token);
+            io.Result.Set("bucket", request.Bucket);
+            io.Result.Set("origins", request.Origins);
             return 0;
         });
         return command;

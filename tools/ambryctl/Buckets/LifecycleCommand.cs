@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text.Json;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Control.MetadataStore;
 using Ambry.Protocol;
@@ -34,16 +34,13 @@ internal static class LifecycleCommand
             io,
             "dry-run",
             "Count, rule by rule, the items that are due. Removes nothing.",
-            (parsed, _) => $"{PathOf(parsed)}/dry-run?days={parsed.GetValue(Days)}"
-                + (parsed.GetValue(Disabled) ? "&disabled=true" : ""),
+            LifecycleApi.DryRun,
+            (parsed, _) => new(parsed.GetValue(Bucket)!, parsed.GetValue(Days), parsed.GetValue(Disabled)),
             Bucket,
             Days,
             Disabled),
         CreateReport(io),
     };
-
-    private static string PathOf(ParseResult parsed) =>
-        $"/buckets/{Uri.EscapeDataString(parsed.GetValue(Bucket)!)}/lifecycle";
 
     private static Command CreateReport(ControlStreams io)
     {
@@ -54,12 +51,8 @@ internal static class LifecycleCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (await target.TrySendAsync(HttpMethod.Get, PathOf(parsed), token) is not { } reply)
-            {
-                return ControlLine.Failed;
-            }
-
-            var report = JsonSerializer.Deserialize<Report>(reply, JsonSerializerOptions.Web)!;
+            var request = new LifecycleReportRequest(parsed.GetValue(Bucket)!);
+            (LifecycleReport report, _) = await target.CallAsync(LifecycleApi.GetReport, request, token);
             io.Result.Set("report", report);
             await io.Output.WriteLineAsync(report.StartedAt is null
                 ? "no pass has run"
@@ -75,8 +68,4 @@ internal static class LifecycleCommand
         });
         return command;
     }
-
-    private sealed record Report(DateTimeOffset? StartedAt, DateTimeOffset? FinishedAt, long Scanned, Row[] Removed);
-
-    private sealed record Row(DateTimeOffset Pass, string Rule, string Kind, long Count, long Bytes);
 }

@@ -20,8 +20,6 @@ internal sealed class AdminClient : IDisposable
     /// <summary>Includes the TLS handshake, which is slow on a busy machine.</summary>
     private static readonly TimeSpan SecureConnectLimit = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(30);
-
     /// <summary>A node opens new stores before it answers.</summary>
     private static readonly TimeSpan PutLimit = TimeSpan.FromMinutes(2);
 
@@ -88,30 +86,6 @@ internal sealed class AdminClient : IDisposable
     /// <summary>Sends a node a map derived from its version <paramref name="baseVersion"/>.</summary>
     public Task<AdminAnswer> PutMapAsync(DataNodeId admin, byte[] map, long baseVersion, CancellationToken token) =>
         SendAsync(admin, ClusterApi.PutMap, new PutMapRequest(Formats.Number(baseVersion), map), PutLimit, token);
-
-    /// <summary>Sends a request without a body.</summary>
-    public Task<AdminAnswer> SendAsync(
-        HttpMethod method, DataNodeId admin, string pathAndQuery, CancellationToken token) =>
-        SendAsync(admin, pathAndQuery, method, RequestLimit, _ => { }, token);
-
-    /// <summary>Sends a short JSON body.</summary>
-    public Task<AdminAnswer> PostAsync(
-        DataNodeId admin, string pathAndQuery, byte[] json, CancellationToken token) =>
-        PostAsync(admin, pathAndQuery, json, RequestLimit, token);
-
-    public Task<AdminAnswer> PostAsync(
-        DataNodeId admin, string pathAndQuery, byte[] json, TimeSpan limit, CancellationToken token) =>
-        SendAsync(
-            admin,
-            pathAndQuery,
-            HttpMethod.Post,
-            limit,
-            request =>
-            {
-                request.Content = new ByteArrayContent(json);
-                request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-            },
-            token);
 
     /// <summary>Copies a long response to <paramref name="target"/>, with an idle timeout only.</summary>
     /// <param name="copied">Called with the number of bytes copied so far.</param>

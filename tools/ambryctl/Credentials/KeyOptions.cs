@@ -1,14 +1,11 @@
 using System.CommandLine;
-using System.Text.Json;
 using Ambry.Control.Access;
 
 namespace Ambry.Control.Credentials;
 
-/// <summary>Options and types shared by the access key and user verbs.</summary>
+/// <summary>Options and output shared by the access key and user verbs.</summary>
 internal static class KeyOptions
 {
-    public static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
-
     public static readonly Option<bool> Json = new("--json")
     {
         Description = "As one JSON object.",
@@ -43,18 +40,4 @@ internal static class KeyOptions
 
     public static string Describe(string accessKey, string secretKey) =>
         $"access key  {accessKey}\nsecret key  {secretKey}";
-
-    /// <summary>Null for an unexpected response, most likely an HTML page.</summary>
-    public static T? Parse<T>(byte[] json)
-        where T : class
-    {
-        try
-        {
-            return JsonSerializer.Deserialize<T>(json, Web);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
 }

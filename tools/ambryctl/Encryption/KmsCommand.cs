@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text;
+using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Control.Credentials;
 using Ambry.Control.MetadataStore;
@@ -26,65 +26,70 @@ internal static class KmsCommand
     };
 
     [TopLevelVerb]
-    public static Command Create(ControlStreams io)
-    {
-        Command create = Change(io, "create", "Create a key. Run 'kms export' or a backup afterwards.");
-        create.Options.Add(VaultKey);
-        return new Command("kms", "Master keys for server-side encryption. --admin must name a gateway.")
+    public static Command Create(ControlStreams io) =>
+        new("kms", "Master keys for server-side encryption. --admin must name a gateway.")
         {
-            create,
+            Printing(
+                io,
+                new Command("create", "Create a key. Run 'kms export' or a backup afterwards.") { Name, VaultKey },
+                KmsApi.Create,
+                parsed => new(NameOf(parsed, io), parsed.GetValue(VaultKey))),
             List(io),
-            Change(io, "rotate", "Encrypt new objects with a new version. Run 'kms export' or a backup afterwards."),
-            Change(io, "disable", "Refuse reads and writes with a key until it is enabled."),
-            Change(io, "enable", "Let a key be used again."),
+            Change(
+                io,
+                "rotate",
+                "Encrypt new objects with a new version. Run 'kms export' or a backup afterwards.",
+                KmsApi.Rotate),
+            Change(io, "disable", "Refuse reads and writes with a key until it is enabled.", KmsApi.Disable),
+            Change(io, "enable", "Let a key be used again.", KmsApi.Enable),
             JobVerbs.Verb(
                 io,
                 "schedule-deletion",
                 "Disable a key and delete it after a waiting period. Exit 1 while anything needs the key.",
-                (parsed, _) => $"{PathOf(parsed)}/schedule-deletion?days={Formats.Number(parsed.GetValue(Days))}",
+                KmsApi.ScheduleDeletion,
+                (parsed, _) => new(parsed.GetValue(Name)!, parsed.GetValue(Days)),
                 Name,
                 Days),
-            Change(io, "cancel-deletion", "Keep a key. It stays disabled."),
-            Export(io),
-            Import(io),
+            Change(io, "cancel-deletion", "Keep a key. It stays disabled.", KmsApi.CancelDeletion),
+            Printing(
+                io,
+                new Command("export", "Print all keys as JSON, sealed by the key ring, for a rebuild.")
+                {
+                    KeyOptions.Json,
+                },
+                KmsApi.Export,
+                _ => new NoRequest()),
+            Printing(
+                io,
+                new Command("import", "Add the missing keys and versions of an export.") { Exported },
+                KmsApi.Import,
+                parsed => new(File.ReadAllBytes(parsed.GetValue(Exported)!))),
         };
+
+    private static string NameOf(ParseResult parsed, ControlStreams io)
+    {
+        io.Result.Set("name", parsed.GetValue(Name)!);
+        return parsed.GetValue(Name)!;
     }
 
-    private static string PathOf(ParseResult parsed) => $"/kms/keys/{Uri.EscapeDataString(parsed.GetValue(Name)!)}";
+    private static Command Change(
+        ControlStreams io, string verb, string description, AdminOperation<MasterKeyRequest, TextLine> operation) =>
+        Printing(io, new Command(verb, description) { Name }, operation, parsed => new(NameOf(parsed, io)));
 
-    private static Command Change(ControlStreams io, string verb, string description) =>
-        Printing(io, new Command(verb, description) { Name }, (parsed, target, token) =>
-        {
-            io.Result.Set("name", parsed.GetValue(Name)!);
-            string query = parsed.GetValue(VaultKey) is { } key ? $"?vaultKey={Uri.EscapeDataString(key)}" : "";
-            return target.TrySendAsync(HttpMethod.Post, $"{PathOf(parsed)}/{verb}{query}", token);
-        });
-
-    private static Command Export(ControlStreams io) => Printing(
-        io,
-        new Command("export", "Print all keys as JSON, sealed by the key ring, for a rebuild.") { KeyOptions.Json },
-        (_, target, token) => target.TrySendAsync(HttpMethod.Get, "/kms/export", token));
-
-    private static Command Import(ControlStreams io) => Printing(
-        io,
-        new Command("import", "Add the missing keys and versions of an export.") { Exported },
-        async (parsed, target, token) => await target.TakeAsync(await target.Client.PostAsync(
-            target.Address, "/kms/import", await File.ReadAllBytesAsync(parsed.GetValue(Exported)!, token), token)));
-
-    private static Command Printing(
-        ControlStreams io, Command command, Func<ParseResult, AdminTarget, CancellationToken, Task<byte[]?>> send)
+    private static Command Printing<TRequest, TResponse>(
+        ControlStreams io,
+        Command command,
+        AdminOperation<TRequest, TResponse> operation,
+        Func<ParseResult, TRequest> request)
+        where TRequest : class
+        where TResponse : class
     {
         command.Options.Add(AdminTarget.Admin);
         command.Options.Add(ClusterOptions.Token);
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (await send(parsed, target, token) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            await io.Output.WriteAsync(Encoding.UTF8.GetString(body));
+            await io.Output.WriteLineAsync((await target.CallAsync(operation, request(parsed), token)).Text);
             return 0;
         });
         return command;
@@ -99,20 +104,10 @@ internal static class KmsCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (await target.TrySendAsync(HttpMethod.Get, "/kms/keys", token) is not { } body)
-            {
-                return ControlLine.Failed;
-            }
-
-            if (KeyOptions.Parse<KeyList>(body) is not { Keys: { } keys })
-            {
-                await target.FailAsync("its response is not a list of keys");
-                return ControlLine.Failed;
-            }
-
+            var keys = (await target.CallAsync(KmsApi.List, new NoRequest(), token)).Value.Keys;
             io.Result.Set("keys", keys);
             var table = new TextTable("NAME", "STATE", "VERSIONS", "CREATED");
-            foreach (ListedKey key in keys)
+            foreach (ListedMasterKey key in keys)
             {
                 string versions = key.VaultKey is null ? Formats.Number(key.Versions) : $"in Vault as {key.VaultKey}";
                 table.Add(key.Name, StateOf(key), versions, Formats.Time(key.CreatedAt));
@@ -124,19 +119,8 @@ internal static class KmsCommand
         return command;
     }
 
-    private static string StateOf(ListedKey key) =>
+    private static string StateOf(ListedMasterKey key) =>
         key.MissingRingKeys is [_, ..] missing ? $"LOST: needs ring key {string.Join(", ", missing)}"
         : key.DeleteAt is { } at ? $"deletion after {Formats.Time(at)}"
         : key.State;
-
-    private sealed record KeyList(IReadOnlyList<ListedKey>? Keys);
-
-    private sealed record ListedKey(
-        string Name,
-        string State,
-        DateTimeOffset CreatedAt,
-        DateTimeOffset? DeleteAt,
-        string? VaultKey,
-        int Versions,
-        IReadOnlyList<string>? MissingRingKeys);
 }

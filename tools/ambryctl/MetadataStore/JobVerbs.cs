@@ -114,25 +114,6 @@ internal static class JobVerbs
         parsed.GetValue(Age),
         parsed.GetValue(GiveUp) is { Length: > 0 } generations ? string.Join(',', generations) : null);
 
-    /// <summary>For the routes that are not typed operations yet. It goes with the last of them.</summary>
-    public static Command Verb(
-        ControlStreams io,
-        string name,
-        string description,
-        Func<ParseResult, Faults, string> path,
-        params ReadOnlySpan<Symbol> symbols)
-    {
-        Command command = Verb(io, name, description, MetadataApi.Balance, (_, _) => new NoRequest(), symbols);
-        command.SetAction(async (parsed, token) =>
-        {
-            using AdminTarget target = AdminTarget.Of(parsed, io);
-            var operation = new AdminOperation<NoRequest, JobReport>($"POST {path(parsed, new())}", "", default, "");
-            return await new JobWatch(target, io, parsed.GetValue(Json))
-                .RunAsync(operation, new NoRequest(), parsed.GetValue(Detach), token);
-        });
-        return command;
-    }
-
     /// <summary>Creates a verb that starts the job of an operation and waits for its end.</summary>
     public static Command Verb<TRequest>(
         ControlStreams io,
