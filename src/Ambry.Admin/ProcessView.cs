@@ -49,17 +49,22 @@ internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics,
 
     public INodeComponents Node => _node ?? throw new AdminException(Starting);
 
-    public ShardedMetadataStore Store => StoreOr(NoStore);
+    public ShardedMetadataStore Store => OfStore(node => node.MetadataStore.Store, NoStore);
 
-    public ShardedMetadataStore StoreOr(AdminError absent) =>
-        Require(Node.MetadataStore.Store, Node.MetadataStore.Place != MetadataPlace.None, absent);
+    /// <summary>Returns a component that opens with the metadata store, if the node has it at all.</summary>
+    public T OfStore<T>(Func<INodeComponents, T?> component, AdminError absent)
+        where T : class
+    {
+        bool isStarting = Node.MetadataStore is { Place: not MetadataPlace.None, Store: null };
+        return Require(component(Node), isStarting, absent);
+    }
 
     /// <summary>Returns a component that only S3 gateways have.</summary>
     /// <param name="absent">The line of the 404 elsewhere.</param>
     public T OfGateway<T>(Func<INodeComponents, T?> component, string absent)
         where T : class => Require(component(Node), Node.ServesS3, AdminError.NotFound(absent));
 
-    private static T Require<T>(T? component, bool hasRole, AdminError absent)
+    private static T Require<T>(T? component, bool isStarting, AdminError absent)
         where T : class =>
-        component ?? throw new AdminException(hasRole ? absent with { Code = AdminStatus.Unavailable } : absent);
+        component ?? throw new AdminException(isStarting ? absent with { Code = AdminStatus.Unavailable } : absent);
 }

@@ -58,7 +58,7 @@ internal static class BackupHandlers
     });
 
     private static BackupWorker BackupsOf(AdminContext call, AdminStatus absent) =>
-        call.Process.Opened?.Maintenance?.Backups ?? throw new AdminException(new AdminError(absent, NotHere));
+        call.Process.OfStore(node => node.Maintenance?.Backups, new AdminError(absent, NotHere));
 
     private static ListedBackup ToListed(StoredBackup backup) =>
         new(backup.Blob, backup.Label.TakenAt, backup.Label.Items, backup.SizeBytes);

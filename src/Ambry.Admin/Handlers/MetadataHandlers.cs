@@ -43,12 +43,13 @@ internal static class MetadataHandlers
         ?? throw new AdminException(
             AdminError.Unavailable("the metadata store has not answered yet, or there is none here"));
 
-    private static MemberJobs MembersOf(AdminContext call) => new(
-        call.Process.Node.MetadataStore.Store as IMetadataAdmin
-        ?? throw Refuse("the metadata store of this process has no members: it is not replicated"));
+    private static MemberJobs MembersOf(AdminContext call) => new(call.Process.OfStore(
+        node => node.MetadataStore.Store as IMetadataAdmin,
+        AdminError.NotFound("the metadata store of this process has no members: it is not replicated")));
 
-    private static ConsistencyJobs ConsistencyOf(AdminContext call) => call.Process.Node.Consistency
-        ?? throw Refuse("keys and blobs are compared by a process that serves S3: ask a gateway, when it is ready");
+    private static ConsistencyJobs ConsistencyOf(AdminContext call) => call.Process.OfGateway(
+        node => node.Consistency,
+        "keys and blobs are compared by a process that serves S3: ask a gateway, when it is ready");
 
     private static DataNodeId NodeOf(MemberRequest request) =>
         PeerRoutes.TryNode(request.Node, out DataNodeId node) ? node : throw Refuse("a member is HOST:PORT");

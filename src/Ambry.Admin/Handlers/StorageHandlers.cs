@@ -54,7 +54,7 @@ internal static class StorageHandlers
         }
     });
 
-    public static StorageNode StorageOf(AdminContext call) => call.Process.Opened?.Storage
+    public static StorageNode StorageOf(AdminContext call) => call.Process.Node.Storage
         ?? throw new AdminException(
             AdminError.NotFound("no data node here: it is starting, or this process has another role"));
 

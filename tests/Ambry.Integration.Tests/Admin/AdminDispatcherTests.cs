@@ -3,6 +3,8 @@ using Ambry.Access;
 using Ambry.Admin;
 using Ambry.Admin.Api;
 using Ambry.Admin.Metrics;
+using Ambry.Configuration;
+using Ambry.Node.MetadataStore;
 using Ambry.Testing;
 using Microsoft.Extensions.Time.Testing;
 
@@ -74,13 +76,38 @@ public sealed class AdminDispatcherTests : IDisposable
             await dispatcher.CallAsync(AccessKeyApi.List, new NoRequest(), caller, null, default),
             await dispatcher.CallAsync(QuotaApi.GetUsage, new NoRequest(), caller, null, default),
             await dispatcher.CallAsync(SessionApi.RevokeAll, new NoRequest(), caller, null, default),
+            await dispatcher.CallAsync(KmsApi.List, new NoRequest(), caller, null, default),
+            await dispatcher.CallAsync(BackupApi.Take, new NoRequest(), caller, null, default),
+            await dispatcher.CallAsync(ReplicaApi.ListRequests, new NoRequest(), caller, null, default),
         ];
 
         results.ShouldAllBe(result => result.Error == AdminError.Unavailable("starting"));
     }
 
-    private AdminDispatcher Create(IEnumerable<AdminHandler> handlers) =>
-        new(handlers, new ProcessView(new ReadinessState(), _metrics, _time), _log);
+    [Theory]
+    [InlineData(true, AdminStatus.Unavailable)]
+    [InlineData(false, AdminStatus.NotFound)]
+    public async Task A_store_that_has_not_answered_is_unavailable_and_a_missing_role_is_not_found(
+        bool hasRole, AdminStatus status)
+    {
+        var settings = new MetadataSettings(hasRole ? MetadataPlace.Client : MetadataPlace.None, [], 1, 0, 0, default);
+        var setup = new ProcessMetadataSetup(null, default, NeedsStore: true, null!, _time, _log, null);
+        var node = new WaitingNode(new ProcessMetadata(settings, setup));
+        AdminDispatcher dispatcher = Create(AdminHandler.FindAll(), node);
+
+        AdminResult[] results =
+        [
+            await dispatcher.CallAsync(AccountApi.List, new NoRequest(), AdminAccess.Local, null, default),
+            await dispatcher.CallAsync(KmsApi.List, new NoRequest(), AdminAccess.Local, null, default),
+            await dispatcher.CallAsync(BackupApi.Take, new NoRequest(), AdminAccess.Local, null, default),
+            await dispatcher.CallAsync(MetadataApi.Balance, new NoRequest(), AdminAccess.Local, null, default),
+        ];
+
+        results.Select(result => result.Status).ShouldBe([status, status, status, status]);
+    }
+
+    private AdminDispatcher Create(IEnumerable<AdminHandler> handlers, INodeComponents? node = null) =>
+        new(handlers, new ProcessView(new ReadinessState(), _metrics, _time) { Opened = node }, _log);
 
     private Task<AdminResult<TextLine>> DeleteAsync(
         OperatorRight right, Func<AdminContext, DeleteAccountRequest, Task<AdminResult<TextLine>>> handler) =>
