@@ -38,15 +38,7 @@ internal sealed class ApplyContext(WriteSet writes)
             ? StoredValues.Version(bytes)
             : null;
 
-    /// <summary>Stores a version and reports its usage.</summary>
-    /// <param name="replaced">The version that the state key holds so far.</param>
-    public void SetVersion(byte[] stateKey, ObjectVersion version, ObjectVersion? replaced)
-    {
-        writes.Set(stateKey, VersionCodec.Encode(version));
-        Counters?.Report(stateKey, Usage.Of(version) - (replaced is null ? default : Usage.Of(replaced)));
-    }
-
-    /// <summary>Removes a version or a part and reports the usage that it had.</summary>
+    /// <summary>Removes a part or an upload and reports the usage that it had.</summary>
     public void Remove(byte[] stateKey, Usage usage)
     {
         writes.Remove(stateKey);

@@ -26,27 +26,11 @@ internal static class ExchangeCommands
             return new CommandOutcome(error);
         }
 
-        var installed = command.Version is { } version ? version with { Number = context.Number, IsNull = true } : null;
-        if (installed is not null && command.Kind == CommandKind.ExtendVersion)
-        {
-            installed = Inherit(installed, current);
-        }
-
-        byte[] at = StateKeys.Object(command.Bucket, command.Key);
-        if (installed is null)
-        {
-            context.Remove(at, Usage.Of(current));
-        }
-        else
-        {
-            context.SetVersion(at, installed, current);
-        }
-
-        if (!command.Absorbs)
-        {
-            await context.ReleaseAsync(current, token);
-        }
-
+        var version = command is { Kind: CommandKind.ExtendVersion, Version: { } extended }
+            ? Inherit(extended, current)
+            : command.Version;
+        var installed = await VersionChain.ExchangeAsync(
+            context, command.Bucket, command.Key, version, current, releases: !command.Absorbs, token);
         return new CommandOutcome(MetadataError.None, installed ?? current);
     }
 

@@ -108,8 +108,7 @@ internal static class ObjectCommands
             return new CommandOutcome(error);
         }
 
-        context.Remove(StateKeys.Object(command.Bucket, command.Key), Usage.Of(current!));
-        await context.ReleaseAsync(current!, token);
+        await VersionChain.ExchangeAsync(context, command.Bucket, command.Key, null, current!, releases: true, token);
         return new CommandOutcome(MetadataError.None, current);
     }
 

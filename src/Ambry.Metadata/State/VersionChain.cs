@@ -6,7 +6,8 @@ namespace Ambry.Metadata.State;
 /// <summary>
 /// The versions of one key. A key with any version has a current one, which is the newest. At most one is the null
 /// version; a pointer identifies it when it is not current. A version is stored under one state key at a time and moves
-/// only between current and older. Stateless.
+/// only between current and older. Only this type writes versions: each of its four changing methods is one change that
+/// a client can see. Stateless.
 /// </summary>
 internal static class VersionChain
 {
@@ -60,7 +61,7 @@ internal static class VersionChain
             Keep(context, bucket, key, current);
         }
 
-        context.SetVersion(StateKeys.Object(bucket, key), installed, current);
+        Set(context, StateKeys.Object(bucket, key), installed, current);
         if (displaced is not null)
         {
             await context.ReleaseAsync(displaced, token);
@@ -86,11 +87,11 @@ internal static class VersionChain
 
         if (isCurrent)
         {
-            context.Remove(StateKeys.Object(bucket, key), Usage.Of(version));
+            Remove(context, StateKeys.Object(bucket, key), version);
             if (await FindNewestOlderAsync(context, bucket, key, version.Number, token) is { } next)
             {
                 RemoveOlder(context, bucket, key, next);
-                context.SetVersion(StateKeys.Object(bucket, key), next, replaced: null);
+                Set(context, StateKeys.Object(bucket, key), next, replaced: null);
             }
         }
         else
@@ -102,6 +103,37 @@ internal static class VersionChain
         return true;
     }
 
+    /// <summary>Replaces or removes the only version of a key, which is an unlocked null version.</summary>
+    /// <param name="version">Null removes the key.</param>
+    /// <param name="releases">False if the new version has taken over the old one's content.</param>
+    /// <returns>The installed version, if any.</returns>
+    public static async ValueTask<ObjectVersion?> ExchangeAsync(
+        ApplyContext context,
+        BucketId bucket,
+        ObjectKey key,
+        ObjectVersion? version,
+        ObjectVersion current,
+        bool releases,
+        CancellationToken token)
+    {
+        var installed = version is null ? null : version with { Number = context.Number, IsNull = true };
+        if (installed is null)
+        {
+            Remove(context, StateKeys.Object(bucket, key), current);
+        }
+        else
+        {
+            Set(context, StateKeys.Object(bucket, key), installed, current);
+        }
+
+        if (releases)
+        {
+            await context.ReleaseAsync(current, token);
+        }
+
+        return installed;
+    }
+
     /// <summary>Rewrites a version in place.</summary>
     public static void Update(
         ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version, bool isCurrent)
@@ -109,7 +141,7 @@ internal static class VersionChain
         byte[] at = isCurrent
             ? StateKeys.Object(bucket, key)
             : StateKeys.Older(bucket, key, version.Number);
-        context.Writes.Set(at, VersionCodec.Encode(version));
+        context.Writes.ChangeVersionRow(at, VersionCodec.Encode(version));
     }
 
     /// <param name="current">The current selector's number, which exceeds all others. The scan starts there and so
@@ -123,23 +155,36 @@ internal static class VersionChain
         return found.Count == 0 ? null : StoredValues.Version(found[0].Value);
     }
 
+    /// <param name="replaced">The version that the state key holds so far.</param>
+    private static void Set(ApplyContext context, byte[] stateKey, ObjectVersion version, ObjectVersion? replaced)
+    {
+        context.Writes.ChangeVersionRow(stateKey, VersionCodec.Encode(version));
+        context.Counters?.Report(stateKey, Usage.Of(version) - (replaced is null ? default : Usage.Of(replaced)));
+    }
+
+    private static void Remove(ApplyContext context, byte[] stateKey, ObjectVersion version)
+    {
+        context.Writes.ChangeVersionRow(stateKey, null);
+        context.Counters?.Report(stateKey, -Usage.Of(version));
+    }
+
     private static void Keep(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion current)
     {
-        context.SetVersion(StateKeys.Older(bucket, key, current.Number), current, replaced: null);
+        Set(context, StateKeys.Older(bucket, key, current.Number), current, replaced: null);
         if (current.IsNull)
         {
             byte[] pointer = new byte[sizeof(ulong)];
             BinaryPrimitives.WriteUInt64LittleEndian(pointer, current.Number);
-            context.Writes.Set(StateKeys.OlderNull(bucket, key), pointer);
+            context.Writes.ChangeVersionRow(StateKeys.OlderNull(bucket, key), pointer);
         }
     }
 
     private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)
     {
-        context.Remove(StateKeys.Older(bucket, key, version.Number), Usage.Of(version));
+        Remove(context, StateKeys.Older(bucket, key, version.Number), version);
         if (version.IsNull)
         {
-            context.Writes.Remove(StateKeys.OlderNull(bucket, key));
+            context.Writes.ChangeVersionRow(StateKeys.OlderNull(bucket, key), null);
         }
     }
 

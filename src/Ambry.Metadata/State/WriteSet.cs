@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.Metadata.State;
 
 /// <summary>
@@ -32,9 +34,14 @@ internal sealed class WriteSet(IShardState state)
             : await state.PeekAsync(prefix, end, token) is not null;
     }
 
-    public void Set(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) => Change(new ShardChange(key, value));
+    public void Set(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) => ChangeOther(new ShardChange(key, value));
 
-    public void Remove(ReadOnlyMemory<byte> key) => Change(new ShardChange(key, null));
+    public void Remove(ReadOnlyMemory<byte> key) => ChangeOther(new ShardChange(key, null));
+
+    /// <summary>Only for <see cref="VersionChain"/>. The other methods refuse its rows.</summary>
+    /// <param name="value">Null removes the row.</param>
+    public void ChangeVersionRow(byte[] key, byte[]? value) =>
+        Change(value is null ? new ShardChange(key, null) : new ShardChange(key, value));
 
     public void SetSavepoint() => (_undo ??= []).Clear();
 
@@ -130,6 +137,12 @@ internal sealed class WriteSet(IShardState state)
         }
 
         return between;
+    }
+
+    private void ChangeOther(ShardChange change)
+    {
+        Invariant.Check(change.Key.Span is not [StateKeys.ObjectTable or StateKeys.OlderNullTable, ..]);
+        Change(change);
     }
 
     private void Change(ShardChange change)

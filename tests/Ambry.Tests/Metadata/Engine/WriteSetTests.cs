@@ -1,5 +1,8 @@
+using Ambry.Metadata;
 using Ambry.Metadata.State;
+using Ambry.Protocol;
 using Ambry.Testing;
+using Ambry.Testing.Metadata;
 using Shouldly;
 using Xunit;
 
@@ -48,5 +51,22 @@ public sealed class WriteSetTests
         }
 
         string Prefix() => $"{"0p1"[random.Next(3)]}{random.Next(8)}";
+    }
+
+    [Fact]
+    public void A_version_cannot_be_written_like_another_row()
+    {
+        var writes = new WriteSet(new MemoryShardState(isDurable: true));
+        var (bucket, key) = (new BucketId(1), MetadataSamples.Key("k"));
+        byte[][] rows =
+            [StateKeys.Object(bucket, key), StateKeys.Older(bucket, key, 7), StateKeys.OlderNull(bucket, key)];
+
+        foreach (byte[] row in rows)
+        {
+            Should.Throw<InvariantViolationException>(() => writes.Set(row, new byte[1]));
+            Should.Throw<InvariantViolationException>(() => writes.Remove(row));
+        }
+
+        writes.Changes.ShouldBeEmpty();
     }
 }
