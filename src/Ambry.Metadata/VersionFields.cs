@@ -37,10 +37,6 @@ public static class VersionFields
         this IReadOnlyList<VersionField> fields, IReadOnlyList<VersionField> newer) =>
         newer.Aggregate(fields, (merged, field) => merged.With(field.Number, field.Value));
 
-    /// <summary>Whether a field is unknown to the releases before command level 3.</summary>
-    internal static bool NeedUpgrade(IReadOnlyList<VersionField> fields) =>
-        fields.Count > 0 && fields[0].Number <= Encryption;
-
     private static List<VersionField> Replace(
         IReadOnlyList<VersionField> fields, int number, ReadOnlyMemory<byte>? value)
     {

@@ -6,36 +6,29 @@ namespace Ambry.Metadata.Commands;
 /// <summary>The bodies of the bucket commands.</summary>
 internal static class BucketCommandCodec
 {
-    public static void Write(RecordWriter writer, Command command)
+    public static void Write(RecordWriter writer, CreateBucketCommand create)
     {
-        switch (command)
+        BucketCodec.WriteName(writer, create.Name);
+        writer.Text(create.Owner);
+        writer.Text(create.Region);
+        ArgumentOutOfRangeException.ThrowIfZero(create.ShardCount, nameof(create));
+        writer.Count(create.ShardCount, BucketCodec.MaxShardCount);
+        writer.Time(create.Now);
+        if (create is { Kind: CommandKind.CreateBucketWithSettings, Settings: { } settings })
         {
-            case CreateBucketCommand create:
-                BucketCodec.WriteName(writer, create.Name);
-                writer.Text(create.Owner);
-                writer.Text(create.Region);
-                ArgumentOutOfRangeException.ThrowIfZero(create.ShardCount, nameof(command));
-                writer.Count(create.ShardCount, BucketCodec.MaxShardCount);
-                writer.Time(create.Now);
-                if (create is { Kind: CommandKind.CreateBucketWithSettings, Settings: { } settings })
-                {
-                    BucketCodec.WriteSettings(writer, settings);
-                }
+            BucketCodec.WriteSettings(writer, settings);
+        }
+    }
 
-                break;
-            case SetBucketSettingCommand set:
-                writer.Number((long)set.Bucket.Value);
-                BucketCodec.WriteName(writer, set.Name);
-                writer.Text(set.Setting);
-                writer.Bool(set.Value is not null);
-                if (set.Value is { } value)
-                {
-                    writer.Bytes(value.Span, BucketSettings.MaxValueBytes);
-                }
-
-                break;
-            default:
-                throw new UnreachableException();
+    public static void Write(RecordWriter writer, SetBucketSettingCommand set)
+    {
+        writer.Number((long)set.Bucket.Value);
+        BucketCodec.WriteName(writer, set.Name);
+        writer.Text(set.Setting);
+        writer.Bool(set.Value is not null);
+        if (set.Value is { } value)
+        {
+            writer.Bytes(value.Span, BucketSettings.MaxValueBytes);
         }
     }
 

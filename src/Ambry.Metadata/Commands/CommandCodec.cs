@@ -1,5 +1,4 @@
 using Ambry.Metadata.Codec;
-using Ambry.Metadata.Quotas;
 
 namespace Ambry.Metadata.Commands;
 
@@ -14,46 +13,7 @@ internal static class CommandCodec
         var writer = new RecordWriter();
         writer.Byte(Version);
         writer.Byte((byte)command.Kind);
-        switch (command)
-        {
-            case CreateBucketCommand or SetBucketSettingCommand:
-                BucketCommandCodec.Write(writer, command);
-                break;
-            case BeginDeletionCommand or EndDeletionCommand or CloseForDeletionCommand:
-                DeletionCommandCodec.Write(writer, command);
-                break;
-            case SetLockCommand or DeleteVersionCommand { Check: not null }:
-                LockCommandCodec.Write(writer, command);
-                break;
-            case CommitObjectCommand or DeleteObjectCommand or DeleteVersionCommand or SetTagsCommand:
-                ObjectCommandCodec.Write(writer, command);
-                break;
-            case CreateUploadCommand or PutPartCommand or AbortUploadCommand or CompleteUploadCommand:
-                UploadCommandCodec.Write(writer, command);
-                break;
-            case QuotaCommand quota:
-                QuotaCommandCodec.Write(writer, quota);
-                break;
-            case SetFieldCommand set:
-                FieldCommandCodec.Write(writer, set);
-                break;
-            case ExpireCommand expire:
-                expire.Write(writer);
-                break;
-            case SupersedeCommand supersede:
-                ExchangeCommandCodec.Write(writer, supersede);
-                break;
-            case ExchangeCommand exchange:
-                ExchangeCommandCodec.Write(writer, exchange);
-                break;
-            case PutSettingCommand or DeleteSettingCommand:
-                SettingCommandCodec.Write(writer, command);
-                break;
-            default:
-                ReferenceCommandCodec.Write(writer, command);
-                break;
-        }
-
+        CommandTable.Write(writer, command);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(writer.Length, RecordLimits.CommandBytes, nameof(command));
         return writer.Finish();
     }
@@ -62,28 +22,7 @@ internal static class CommandCodec
     {
         var reader = new RecordReader(source);
         reader.Version(Version);
-        var kind = (CommandKind)reader.Byte();
-        command = kind switch
-        {
-            CommandKind.CreateBucket or CommandKind.SetBucketSetting or CommandKind.CreateBucketWithSettings =>
-                BucketCommandCodec.Read(ref reader, kind),
-            >= CommandKind.CommitVersion and <= CommandKind.SetTags => ObjectCommandCodec.Read(ref reader, kind),
-            >= CommandKind.CountUsage and <= CommandKind.GrantShare => QuotaCommandCodec.Read(ref reader, kind),
-            CommandKind.SetLock or CommandKind.DeleteCheckedVersion => LockCommandCodec.Read(ref reader, kind),
-            CommandKind.SupersedeVersion => ExchangeCommandCodec.ReadSupersede(ref reader),
-            CommandKind.SetField => FieldCommandCodec.Read(ref reader),
-            CommandKind.Expire => ExpireCommand.Read(ref reader),
-            CommandKind.PutPart or CommandKind.AbortUpload or CommandKind.BeginUpload or CommandKind.CompleteVersion =>
-                UploadCommandCodec.Read(ref reader, kind),
-            CommandKind.ReleaseReference or CommandKind.AddVersionReference or CommandKind.AcknowledgeGarbage =>
-                ReferenceCommandCodec.Read(ref reader, kind),
-            >= CommandKind.BeginDeletion and <= CommandKind.ReopenAfterDeletion =>
-                DeletionCommandCodec.Read(ref reader, kind),
-            CommandKind.PutSetting or CommandKind.DeleteSetting or CommandKind.PutSettingOfMany =>
-                SettingCommandCodec.Read(ref reader, kind),
-            CommandKind.ExchangeVersion or CommandKind.ExtendVersion => ExchangeCommandCodec.Read(ref reader, kind),
-            _ => null,
-        };
+        command = CommandTable.Read(ref reader, (CommandKind)reader.Byte());
         return command is not null && reader.AtEnd;
     }
 

@@ -28,22 +28,28 @@ internal static class CommandLevel
     public static int OfStored(ReadOnlyMemory<byte>? stored) =>
         stored is { } bytes ? Parse(StoredValues.Setting(SettingName, bytes).Value.Span) : First;
 
-    /// <summary>The level that a command for a bucket needs.</summary>
-    public static int Of(Command command) => command switch
+    /// <summary>The level that a version with these fields needs.</summary>
+    public static int Of(IReadOnlyList<VersionField> fields)
     {
-        CommitObjectCommand commit => Of(commit.Version.Fields),
-        CompleteUploadCommand complete => Of(complete.Version.Fields),
-        CreateUploadCommand create => Of(create.Upload.Fields),
-        ExchangeCommand { Version: { } version } => Of(version.Fields),
-        SetFieldCommand or SupersedeCommand => Fields,
-        ExpireCommand => Fields,
-        SetLockCommand or DeleteVersionCommand { Check: not null } => Fields,
-        SetBucketSettingCommand { Setting: BucketSettings.ObjectLock } => Fields,
-        CreateBucketCommand { Settings: { } settings } when settings.ContainsKey(BucketSettings.ObjectLock) => Fields,
-        _ => First,
+        int level = First;
+        for (int i = 0; i < fields.Count; i++)
+        {
+            level = Math.Max(level, OfField(fields[i].Number));
+        }
+
+        return level;
+    }
+
+    /// <summary>A field that this list lacks waits for all replicas, which is always safe.</summary>
+    public static int OfField(int number) => number switch
+    {
+        VersionFields.Rename => First,
+        VersionFields.Lock or VersionFields.Access or VersionFields.Encryption => Fields,
+        _ => Newest,
     };
 
-    private static int Of(IReadOnlyList<VersionField> fields) => VersionFields.NeedUpgrade(fields) ? Fields : First;
+    public static int OfBucketSettings(IEnumerable<string>? names) =>
+        names?.Contains(BucketSettings.ObjectLock) == true ? Fields : First;
 }
 
 /// <summary>Withholds commands until all metadata replicas support them. Thread safe.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
@@ -6,27 +5,24 @@ namespace Ambry.Metadata.Commands;
 /// <summary>The bodies of the commands that delete buckets.</summary>
 internal static class DeletionCommandCodec
 {
-    public static void Write(RecordWriter writer, Command command)
+    public static void Write(RecordWriter writer, BeginDeletionCommand begin)
     {
-        switch (command)
-        {
-            case BeginDeletionCommand begin:
-                writer.Number((long)begin.Bucket.Value);
-                BucketCodec.WriteName(writer, begin.Name);
-                writer.Bool(begin.OnlyIfBegun);
-                break;
-            case EndDeletionCommand end:
-                writer.Number((long)end.Bucket.Value);
-                BucketCodec.WriteName(writer, end.Name);
-                writer.Number(end.Attempt);
-                break;
-            case CloseForDeletionCommand close:
-                writer.Number((long)close.Bucket.Value);
-                writer.Number(close.Attempt);
-                break;
-            default:
-                throw new UnreachableException();
-        }
+        writer.Number((long)begin.Bucket.Value);
+        BucketCodec.WriteName(writer, begin.Name);
+        writer.Bool(begin.OnlyIfBegun);
+    }
+
+    public static void Write(RecordWriter writer, EndDeletionCommand end)
+    {
+        writer.Number((long)end.Bucket.Value);
+        BucketCodec.WriteName(writer, end.Name);
+        writer.Number(end.Attempt);
+    }
+
+    public static void Write(RecordWriter writer, CloseForDeletionCommand close)
+    {
+        writer.Number((long)close.Bucket.Value);
+        writer.Number(close.Attempt);
     }
 
     public static Command Read(ref RecordReader reader, CommandKind kind)

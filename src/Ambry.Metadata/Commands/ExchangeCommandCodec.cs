@@ -36,7 +36,7 @@ internal static class ExchangeCommandCodec
         writer.Bool(supersede.KeepsTags);
     }
 
-    public static SupersedeCommand ReadSupersede(ref RecordReader reader) => new(
+    public static SupersedeCommand ReadSupersede(ref RecordReader reader, CommandKind _) => new(
         BucketCodec.ReadId(ref reader),
         reader.Key(),
         reader.Id(),

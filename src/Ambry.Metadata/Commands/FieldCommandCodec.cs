@@ -14,7 +14,7 @@ internal static class FieldCommandCodec
         writer.Bytes(set.Field.Value.Span, RecordLimits.FieldBytes);
     }
 
-    public static SetFieldCommand Read(ref RecordReader reader) => new(
+    public static SetFieldCommand Read(ref RecordReader reader, CommandKind _) => new(
         BucketCodec.ReadId(ref reader),
         reader.Key(),
         new VersionRef(reader.OptionalNumber()),

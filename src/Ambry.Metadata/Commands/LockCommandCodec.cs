@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
@@ -6,24 +5,19 @@ namespace Ambry.Metadata.Commands;
 /// <summary>The bodies of the commands that are checked against a version's lock.</summary>
 internal static class LockCommandCodec
 {
-    public static void Write(RecordWriter writer, Command command)
+    public static void Write(RecordWriter writer, SetLockCommand set)
     {
-        switch (command)
-        {
-            case SetLockCommand set:
-                ObjectCommandCodec.WriteName(writer, set.Bucket, set.Key);
-                writer.OptionalNumber(set.Version.Number);
-                writer.Id(set.Present);
-                set.Change.Write(writer);
-                Write(writer, set.Check);
-                break;
-            case DeleteVersionCommand { Check: { } check }:
-                ObjectCommandCodec.Write(writer, command);
-                Write(writer, check);
-                break;
-            default:
-                throw new UnreachableException();
-        }
+        ObjectCommandCodec.WriteName(writer, set.Bucket, set.Key);
+        writer.OptionalNumber(set.Version.Number);
+        writer.Id(set.Present);
+        set.Change.Write(writer);
+        Write(writer, set.Check);
+    }
+
+    public static void Write(RecordWriter writer, DeleteVersionCommand delete)
+    {
+        ObjectCommandCodec.Write(writer, delete);
+        Write(writer, delete.Check!.Value);
     }
 
     public static Command Read(ref RecordReader reader, CommandKind kind)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
@@ -6,34 +5,23 @@ namespace Ambry.Metadata.Commands;
 /// <summary>The bodies of the object commands.</summary>
 internal static class ObjectCommandCodec
 {
-    public static void Write(RecordWriter writer, Command command)
+    public static void Write(RecordWriter writer, DeleteVersionCommand delete)
     {
-        switch (command)
-        {
-            case CommitObjectCommand commit:
-                WriteCommit(writer, commit);
-                break;
-            case DeleteObjectCommand delete:
-                WriteDelete(writer, delete);
-                break;
-            case DeleteVersionCommand delete:
-                WriteName(writer, delete.Bucket, delete.Key);
-                writer.OptionalNumber(delete.Version.Number);
-                FieldCodec.WriteCondition(writer, delete.Condition);
-                break;
-            case SetTagsCommand set:
-                WriteName(writer, set.Bucket, set.Key);
-                writer.Bool(set.Version is not null);
-                if (set.Version is { } version)
-                {
-                    writer.OptionalNumber(version.Number);
-                }
+        WriteName(writer, delete.Bucket, delete.Key);
+        writer.OptionalNumber(delete.Version.Number);
+        FieldCodec.WriteCondition(writer, delete.Condition);
+    }
 
-                FieldCodec.WritePairs(writer, set.Tags);
-                break;
-            default:
-                throw new UnreachableException();
+    public static void Write(RecordWriter writer, SetTagsCommand set)
+    {
+        WriteName(writer, set.Bucket, set.Key);
+        writer.Bool(set.Version is not null);
+        if (set.Version is { } version)
+        {
+            writer.OptionalNumber(version.Number);
         }
+
+        FieldCodec.WritePairs(writer, set.Tags);
     }
 
     public static Command Read(ref RecordReader reader, CommandKind kind)
@@ -65,7 +53,7 @@ internal static class ObjectCommandCodec
         writer.Key(key);
     }
 
-    private static void WriteCommit(RecordWriter writer, CommitObjectCommand commit)
+    public static void Write(RecordWriter writer, CommitObjectCommand commit)
     {
         WriteName(writer, commit.Bucket, commit.Key);
         FieldCodec.WriteCondition(writer, commit.Condition);
@@ -73,7 +61,7 @@ internal static class ObjectCommandCodec
         VersionCodec.Write(writer, commit.Version);
     }
 
-    private static void WriteDelete(RecordWriter writer, DeleteObjectCommand delete)
+    public static void Write(RecordWriter writer, DeleteObjectCommand delete)
     {
         WriteName(writer, delete.Bucket, delete.Key);
         FieldCodec.WriteCondition(writer, delete.Condition);

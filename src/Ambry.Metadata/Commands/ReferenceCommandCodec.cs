@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
@@ -6,31 +5,27 @@ namespace Ambry.Metadata.Commands;
 /// <summary>The bodies of the reference and garbage queue commands.</summary>
 internal static class ReferenceCommandCodec
 {
-    public static void Write(RecordWriter writer, Command command)
+    public static void Write(RecordWriter writer, AddReferenceCommand add)
     {
-        switch (command)
-        {
-            case AddReferenceCommand add:
-                writer.Blob(add.Blob);
-                ObjectCommandCodec.WriteName(writer, add.OwningBucket, add.OwningObjectKey);
-                writer.Id(add.Source);
-                writer.Id(add.NewReference);
-                writer.Number(add.Number);
-                break;
-            case ReleaseReferenceCommand release:
-                writer.Blob(release.Blob);
-                writer.Id(release.ReferenceId);
-                break;
-            case AcknowledgeGarbageCommand acknowledge:
-                writer.Count(acknowledge.Sequences.Count, RecordLimits.Sequences);
-                foreach (ulong sequence in acknowledge.Sequences)
-                {
-                    writer.Number(sequence);
-                }
+        writer.Blob(add.Blob);
+        ObjectCommandCodec.WriteName(writer, add.OwningBucket, add.OwningObjectKey);
+        writer.Id(add.Source);
+        writer.Id(add.NewReference);
+        writer.Number(add.Number);
+    }
 
-                break;
-            default:
-                throw new UnreachableException();
+    public static void Write(RecordWriter writer, ReleaseReferenceCommand release)
+    {
+        writer.Blob(release.Blob);
+        writer.Id(release.ReferenceId);
+    }
+
+    public static void Write(RecordWriter writer, AcknowledgeGarbageCommand acknowledge)
+    {
+        writer.Count(acknowledge.Sequences.Count, RecordLimits.Sequences);
+        foreach (ulong sequence in acknowledge.Sequences)
+        {
+            writer.Number(sequence);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
@@ -6,22 +5,17 @@ namespace Ambry.Metadata.Commands;
 /// <summary>The bodies of the commands for system settings.</summary>
 internal static class SettingCommandCodec
 {
-    public static void Write(RecordWriter writer, Command command)
+    public static void Write(RecordWriter writer, PutSettingCommand put)
     {
-        switch (command)
-        {
-            case PutSettingCommand put:
-                writer.Text(put.Name);
-                writer.OptionalNumber(put.Expected);
-                writer.Bytes(put.Value.Span, ISystemSettings.MaxValueBytes);
-                break;
-            case DeleteSettingCommand delete:
-                writer.Text(delete.Name);
-                writer.OptionalNumber(delete.Expected);
-                break;
-            default:
-                throw new UnreachableException();
-        }
+        writer.Text(put.Name);
+        writer.OptionalNumber(put.Expected);
+        writer.Bytes(put.Value.Span, ISystemSettings.MaxValueBytes);
+    }
+
+    public static void Write(RecordWriter writer, DeleteSettingCommand delete)
+    {
+        writer.Text(delete.Name);
+        writer.OptionalNumber(delete.Expected);
     }
 
     public static Command Read(ref RecordReader reader, CommandKind kind)

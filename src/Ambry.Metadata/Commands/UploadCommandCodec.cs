@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 
 namespace Ambry.Metadata.Commands;
@@ -6,29 +5,23 @@ namespace Ambry.Metadata.Commands;
 /// <summary>The bodies of the upload commands.</summary>
 internal static class UploadCommandCodec
 {
-    public static void Write(RecordWriter writer, Command command)
+    public static void Write(RecordWriter writer, CreateUploadCommand create)
     {
-        switch (command)
-        {
-            case CreateUploadCommand create:
-                writer.Number((long)create.Bucket.Value);
-                UploadCodec.Write(writer, create.Upload);
-                break;
-            case PutPartCommand put:
-                ObjectCommandCodec.WriteName(writer, put.Bucket, put.Key);
-                writer.Id(put.Upload);
-                UploadCodec.WritePart(writer, put.Part);
-                break;
-            case AbortUploadCommand abort:
-                ObjectCommandCodec.WriteName(writer, abort.Bucket, abort.Key);
-                writer.Id(abort.Upload);
-                break;
-            case CompleteUploadCommand complete:
-                WriteComplete(writer, complete);
-                break;
-            default:
-                throw new UnreachableException();
-        }
+        writer.Number((long)create.Bucket.Value);
+        UploadCodec.Write(writer, create.Upload);
+    }
+
+    public static void Write(RecordWriter writer, PutPartCommand put)
+    {
+        ObjectCommandCodec.WriteName(writer, put.Bucket, put.Key);
+        writer.Id(put.Upload);
+        UploadCodec.WritePart(writer, put.Part);
+    }
+
+    public static void Write(RecordWriter writer, AbortUploadCommand abort)
+    {
+        ObjectCommandCodec.WriteName(writer, abort.Bucket, abort.Key);
+        writer.Id(abort.Upload);
     }
 
     public static Command Read(ref RecordReader reader, CommandKind kind)
@@ -56,7 +49,7 @@ internal static class UploadCommandCodec
         };
     }
 
-    private static void WriteComplete(RecordWriter writer, CompleteUploadCommand complete)
+    public static void Write(RecordWriter writer, CompleteUploadCommand complete)
     {
         ObjectCommandCodec.WriteName(writer, complete.Bucket, complete.Key);
         writer.Id(complete.Upload);

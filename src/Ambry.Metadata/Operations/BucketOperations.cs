@@ -52,7 +52,7 @@ internal sealed class BucketOperations(
             int shardCount = seed.ShardCount <= 0 ? defaultShards : Math.Min(seed.ShardCount, shards.Count);
             var command = new CreateBucketCommand(
                 seed.Name, seed.Owner, seed.Region, shardCount, seed.CreatedAt, seed.Settings);
-            var outcome = await SubmitAsync(command, token);
+            var outcome = await shards.SubmitAsync(SystemShard, command, token);
             await refreshCache();
             return new BucketResult(outcome.Error, outcome.Bucket);
         }
@@ -112,7 +112,7 @@ internal sealed class BucketOperations(
         try
         {
             var command = new SetBucketSettingCommand(bucket.Id, bucket.Name, name, value);
-            var outcome = await SubmitAsync(command, token);
+            var outcome = await shards.SubmitAsync(SystemShard, command, token);
             await refreshCache();
             return new BucketResult(outcome.Error, outcome.Bucket);
         }
@@ -164,14 +164,6 @@ internal sealed class BucketOperations(
 
     private static long DocumentBytes(string setting, int length) =>
         BucketSettings.IsDocument(setting, length) ? length : 0;
-
-    private async ValueTask<CommandOutcome> SubmitAsync(Command command, CancellationToken token)
-    {
-        var refusal = await shards.Settings.RaiseLevelAsync(CommandLevel.Of(command), token);
-        return refusal == MetadataError.None
-            ? await ShardSet.SubmitAsync(SystemShard, command, token)
-            : new CommandOutcome(refusal);
-    }
 
     private async ValueTask<MetadataError> DeleteExclusivelyAsync(BucketRecord bucket, bool onlyIfMarked)
     {

@@ -25,11 +25,11 @@ internal sealed class ReferenceOperations(ShardSet shards)
         ulong version = source.Blob.OwningKey is null ? source.Number : 0;
         var command = new AddReferenceCommand(
             source.Blob.Id, bucket.Id, key, source.ReferenceId, newReference, version);
-        return ShardSet.ChangeAsync(shards.ShardOf(bucket, key), command, token);
+        return shards.ChangeAsync(shards.ShardOf(bucket, key), command, token);
     }
 
     public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
-        ShardSet.ChangeAsync(
+        shards.ChangeAsync(
             shards.ShardOf(release.OwningKey.Bucket, release.OwningKey.Key),
             new ReleaseReferenceCommand(release.Blob, release.ReferenceId),
             token);
@@ -56,7 +56,7 @@ internal sealed class ReferenceOperations(ShardSet shards)
     {
         foreach (ulong[] chunk in sequences.Chunk(RecordLimits.Sequences))
         {
-            var error = await ShardSet.ChangeAsync(shards.All[shard], new AcknowledgeGarbageCommand(chunk), token);
+            var error = await shards.ChangeAsync(shards.All[shard], new AcknowledgeGarbageCommand(chunk), token);
             if (error != MetadataError.None)
             {
                 return error;
@@ -110,7 +110,7 @@ internal sealed class ReferenceOperations(ShardSet shards)
     }
 
     public ValueTask<MetadataError> ReleaseSharedAsync(int shard, ReferenceKey reference, CancellationToken token) =>
-        ShardSet.ChangeAsync(
+        shards.ChangeAsync(
             shards.All[shard], new ReleaseReferenceCommand(reference.Blob, reference.ReferenceId), token);
 
     private async ValueTask<ShardPage> ScanTableAsync(

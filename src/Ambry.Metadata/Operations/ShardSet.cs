@@ -25,10 +25,13 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     public IEnumerable<IShard> ShardsOf(BucketRecord bucket) =>
         SlotMap.ShardsOf(bucket, Count).Select(number => shards[number]);
 
-    public static ValueTask<CommandOutcome> SubmitAsync(IShard shard, Command command, CancellationToken token) =>
-        shard.SubmitAsync(CommandCodec.Encode(command), token);
+    /// <summary>Submits a command, unless a replica of the store is too old for it.</summary>
+    public ValueTask<CommandOutcome> SubmitAsync(IShard shard, Command command, CancellationToken token) =>
+        CommandTable.LevelOf(command) is > CommandLevel.First and var level
+            ? RaiseAndSubmitAsync(shard, command, level, token)
+            : shard.SubmitAsync(CommandCodec.Encode(command), token);
 
-    public static async ValueTask<MetadataError> ChangeAsync(IShard shard, Command command, CancellationToken token)
+    public async ValueTask<MetadataError> ChangeAsync(IShard shard, Command command, CancellationToken token)
     {
         var outcome = await SubmitAsync(shard, command, token);
         return outcome.Error;
@@ -57,12 +60,6 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     public async ValueTask<ObjectResult> ChangeObjectAsync(
         BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
     {
-        if (CommandLevel.Of(command) is > CommandLevel.First and var level
-            && await settings.RaiseLevelAsync(level, token) is not MetadataError.None and var refusal)
-        {
-            return new ObjectResult(refusal, null);
-        }
-
         var outcome = buckets.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);
@@ -74,4 +71,10 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
 
         return new ObjectResult(outcome.Error, outcome.Version);
     }
+
+    private async ValueTask<CommandOutcome> RaiseAndSubmitAsync(
+        IShard shard, Command command, int level, CancellationToken token) =>
+        await settings.RaiseLevelAsync(level, token) is not MetadataError.None and var refusal
+            ? new CommandOutcome(refusal)
+            : await shard.SubmitAsync(CommandCodec.Encode(command), token);
 }

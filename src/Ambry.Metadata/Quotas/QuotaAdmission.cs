@@ -17,7 +17,7 @@ internal static class QuotaAdmission
                 ? await MakeRoomAsync(shards, bucket, shard, QuotaCodec.UnpackNeed(outcome.Number))
                 : MetadataError.Busy;
             outcome = error == MetadataError.None
-                ? await ShardSet.SubmitAsync(shard, command, CancellationToken.None)
+                ? await shards.SubmitAsync(shard, command, CancellationToken.None)
                 : new CommandOutcome(error);
         }
 

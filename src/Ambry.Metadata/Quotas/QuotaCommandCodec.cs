@@ -6,30 +6,28 @@ namespace Ambry.Metadata.Quotas;
 /// <summary>The bodies of the quota commands.</summary>
 internal static class QuotaCommandCodec
 {
-    public static void Write(RecordWriter writer, QuotaCommand command)
+    public static void Write(RecordWriter writer, AssignOwnersCommand assign)
     {
-        switch (command)
+        writer.Count(assign.Assignments.Count, AssignOwnersCommand.CountMax);
+        foreach (var (bucket, former, owner) in assign.Assignments)
         {
-            case AssignOwnersCommand assign:
-                writer.Count(assign.Assignments.Count, AssignOwnersCommand.CountMax);
-                foreach (var (bucket, former, owner) in assign.Assignments)
-                {
-                    writer.Number((long)bucket.Value);
-                    writer.OptionalText(former);
-                    BucketCodec.WriteName(writer, owner);
-                }
-
-                break;
-            case FreezeShareCommand freeze:
-                Write(writer, freeze.Scope);
-                QuotaCodec.Write(writer, freeze.Round);
-                break;
-            case GrantShareCommand grant:
-                Write(writer, grant.Scope);
-                writer.Number(grant.Round);
-                QuotaCodec.Write(writer, grant.Share);
-                break;
+            writer.Number((long)bucket.Value);
+            writer.OptionalText(former);
+            BucketCodec.WriteName(writer, owner);
         }
+    }
+
+    public static void Write(RecordWriter writer, FreezeShareCommand freeze)
+    {
+        Write(writer, freeze.Scope);
+        QuotaCodec.Write(writer, freeze.Round);
+    }
+
+    public static void Write(RecordWriter writer, GrantShareCommand grant)
+    {
+        Write(writer, grant.Scope);
+        writer.Number(grant.Round);
+        QuotaCodec.Write(writer, grant.Share);
     }
 
     public static QuotaCommand Read(ref RecordReader reader, CommandKind kind) => kind switch

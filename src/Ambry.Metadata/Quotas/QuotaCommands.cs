@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.State;
 
@@ -25,7 +26,8 @@ internal static class QuotaCommands
             AssignOwnersCommand assign => AssignAsync(counters, assign, token),
             FreezeShareCommand freeze => FreezeAsync(counters, freeze, token),
             GrantShareCommand grant => GrantAsync(counters, grant, token),
-            _ => CountAsync(context.Writes, counters, token),
+            CountUsageCommand => CountAsync(context.Writes, counters, token),
+            _ => throw new UnreachableException(),
         });
         return CommandOutcome.Done;
     }

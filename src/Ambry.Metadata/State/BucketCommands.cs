@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 
@@ -7,16 +6,7 @@ namespace Ambry.Metadata.State;
 /// <summary>Applies the bucket commands. Stateless.</summary>
 internal static class BucketCommands
 {
-    public static ValueTask<CommandOutcome> ApplyAsync(
-        ApplyContext context, Command command, CancellationToken token) =>
-        command switch
-        {
-            CreateBucketCommand create => CreateAsync(context, create, token),
-            SetBucketSettingCommand set => SetAsync(context, set, token),
-            _ => throw new UnreachableException(),
-        };
-
-    private static async ValueTask<CommandOutcome> CreateAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, CreateBucketCommand command, CancellationToken token)
     {
         if (await context.Writes.GetAsync(StateKeys.Bucket(command.Name), token) is { } bytes)
@@ -42,7 +32,7 @@ internal static class BucketCommands
         return new CommandOutcome(MetadataError.None, Bucket: record);
     }
 
-    private static async ValueTask<CommandOutcome> SetAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, SetBucketSettingCommand command, CancellationToken token)
     {
         var stored = await context.Writes.GetAsync(StateKeys.Bucket(command.Name), token) is { } bytes

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 
@@ -15,17 +14,7 @@ internal static class DeletionCommands
     /// <summary>A newer attempt has taken over.</summary>
     private static readonly CommandOutcome Superseded = new(MetadataError.PreconditionFailed);
 
-    public static ValueTask<CommandOutcome> ApplyAsync(
-        ApplyContext context, Command command, CancellationToken token) =>
-        command switch
-        {
-            BeginDeletionCommand begin => BeginAsync(context, begin, token),
-            EndDeletionCommand end => EndAsync(context, end, token),
-            CloseForDeletionCommand close => CloseAsync(context, close, token),
-            _ => throw new UnreachableException(),
-        };
-
-    private static async ValueTask<CommandOutcome> BeginAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, BeginDeletionCommand command, CancellationToken token)
     {
         var present = await FindAsync(context, command.Bucket, command.Name, token);
@@ -39,7 +28,7 @@ internal static class DeletionCommands
         return new CommandOutcome(MetadataError.None, Number: context.Number);
     }
 
-    private static async ValueTask<CommandOutcome> EndAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, EndDeletionCommand command, CancellationToken token)
     {
         var present = await FindAsync(context, command.Bucket, command.Name, token);
@@ -65,7 +54,7 @@ internal static class DeletionCommands
         return CommandOutcome.Done;
     }
 
-    private static async ValueTask<CommandOutcome> CloseAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, CloseForDeletionCommand command, CancellationToken token)
     {
         if (await NewestAsync(context, command.Bucket, token) > command.Attempt)

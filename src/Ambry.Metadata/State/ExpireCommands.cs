@@ -15,11 +15,12 @@ internal static class ExpireCommands
             return new CommandOutcome(MetadataError.PreconditionFailed);
         }
 
-        Command deletion = command.Expiry.Kind == ExpiryKind.Current
-            ? new DeleteObjectCommand(command.Bucket, command.Key, default, command.Mode, command.Marker)
-            : new DeleteVersionCommand(
-                command.Bucket, command.Key, command.Expiry.Version, default, new LockCheck(command.Marker.Now));
-        return await ObjectCommands.ApplyAsync(context, deletion, token);
+        var (bucket, key, expiry, mode, marker) = command;
+        return expiry.Kind == ExpiryKind.Current
+            ? await ObjectCommands.ApplyAsync(
+                context, new DeleteObjectCommand(bucket, key, default, mode, marker), token)
+            : await ObjectCommands.ApplyAsync(
+                context, new DeleteVersionCommand(bucket, key, expiry.Version, default, new(marker.Now)), token);
     }
 
     private static async ValueTask<bool> StillAppliesAsync(

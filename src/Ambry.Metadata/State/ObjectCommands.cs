@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
@@ -7,34 +6,13 @@ namespace Ambry.Metadata.State;
 internal static class ObjectCommands
 {
     public static async ValueTask<CommandOutcome> ApplyAsync(
-        ApplyContext context, Command command, CancellationToken token)
-    {
-        switch (command)
-        {
-            case CommitObjectCommand commit:
-                return await context.IsClosedAsync(commit.Bucket, token)
-                    ? new CommandOutcome(MetadataError.NoSuchBucket)
-                    : await CommitAsync(context, commit, token);
-            case DeleteObjectCommand delete:
-                return await context.IsClosedAsync(delete.Bucket, token)
-                    ? new CommandOutcome(MetadataError.NoSuchBucket)
-                    : await DeleteAsync(context, delete, token);
-            case DeleteVersionCommand delete:
-                return await context.IsClosedAsync(delete.Bucket, token)
-                    ? new CommandOutcome(MetadataError.NoSuchBucket)
-                    : await DeleteVersionAsync(context, delete, token);
-            case SetTagsCommand set:
-                return await context.IsClosedAsync(set.Bucket, token)
-                    ? new CommandOutcome(MetadataError.NoSuchBucket)
-                    : await SetTagsAsync(context, set, token);
-            default:
-                throw new UnreachableException();
-        }
-    }
-
-    private static async ValueTask<CommandOutcome> CommitAsync(
         ApplyContext context, CommitObjectCommand command, CancellationToken token)
     {
+        if (await context.IsClosedAsync(command.Bucket, token))
+        {
+            return new CommandOutcome(MetadataError.NoSuchBucket);
+        }
+
         var current = await context.FindCurrentAsync(command.Bucket, command.Key, token);
         if (current is not null && current.ReferenceId == command.Version.ReferenceId)
         {
@@ -55,9 +33,14 @@ internal static class ObjectCommands
         return new CommandOutcome(MetadataError.None, installed);
     }
 
-    private static async ValueTask<CommandOutcome> DeleteAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, DeleteObjectCommand command, CancellationToken token)
     {
+        if (await context.IsClosedAsync(command.Bucket, token))
+        {
+            return new CommandOutcome(MetadataError.NoSuchBucket);
+        }
+
         var current = await context.FindCurrentAsync(command.Bucket, command.Key, token);
         if (command.Mode == VersioningMode.Off && !await HasHistoryAsync(context, command, current, token))
         {
@@ -112,9 +95,14 @@ internal static class ObjectCommands
         return new CommandOutcome(MetadataError.None, current);
     }
 
-    private static async ValueTask<CommandOutcome> DeleteVersionAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, DeleteVersionCommand command, CancellationToken token)
     {
+        if (await context.IsClosedAsync(command.Bucket, token))
+        {
+            return new CommandOutcome(MetadataError.NoSuchBucket);
+        }
+
         var found = await VersionChain.FindAsync(context, command.Bucket, command.Key, command.Version, token);
         var error = command.Condition.Check(found?.Version, MetadataError.NoSuchVersion);
         if (error != MetadataError.None || found is not var (version, isCurrent))
@@ -127,9 +115,14 @@ internal static class ObjectCommands
         return isRemoved ? new CommandOutcome(MetadataError.None, version) : new CommandOutcome(MetadataError.Locked);
     }
 
-    private static async ValueTask<CommandOutcome> SetTagsAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, SetTagsCommand command, CancellationToken token)
     {
+        if (await context.IsClosedAsync(command.Bucket, token))
+        {
+            return new CommandOutcome(MetadataError.NoSuchBucket);
+        }
+
         if (!TagLimits.AreInBounds(command.Tags))
         {
             return new CommandOutcome(MetadataError.TooLarge);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.State;
@@ -12,28 +11,24 @@ internal static class ReferenceCommands
     private static readonly byte[] Present = [1];
 
     public static async ValueTask<CommandOutcome> ApplyAsync(
-        ApplyContext context, Command command, CancellationToken token)
+        ApplyContext context, ReleaseReferenceCommand command, CancellationToken token)
     {
-        switch (command)
-        {
-            case AddReferenceCommand add:
-                return await AddAsync(context, add, token);
-            case ReleaseReferenceCommand release:
-                await context.RemoveReferenceAsync(release.Blob, release.ReferenceId, token);
-                return CommandOutcome.Done;
-            case AcknowledgeGarbageCommand acknowledge:
-                foreach (ulong sequence in acknowledge.Sequences)
-                {
-                    context.Writes.Remove(StateKeys.Garbage(sequence));
-                }
-
-                return CommandOutcome.Done;
-            default:
-                throw new UnreachableException();
-        }
+        await context.RemoveReferenceAsync(command.Blob, command.ReferenceId, token);
+        return CommandOutcome.Done;
     }
 
-    private static async ValueTask<CommandOutcome> AddAsync(
+    public static ValueTask<CommandOutcome> ApplyAsync(
+        ApplyContext context, AcknowledgeGarbageCommand command, CancellationToken token)
+    {
+        foreach (ulong sequence in command.Sequences)
+        {
+            context.Writes.Remove(StateKeys.Garbage(sequence));
+        }
+
+        return ValueTask.FromResult(CommandOutcome.Done);
+    }
+
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, AddReferenceCommand command, CancellationToken token)
     {
         byte[] added = StateKeys.ReferenceId(command.Blob, command.NewReference);

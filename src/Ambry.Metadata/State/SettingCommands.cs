@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 using System.Text;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
@@ -15,29 +14,13 @@ internal static class SettingCommands
     private const int FirstMax = 10_000;
 
     public static async ValueTask<CommandOutcome> ApplyAsync(
-        ApplyContext context, Command command, CancellationToken token)
-    {
-        switch (command)
-        {
-            case PutSettingCommand put:
-                return IsName(put.Name)
-                    ? await PutAsync(context, put, token)
-                    : new CommandOutcome(MetadataError.TooLarge);
-            case DeleteSettingCommand delete:
-                return IsName(delete.Name)
-                    ? await DeleteAsync(context, delete, token)
-                    : new CommandOutcome(MetadataError.TooLarge);
-            default:
-                throw new UnreachableException();
-        }
-    }
-
-    private static bool IsName(string name) =>
-        Encoding.UTF8.GetByteCount(name) is > 0 and <= ISystemSettings.MaxNameBytes;
-
-    private static async ValueTask<CommandOutcome> PutAsync(
         ApplyContext context, PutSettingCommand command, CancellationToken token)
     {
+        if (!IsName(command.Name))
+        {
+            return new CommandOutcome(MetadataError.TooLarge);
+        }
+
         ulong present = await VersionAsync(context, command.Name, token);
         if (command.Expected is { } expected && expected != present)
         {
@@ -56,9 +39,14 @@ internal static class SettingCommands
         return new CommandOutcome(MetadataError.None, Number: context.Number);
     }
 
-    private static async ValueTask<CommandOutcome> DeleteAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, DeleteSettingCommand command, CancellationToken token)
     {
+        if (!IsName(command.Name))
+        {
+            return new CommandOutcome(MetadataError.TooLarge);
+        }
+
         ulong present = await VersionAsync(context, command.Name, token);
         if (command.Expected is { } expected && expected != present)
         {
@@ -77,6 +65,9 @@ internal static class SettingCommands
     }
 
     /// <summary>0 when there is none.</summary>
+    private static bool IsName(string name) =>
+        Encoding.UTF8.GetByteCount(name) is > 0 and <= ISystemSettings.MaxNameBytes;
+
     private static async ValueTask<ulong> VersionAsync(ApplyContext context, string name, CancellationToken token) =>
         await context.Writes.GetAsync(StateKeys.Setting(name), token) is { } bytes
             ? StoredValues.Setting(name, bytes).Version

@@ -28,7 +28,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
             context.Number = ((ulong)index << VersionBits) | (uint)i;
             outcomes[i] = context.Counters is { } counters
                 ? await ApplyCountedAsync(context, counters, commands[i], token)
-                : await ApplyAsync(context, commands[i], token);
+                : await CommandTable.ApplyAsync(context, commands[i], token);
         }
 
         context.Counters?.Flush();
@@ -43,7 +43,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         ApplyContext context, UsageCounters counters, Command command, CancellationToken token)
     {
         context.Writes.SetSavepoint();
-        var outcome = await ApplyAsync(context, command, token);
+        var outcome = await CommandTable.ApplyAsync(context, command, token);
         if (await counters.ChargeReportedAsync(token) is not { } need)
         {
             return outcome;
@@ -52,26 +52,4 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         context.Writes.RollBack();
         return new CommandOutcome(MetadataError.ShareExceeded, Number: QuotaCodec.PackNeed(need));
     }
-
-    private static ValueTask<CommandOutcome> ApplyAsync(
-        ApplyContext context, Command command, CancellationToken token) =>
-        command switch
-        {
-            CreateBucketCommand or SetBucketSettingCommand =>
-                BucketCommands.ApplyAsync(context, command, token),
-            BeginDeletionCommand or EndDeletionCommand or CloseForDeletionCommand =>
-                DeletionCommands.ApplyAsync(context, command, token),
-            CommitObjectCommand or DeleteObjectCommand or DeleteVersionCommand or SetTagsCommand =>
-                ObjectCommands.ApplyAsync(context, command, token),
-            SetFieldCommand set => FieldCommands.ApplyAsync(context, set, token),
-            SetLockCommand set => FieldCommands.ApplyAsync(context, set, token),
-            QuotaCommand quota => QuotaCommands.ApplyAsync(context, quota, token),
-            SupersedeCommand supersede => ExchangeCommands.ApplyAsync(context, supersede, token),
-            ExchangeCommand exchange => ExchangeCommands.ApplyAsync(context, exchange, token),
-            ExpireCommand expire => ExpireCommands.ApplyAsync(context, expire, token),
-            PutSettingCommand or DeleteSettingCommand => SettingCommands.ApplyAsync(context, command, token),
-            CreateUploadCommand or PutPartCommand or AbortUploadCommand or CompleteUploadCommand =>
-                UploadCommands.ApplyAsync(context, command, token),
-            _ => ReferenceCommands.ApplyAsync(context, command, token),
-        };
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Protocol;
@@ -9,24 +8,6 @@ namespace Ambry.Metadata.State;
 internal static class UploadCommands
 {
     public static async ValueTask<CommandOutcome> ApplyAsync(
-        ApplyContext context, Command command, CancellationToken token)
-    {
-        switch (command)
-        {
-            case CreateUploadCommand create:
-                return await CreateAsync(context, create, token);
-            case PutPartCommand put:
-                return await PutPartAsync(context, put, token);
-            case AbortUploadCommand abort:
-                return await AbortAsync(context, abort, token);
-            case CompleteUploadCommand complete:
-                return await CompleteAsync(context, complete, token);
-            default:
-                throw new UnreachableException();
-        }
-    }
-
-    private static async ValueTask<CommandOutcome> CreateAsync(
         ApplyContext context, CreateUploadCommand command, CancellationToken token)
     {
         if (await context.IsClosedAsync(command.Bucket, token))
@@ -44,7 +25,7 @@ internal static class UploadCommands
         return CommandOutcome.Done;
     }
 
-    private static async ValueTask<CommandOutcome> PutPartAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, PutPartCommand command, CancellationToken token)
     {
         var error = await FindUploadAsync(context, command.Bucket, command.Key, command.Upload, token);
@@ -69,7 +50,7 @@ internal static class UploadCommands
         return CommandOutcome.Done;
     }
 
-    private static async ValueTask<CommandOutcome> AbortAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, AbortUploadCommand command, CancellationToken token)
     {
         var error = await FindUploadAsync(context, command.Bucket, command.Key, command.Upload, token);
@@ -83,7 +64,7 @@ internal static class UploadCommands
         return CommandOutcome.Done;
     }
 
-    private static async ValueTask<CommandOutcome> CompleteAsync(
+    public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, CompleteUploadCommand command, CancellationToken token)
     {
         var error = await FindUploadAsync(context, command.Bucket, command.Key, command.Upload, token);

@@ -146,7 +146,7 @@ public sealed class CommandCodecTests
 
     private static byte[]? Reencode(CodecSample sample, byte[] bytes) => sample.Reencode(bytes);
 
-    private static Command[] Commands(MetadataSamples samples, ObjectVersion tagged)
+    internal static Command[] Commands(MetadataSamples samples, ObjectVersion tagged)
     {
         var bucket = new BucketId(300);
         var key = MetadataSamples.Key("ключ/\u0001");

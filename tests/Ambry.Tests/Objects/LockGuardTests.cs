@@ -1,6 +1,5 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
-using Ambry.Metadata.Operations;
 using Ambry.Objects;
 using Ambry.Testing.Metadata;
 using Ambry.Tests.Metadata;
@@ -41,9 +40,9 @@ public sealed class LockGuardTests
             await store.SetLockAsync(
                 bucket, key, version, new(TenDays.RetentionFrom(marker.Now)), new(marker.Now), default);
             var newer = new CommitObjectCommand(id, key, samples.Version(), default, VersioningMode.Enabled);
-            await (isNoncurrent ? ShardSet.SubmitAsync(store.Shards[0], newer, default) : default);
+            await (isNoncurrent ? store.Shards[0].SubmitAsync(CommandCodec.Encode(newer), default) : default);
 
-            await ShardSet.SubmitAsync(store.Shards[0], command, default);
+            await store.Shards[0].SubmitAsync(CommandCodec.Encode(command), default);
 
             var found = await store.FindVersionAsync(bucket, key, VersionRef.Null, default);
             found.Version.ShouldNotBeNull(command.ToString()).ReferenceId.ShouldBe(version.ReferenceId);
