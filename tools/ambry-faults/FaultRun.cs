@@ -61,6 +61,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
             (lost, failure) = await VerifyAsync(objects, health, token);
         }
 
+        failure ??= _counts.Count == 0 ? "No fault fitted into its time, so it proves nothing: raise --for." : null;
         return new RunReport(
             options.Seed, time.GetElapsedTime(_start), _counts, _waits.Result, objects.Count, lost, names.Operations,
             [.. objects.Faults, .. names.Faults], names.Violations, failure);

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using Ambry.Faults.Disks;
 using Ambry.Faults.Targets;
 
@@ -93,6 +95,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     /// <exception cref="FaultException">The process does not exit, or exits with an error.</exception>
     public async Task StopAsync(CancellationToken token)
     {
+        await WaitUntilListeningAsync(token);
         await SignalAsync("TERM", token);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         limit.CancelAfter(StopLimit);
@@ -143,6 +146,32 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         }
 
         await CloseAsync();
+    }
+
+    /// <summary>
+    /// A process that has only just started has no signal handler yet, and SIGTERM would kill it. It installs the
+    /// handler before it listens, and opens its stores afterwards.
+    /// </summary>
+    private async Task WaitUntilListeningAsync(CancellationToken token)
+    {
+        long began = Stopwatch.GetTimestamp();
+        while (!_process!.HasExited)
+        {
+            try
+            {
+                using var probe = new TcpClient();
+                await probe.ConnectAsync(IPAddress.Loopback, adminPort, token);
+                return;
+            }
+            catch (SocketException) when (Stopwatch.GetElapsedTime(began) < StopLimit)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(100), token);
+            }
+            catch (SocketException)
+            {
+                throw new FaultException($"{name} does not listen after {StopLimit.TotalSeconds} s; see {LogFile}.");
+            }
+        }
     }
 
     private void WriteDiskFaults()
