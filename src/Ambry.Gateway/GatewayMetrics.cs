@@ -19,7 +19,7 @@ internal sealed class GatewayMetrics
         _aborts = meter.CreateCounter<long>(
             "ambry.gateway.response.aborts", "{response}", "Answers that had begun and could not be finished");
         _refusals = meter.CreateCounter<long>(
-            "ambry.gateway.proofs.refused", "{request}", "Requests that could not prove whose they are");
+            "ambry.gateway.proofs.refused", "{request}", "Requests that failed authentication");
         _overBudget = meter.CreateCounter<long>(
             "ambry.gateway.policy.budget_exceeded", "{request}", "Requests whose policies took too much work to match");
     }
