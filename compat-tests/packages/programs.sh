@@ -23,6 +23,16 @@ notices() {
   done
 }
 
+manual() {
+  local page pages
+  pages=$(grep -rhoE --include='*.cs' 'docs/[a-z/-]+\.md' "$COMPAT_ROOT/src" "$COMPAT_ROOT/tools/ambryctl" | sort -u)
+  dpkg-deb --contents "$(package "ambry_*_${arch/x64/amd64}.deb")" >"$dir/contents"
+  for page in $pages; do
+    cmp "$COMPAT_ROOT/$page" "$debian/opt/ambry/$page"
+    grep -q "/usr/share/doc/ambry/$page$" "$dir/contents"
+  done
+}
+
 tools() {
   cd "$dir"
   dotnet tool install Ambry.S3.Tool --tool-path tools --source "$COMPAT_PACKAGES"
@@ -75,6 +85,7 @@ root_key() { sed -nE "s/.*\"$1\": *\"([^\"]*)\".*/\1/p" "$debian/var/lib/ambry/c
 check "the checksums match" checksums
 check "the archive serves S3 on a system without .NET" archive
 check "the SBOM and the notices name the libraries and the runtime" notices
+check "the archive and the Debian package carry the pages that messages name" manual
 check "the .NET tools install from a folder and serve S3" tools
 check "a Debian system boots" boot
 check "the Debian package installs a valid service that serves S3" service
