@@ -64,10 +64,10 @@ internal static class SettingCommands
         return CommandOutcome.Done;
     }
 
-    /// <summary>0 when there is none.</summary>
     private static bool IsName(string name) =>
         Encoding.UTF8.GetByteCount(name) is > 0 and <= ISystemSettings.MaxNameBytes;
 
+    /// <summary>0 when there is none.</summary>
     private static async ValueTask<ulong> VersionAsync(ApplyContext context, string name, CancellationToken token) =>
         await context.Writes.GetAsync(StateKeys.Setting(name), token) is { } bytes
             ? StoredValues.Setting(name, bytes).Version
