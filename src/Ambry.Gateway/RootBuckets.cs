@@ -46,7 +46,7 @@ public sealed class RootBuckets
             // Nothing else denies the root account a new bucket.
             return refusal.Error == S3Errors.AccessDenied
                 ? "the account's public access block forbids public policies"
-                : refusal.Message;
+                : refusal.Message.TrimEnd('.');
         }
     }
 

@@ -7,18 +7,31 @@ namespace Ambry.Host.Dev;
 /// <summary>Creates the configured buckets of a node whose metadata store is local. Stateless.</summary>
 internal static class StartupBuckets
 {
+    /// <summary>The gateway opens at once, unless the keys cannot be read or the disk is full.</summary>
+    private static readonly TimeSpan OpeningLimit = TimeSpan.FromMinutes(1);
+
     /// <exception cref="StartupException">A bucket cannot be created.</exception>
     public static async Task CreateAsync(S3Options s3, ServerNode node, CancellationToken token)
     {
-        if (s3.Buckets.Count == 0)
+        List<StartupBucket> missing = [];
+        foreach (StartupBucket bucket in s3.Buckets)
+        {
+            if (await node.MetadataStore.Store!.FindBucketAsync(bucket.Name, token) is null)
+            {
+                missing.Add(bucket);
+            }
+        }
+
+        if (missing.Count == 0)
         {
             return;
         }
 
-        await node.Gateway!.Opening.WaitAsync(token);
+        await Task.WhenAny(node.Gateway!.Opening, Task.Delay(OpeningLimit, TimeProvider.System, token));
+        token.ThrowIfCancellationRequested();
         RootBuckets buckets = node.Gateway.S3?.Gateway.RootBuckets
             ?? throw new StartupException("the buckets cannot be created: the S3 gateway did not open.");
-        foreach (StartupBucket bucket in s3.Buckets)
+        foreach (StartupBucket bucket in missing)
         {
             if (await buckets.EnsureAsync(bucket.Name, bucket.Policy, token) is { } fault)
             {
