@@ -6,7 +6,6 @@ make_deb() {
   ln -s ../lib/ambry/ambry ../lib/ambry/ambryctl "$tree/usr/bin"
   install -D -m 644 "$from/ambry.service" "$tree/lib/systemd/system/ambry.service"
   install -D -m 600 "$from/ambry.default" "$tree/etc/default/ambry"
-  install -D -m 644 "$from/ambry.json" "$tree/etc/ambry/ambry.json"
   install -D -m 644 "$from/copyright" "$tree/usr/share/doc/ambry/copyright"
   mv "$tree"/usr/lib/ambry/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json,docs,tools,*.md} "$tree/usr/share/doc/ambry"
   rm "$tree/usr/lib/ambry/LICENSE"
@@ -16,7 +15,7 @@ make_deb() {
   done
 
   install -m 755 "$from"/{postinst,prerm,postrm} "$tree/DEBIAN"
-  printf '%s\n' /etc/default/ambry /etc/ambry/ambry.json >"$tree/DEBIAN/conffiles"
+  echo /etc/default/ambry >"$tree/DEBIAN/conffiles"
   (cd "$tree" && find usr lib -type f | sort | xargs md5sum >DEBIAN/md5sums)
   cat >"$tree/DEBIAN/control" <<CONTROL
 Package: ambry
