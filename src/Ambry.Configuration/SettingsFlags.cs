@@ -68,8 +68,9 @@ internal static class SettingsFlags
         {
             OptionResult[] flags = [.. key.Flags.SelectMany(flag => given[flag])];
 
-            // Scripts pass unset variables, as in --region "$REGION".
-            string[] texts = [.. flags.SelectMany(TextsOf).Where(text => text.Length > 0 || key.Default is null)];
+            // Scripts pass unset variables, as in --region "$REGION". For other keys, that must not go unnoticed.
+            bool mayBeEmpty = key == S3Settings.Region || key == S3Settings.Domains || key == S3Settings.CorsOrigins;
+            string[] texts = [.. flags.SelectMany(TextsOf).Where(text => text.Length > 0 || !mayBeEmpty)];
             if (texts.Length > 0)
             {
                 settings.Read(key, texts, SettingsOrigin.Flag(flags[^1].Option.Name));

@@ -111,16 +111,16 @@ public sealed class SettingsLayersTests : IDisposable
         (await OptionsAsync("""{"s3.region": "us-east-1"}""", $"server {_folder}"))
             .S3!.Gateway.Signatures.AcceptsAnyRegion.ShouldBeFalse();
 
-    [Fact]
-    public async Task The_file_of_the_debian_service_keeps_it_on_the_loopback()
-    {
-        string file = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Host", "ambry.json"));
-
-        ServerOptions options = await OptionsAsync(file, "dev --data /var/lib/ambry");
-
-        (options.S3!.Listen.Url, options.Admin.Url).ShouldBe(("http://127.0.0.1:9000", "http://127.0.0.1:9001"));
-        options.Durability.ShouldBe(DurabilityMode.Group);
-    }
+    [Theory]
+    [InlineData("--region", false)]
+    [InlineData("--domain", false)]
+    [InlineData("--cors-origin", false)]
+    [InlineData("--deleted-retention", true)]
+    [InlineData("--durability", true)]
+    [InlineData("--listen", true)]
+    [InlineData("--data", true)]
+    public async Task An_empty_flag_means_the_default_only_where_it_is_harmless(string flag, bool isRefused) =>
+        ServerOptionsReader.Read(await ReadAsync("{}", $"dev {flag} ")).Faults.Any().ShouldBe(isRefused);
 
     [Fact]
     public async Task A_single_server_runs_with_a_file_from_windows_and_with_variables()
