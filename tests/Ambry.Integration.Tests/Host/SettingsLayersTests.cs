@@ -5,7 +5,6 @@ using Ambry.Configuration;
 using Ambry.Host;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
-using Ambry.Log;
 
 namespace Ambry.Integration.Tests.Host;
 

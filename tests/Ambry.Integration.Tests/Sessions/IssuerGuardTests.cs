@@ -1,4 +1,3 @@
-using System.Net;
 using Ambry.Identity.Oidc;
 using Ambry.Network;
 
