@@ -12,20 +12,21 @@ namespace Ambry.Admin.Jobs;
 /// </summary>
 internal sealed class JobFiles(IDisk disk, ILogger logger)
 {
-    private const string Folder = "jobs";
+    /// <summary>No bucket can have this name. Users of MinIO keep a folder for each bucket beside it.</summary>
+    private const string Folder = "admin_jobs";
 
     /// <summary>A thousand findings with the longest keys take less than half of it.</summary>
     private const int FileBytesMax = 16 << 20;
 
     private readonly SemaphoreSlim _gate = new(1, 1);
 
-    /// <summary>Returns the intact records, and deletes all other files.</summary>
+    /// <summary>Returns the intact records, and deletes the damaged ones.</summary>
     public async Task<List<JobRecord>> ReadAllAsync(CancellationToken token)
     {
         var records = new List<JobRecord>();
         try
         {
-            foreach (string name in disk.ListFiles(Folder))
+            foreach (string name in disk.ListFiles(Folder).Where(IsRecordName))
             {
                 if (await TryReadAsync(name, token) is { } record)
                 {
@@ -90,6 +91,9 @@ internal sealed class JobFiles(IDisk disk, ILogger logger)
             Log.JobNotStored(logger, id, fault.Message);
         }
     }
+
+    private static bool IsRecordName(string name) =>
+        Guid.TryParseExact(name.Replace(DiskExtensions.TemporarySuffix, ""), "N", out _);
 
     private static string PathOf(string id) => $"{Folder}/{id}";
 

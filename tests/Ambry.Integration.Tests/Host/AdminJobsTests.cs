@@ -224,7 +224,7 @@ public sealed class AdminJobsTests : IAsyncLifetime, IJobHost
     [Fact]
     public async Task A_record_with_any_damaged_byte_is_dropped()
     {
-        string path = $"jobs/{(await StartStepsAsync()).Id}";
+        string path = $"admin_jobs/{(await StartStepsAsync()).Id}";
         SimDisk whole = _disk;
         for (int offset = 0; offset < whole.Contents(path).Length; offset++)
         {
@@ -234,7 +234,7 @@ public sealed class AdminJobsTests : IAsyncLifetime, IJobHost
             await RestartAsync(damaged);
 
             _jobs.All.ShouldBeEmpty();
-            damaged.ListFiles("jobs").ShouldBeEmpty();
+            damaged.ListFiles("admin_jobs").ShouldBeEmpty();
         }
     }
 

@@ -116,6 +116,20 @@ public sealed class JobRestartTests : IAsyncLifetime
         (await EndedAsync()).Single().End!.Outcome.ShouldBe(JobOutcome.Interrupted);
     }
 
+    [Theory]
+    [InlineData("jobs")]
+    [InlineData("admin_jobs")]
+    public async Task A_start_leaves_the_files_of_the_operator_alone(string folder)
+    {
+        await _node.StopAsync();
+        string file = Path.Combine(Directory.CreateDirectory(_node.PathOf(folder)).FullName, "report.csv");
+        await File.WriteAllTextAsync(file, "mine");
+
+        await _node.StartAsync();
+
+        (await File.ReadAllTextAsync(file)).ShouldBe("mine");
+    }
+
     /// <summary>Starts a job that does not end in this process.</summary>
     private async Task HoldAsync(JobPlan plan, bool isWorkedFirst = false)
     {
