@@ -30,12 +30,15 @@ internal sealed class ConsistencyJobs(
         Resumes = true,
     };
 
-    /// <summary>Giving up generations cannot be undone, so it does not continue without its operator.</summary>
+    /// <summary>
+    /// A scan that deletes does not continue without its operator: after a restart the clock may be wrong, or the
+    /// machine a snapshot whose metadata lacks the newest keys.
+    /// </summary>
     public JobPlan ScanGarbage(bool deletes, TimeSpan? minAge, Guid[] givenUp) => new(ScanKind, ScanGarbageAsync)
     {
         State = new ScanState(deletes, minAge ?? new GarbageScanOptions().MinAge, givenUp),
         RunsAlone = givenUp.Length > 0,
-        Resumes = givenUp.Length == 0,
+        Resumes = !deletes && givenUp.Length == 0,
     };
 
     /// <summary>Other jobs would take a half-built store for a whole one. A rebuild needs an empty store.</summary>

@@ -52,7 +52,7 @@ public sealed class JobRestartTests : IAsyncLifetime
         JobPlan[] plans =
         [
             Consistency.Verify(bucket: null, readsContent: true),
-            Consistency.ScanGarbage(deletes: true, minAge: null, givenUp: []),
+            Consistency.ScanGarbage(deletes: false, minAge: null, givenUp: []),
             new LifecycleDryRun(_node.Node.Gateway!.S3!.Lifecycle).Plan("zebra", days: 1, withDisabled: false),
             new BackupJobs(_node.Node.Maintenance!.Backups!).Find(),
             new BackupJobs(_node.Node.Maintenance!.Backups!).Take(),
@@ -77,11 +77,11 @@ public sealed class JobRestartTests : IAsyncLifetime
     [InlineData("restored")]
     [InlineData("rebuilt")]
     [InlineData("rolled back")]
-    public async Task A_deleting_scan_does_not_continue_on_a_store_that_was(string change)
+    public async Task A_scan_does_not_continue_on_a_store_that_was(string change)
     {
         using var backup = new MemoryStream();
         await ((IMetadataBackup)_node.Node.MetadataStore.Store!).BackupAsync(backup, name: null, default);
-        await HoldAsync(Consistency.ScanGarbage(deletes: true, minAge: null, givenUp: []));
+        await HoldAsync(Consistency.ScanGarbage(deletes: false, minAge: null, givenUp: []));
         if (change == "rebuilt")
         {
             await _node.Node.MetadataStore.Store!.MarkRebuiltAsync(default);
@@ -102,6 +102,17 @@ public sealed class JobRestartTests : IAsyncLifetime
         JobEnd end = (await EndedAsync()).Single().End!;
         end.Outcome.ShouldBe(JobOutcome.Interrupted);
         end.Line.ShouldContain(change);
+    }
+
+    [Fact]
+    public async Task A_scan_that_deletes_does_not_continue()
+    {
+        await HoldAsync(Consistency.ScanGarbage(deletes: true, minAge: null, givenUp: []));
+
+        await _node.StopAsync();
+        await _node.StartAsync();
+
+        (await EndedAsync()).Single().End!.Outcome.ShouldBe(JobOutcome.Interrupted);
     }
 
     [Fact]
