@@ -101,7 +101,7 @@ internal sealed class ConsistencyJobs(
         var scan = new GarbageScan(listing, metadataStore, router, time, logs.CreateLogger<GarbageScan>(), metrics);
         var progress = new GarbageScanProgress(state.Reached);
         progress.Checkpoint = (_, _) =>
-            job.CheckpointAsync(state with { Reached = GarbageScanCheckpoint.Of(progress.ToReport()) });
+            job.CheckpointAsync(state with { Reached = GarbageScanCheckpoint.Of(progress) });
         await using (new Pulse(time, ProgressPeriod, () => Count(job, progress.ToReport())))
         {
             await scan.RunAsync(options, progress, token);

@@ -46,6 +46,7 @@ public sealed class GarbageScanProgress
         }
 
         (_results, _deleted) = (new(earlier.Results), earlier.Deleted);
+        _done.UnionWith(earlier.Done.Select(partition => new PartitionId(partition)));
         _examined = _results.Values.Sum(tally => tally.Blobs);
         _former = earlier.Former.ToDictionary(generation => generation.Id);
         _listedOf = earlier.Listed.CountBy(blob => blob.Result).ToDictionary();

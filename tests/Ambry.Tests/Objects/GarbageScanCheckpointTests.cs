@@ -21,7 +21,7 @@ public sealed class GarbageScanCheckpointTests
         var (progress, stored) = (new GarbageScanProgress(), new List<string>());
         progress.Checkpoint = (_, _) =>
         {
-            stored.Add(JsonSerializer.Serialize(GarbageScanCheckpoint.Of(progress.ToReport())));
+            stored.Add(JsonSerializer.Serialize(GarbageScanCheckpoint.Of(progress)));
             return default;
         };
         var whole = await world.NewScan().RunAsync(options, progress, default);
@@ -34,5 +34,9 @@ public sealed class GarbageScanCheckpointTests
             (report.Examined, report.Unreferenced).ShouldBe((20L, whole.Unreferenced));
             report.Listed.Select(blob => blob.Id).ShouldBe(whole.Listed.Select(blob => blob.Id));
         }
+
+        var last = new GarbageScanProgress(JsonSerializer.Deserialize<GarbageScanCheckpoint>(stored[^1]));
+        whole.Positions.Count.ShouldBeGreaterThan(1);
+        whole.Positions.Count(position => !last.IsDone(position.Partition)).ShouldBe(1);
     }
 }
