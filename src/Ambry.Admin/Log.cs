@@ -5,6 +5,9 @@ namespace Ambry.Admin;
 /// <summary>Log messages of admin operations and jobs; event ids from the block 8000 to 8499.</summary>
 internal static partial class Log
 {
+    [LoggerMessage(8009, LogLevel.Warning, "{Method} {Route} is unavailable: {Cause}")]
+    public static partial void AdminUnavailable(ILogger logger, string method, string route, string cause);
+
     [LoggerMessage(8010, LogLevel.Error, "{Method} {Route} failed.")]
     public static partial void AdminFailed(ILogger logger, string method, string route, Exception fault);
 

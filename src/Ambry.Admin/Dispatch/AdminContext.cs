@@ -9,4 +9,7 @@ internal sealed record AdminContext(Principal Caller, ProcessView Process, Cance
 {
     /// <summary>Extra detail for the audit line; never a secret.</summary>
     public string? Note { get; set; }
+
+    /// <summary>Whether the response failed after its first byte.</summary>
+    public bool IsCutOff { get; set; }
 }

@@ -54,7 +54,7 @@ internal sealed class AdminDispatcher(IEnumerable<AdminHandler> handlers, Proces
         AdminResult result = await AnswerAsync(_handlers[operation], exchange, call);
         if (operation.Action.Right == OperatorRight.Operate)
         {
-            bool isCutOff = token.IsCancellationRequested;
+            bool isCutOff = call.IsCutOff || token.IsCancellationRequested;
             _audit.Note(caller, address, exchange.Request, (int)result.Status, call.Note, isCutOff);
         }
 
@@ -80,11 +80,18 @@ internal sealed class AdminDispatcher(IEnumerable<AdminHandler> handlers, Proces
                 AdminException refusal => refusal.Error,
                 OperationCanceledException when call.Token.IsCancellationRequested =>
                     new AdminError(AdminStatus.TimedOut, "it took too long"),
-                IOException when result is null => AdminError.Unavailable(fault.Message),
+                IOException when result is null => LogOutage(handler.Operation, fault),
                 _ => LogFailure(handler.Operation, fault),
             };
-            return await exchange.TryFailAsync(error) ? ToResult(error) : result ?? ToResult(error);
+            call.IsCutOff = !await exchange.TryFailAsync(error);
+            return call.IsCutOff && result is not null ? result : ToResult(error);
         }
+    }
+
+    private AdminError LogOutage(AdminOperation operation, Exception fault)
+    {
+        Log.AdminUnavailable(_logger, operation.Method, operation.Template, fault.Message);
+        return AdminError.Unavailable(fault.Message);
     }
 
     private AdminError LogFailure(AdminOperation operation, Exception fault)

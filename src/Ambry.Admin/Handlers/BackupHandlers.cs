@@ -13,11 +13,14 @@ internal static class BackupHandlers
     public static readonly AdminHandler Stream = AdminHandler.Immediate(BackupApi.Stream, (call, _) =>
     {
         var store = (IMetadataBackup)MetadataHandlers.StoreOf(call);
-        return new Download(async (target, token) =>
+        var busy = new AdminException(AdminError.Conflict("a backup is being read from here already"));
+
+        // HEAD gets the answer of GET, but starts no download.
+        return call.Process.BackupGate.CurrentCount == 0 ? throw busy : new Download(async (target, token) =>
         {
             if (!await call.Process.BackupGate.WaitAsync(TimeSpan.Zero, token))
             {
-                throw new AdminException(AdminError.Conflict("a backup is being read from here already"));
+                throw busy;
             }
 
             try

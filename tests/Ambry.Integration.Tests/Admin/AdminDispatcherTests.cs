@@ -58,10 +58,21 @@ public sealed class AdminDispatcherTests : IDisposable
         (await DeleteAsync(OperatorRight.Operate, (_, _) => throw new IOException("no leader"))).Error
             .ShouldBe(AdminError.Unavailable("no leader"));
         _log.Errors.ShouldBeEmpty();
+        _log.Texts.ShouldContain("DELETE /users/{id} is unavailable: no leader");
 
         (await DeleteAsync(OperatorRight.Operate, (_, _) => throw new InvalidOperationException("inner"))).Error
             .ShouldBe(new AdminError(AdminStatus.Failed, "failed; see the log"));
         _log.Errors.ShouldBe(["DELETE /users/{id} failed."]);
+    }
+
+    [Fact]
+    public async Task A_download_that_breaks_off_is_not_audited_as_complete()
+    {
+        var handler = AdminHandler.Immediate(BackupApi.Stream, (_, _) => Download.Of(new byte[1]));
+
+        await Create([handler]).RunAsync(BackupApi.Stream, new BrokenExchange(), AdminAccess.Local, null, default);
+
+        _log.Texts.Last().ShouldEndWith("answered 200, cut off");
     }
 
     [Fact]
@@ -117,4 +128,16 @@ public sealed class AdminDispatcherTests : IDisposable
             AdminAccess.ToOperator("eve", right),
             IPAddress.Loopback,
             default);
+
+    /// <summary>A response that fails after its first byte.</summary>
+    private sealed class BrokenExchange : IAdminExchange
+    {
+        public string Request => "GET /mapping/backup";
+
+        public Task<object> ReadAsync(CancellationToken token) => Task.FromResult<object>(new NoRequest());
+
+        public Task WriteAsync(AdminResult result, CancellationToken token) => throw new IOException("a shard failed");
+
+        public Task<bool> TryFailAsync(AdminError error) => Task.FromResult(false);
+    }
 }
