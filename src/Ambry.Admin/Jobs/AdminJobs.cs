@@ -123,7 +123,7 @@ internal sealed class AdminJobs(IDisk disk, IJobHost host, TimeProvider time, II
     {
         JobRecord[] running = [.. _jobs.Where(job => job.End is null).Select(job => job.Record)];
         return Array.Find(running, job => plan.RunsAlone || job.RunsAlone || job.Claim == plan.Claim) is { } other
-            ? $"not now: the job {other.Kind} runs; see GET /jobs"
+            ? $"not now: the job {other.Kind} runs; see GET /jobs?id={other.Id}"
             : running.Length >= RunningMax ? $"not now: {RunningMax} jobs run; see GET /jobs/all"
             : _isClosed ? "not now: the process is stopping"
             : null;

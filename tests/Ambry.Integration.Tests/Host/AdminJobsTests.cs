@@ -54,7 +54,8 @@ public sealed class AdminJobsTests : IAsyncLifetime, IJobHost
     {
         var go = new TaskCompletionSource<JobResult>();
         AdminJob first = await StartAsync((_, _) => go.Task);
-        (await RefusalOfAsync(new("test", ForeverAsync))).ShouldBe("not now: the job test runs; see GET /jobs");
+        (await RefusalOfAsync(new("test", ForeverAsync)))
+            .ShouldBe($"not now: the job test runs; see GET /jobs?id={first.Id}");
         (await RefusalOfAsync(new("test", ForeverAsync) { Claim = "test other" })).ShouldBeEmpty();
 
         go.SetResult(new JobResult(IsClean: true, ""));

@@ -9,7 +9,7 @@ internal static class JobCommand
 {
     private static readonly Argument<string?> Id = new("ID")
     {
-        Description = "The job, as 'ambryctl jobs' lists it. The default is the one that started last.",
+        Description = "The job, as 'ambryctl jobs' lists it. The default is the newest running one, or else the last.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -62,6 +62,20 @@ internal static class JobCommand
         return command;
     }
 
+    private static async Task<string?> FindRunningAsync(AdminTarget target, CancellationToken token)
+    {
+        try
+        {
+            (JobList list, _) = await target.CallAsync(JobApi.List, new NoRequest(), token);
+            return list.Jobs.FirstOrDefault(job => job.IsRunning)?.Id;
+        }
+        catch (IOException)
+        {
+            // An earlier release has no such list, and only one job.
+            return null;
+        }
+    }
+
     private static async Task<int> RunAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
     {
         using AdminTarget target = AdminTarget.Of(parsed, io);
@@ -73,6 +87,11 @@ internal static class JobCommand
         if (id is not null && id != job.Id)
         {
             throw new IOException($"{target.Address}: there is no such job");
+        }
+
+        if (id is null && !job.IsRunning && await FindRunningAsync(target, token) is { } running)
+        {
+            (job, json) = await target.CallAsync(JobApi.Get, new GetJobRequest(running), token);
         }
 
         if (parsed.GetValue(Cancel))
