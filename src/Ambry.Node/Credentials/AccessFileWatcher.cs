@@ -58,8 +58,14 @@ internal sealed class AccessFileWatcher(
                 return 0;
             }
 
-            if (_seen.IsSame(_applied) || _runsToSkip-- > 0)
+            if (_seen.IsSame(_applied))
             {
+                return 0;
+            }
+
+            if (_runsToSkip-- > 0)
+            {
+                WorkerStatus.Fail(_logged!);
                 return 0;
             }
 

@@ -16,6 +16,7 @@ internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogg
     public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
     private byte[]? _known;
+    private string? _fault;
 
     /// <summary>Checks the file once; returns 1 when it has changed.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -26,12 +27,17 @@ internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogg
             now = await RootCredentials.ReadFileAsync(disk, token) ?? [];
             if (_known is not null && now.AsSpan().SequenceEqual(_known))
             {
+                if (_fault is not null)
+                {
+                    WorkerStatus.Fail(_fault);
+                }
+
                 return 0;
             }
 
             // Record the content before validating it, so that an invalid file is logged only once.
             bool isFirst = _known is null;
-            _known = now;
+            (_known, _fault) = (now, null);
             RootCredentials root = RootCredentials.Parse(disk.Name, now);
             accounts.UseRoot(root);
             if (!isFirst)
@@ -43,6 +49,7 @@ internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogg
         }
         catch (Exception fault) when (fault is StartupException or IOException)
         {
+            _fault = fault is StartupException ? fault.Message : _fault;
             WorkerStatus.Fail(fault.Message);
             Log.RootKeysKept(logger, fault.Message);
             return 0;

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Objects.Consistency;
@@ -50,6 +51,10 @@ public sealed class UploadSweep(
         if (error == MetadataError.None)
         {
             Log.UploadAbandoned(logger, UploadIds.Format(upload.Id), upload.InitiatedAt);
+        }
+        else if (error is not (MetadataError.NoSuchUpload or MetadataError.NoSuchBucket))
+        {
+            WorkerStatus.Fail($"an abandoned upload was not aborted: {error}");
         }
 
         return error == MetadataError.None;
