@@ -2,6 +2,7 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Identity.Secrets;
 using Ambry.Node.Credentials;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.Host;
@@ -85,6 +86,13 @@ public sealed class RootCredentialsTests : IDisposable
         await File.WriteAllTextAsync(KeptFile, next);
         await file.RunOnceAsync(default);
         cache.Find(made.AccessKey).ShouldNotBeNull("half a file is none");
+        var status = new WorkerStatus("root keys", TimeProvider.System);
+        using (status.BeginRun())
+        {
+            await file.RunOnceAsync(default);
+        }
+
+        status.ToReport().IsFailing.ShouldBeTrue("the file is still spoilt");
 
         await File.WriteAllTextAsync(KeptFile, next + "\"accessKey\": \"next\", \"secretKey\": \"secret-of-next\"}");
         (await file.RunOnceAsync(default)).ShouldBe(1);

@@ -174,6 +174,20 @@ public sealed class ControlMetadataTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_running_job_is_stopped_although_a_later_one_has_ended()
+    {
+        string ended = Running.Replace("a1", "b2").Replace("running", "done");
+
+        await RunAsync(
+            request => ("200 OK", request.Contains("/jobs/all") ? $$"""{"jobs": [{{ended}}, {{Running}}]}"""
+                : request.Contains("a1") ? Running : ended),
+            "job",
+            "--cancel");
+
+        _node.Requests[^1].ShouldStartWith("DELETE /jobs/a1 ");
+    }
+
+    [Fact]
     public async Task A_job_is_stopped_by_its_id()
     {
         ControlRun run = await RunAsync(_ => ("200 OK", Running), "job", "--cancel");
