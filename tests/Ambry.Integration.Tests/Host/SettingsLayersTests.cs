@@ -118,8 +118,8 @@ public sealed class SettingsLayersTests : IDisposable
     [InlineData("--durability", true)]
     [InlineData("--listen", true)]
     [InlineData("--data", true)]
-    public async Task An_empty_flag_means_the_default_only_where_it_is_harmless(string flag, bool isRefused) =>
-        ServerOptionsReader.Read(await ReadAsync("{}", $"dev {flag} ")).Faults.Any().ShouldBe(isRefused);
+    public void An_empty_flag_means_the_default_only_where_it_is_harmless(string flag, bool isRefused) =>
+        (CommandLine.Parse(["dev", flag, ""]).Error is not null).ShouldBe(isRefused);
 
     [Fact]
     public async Task A_single_server_runs_with_a_file_from_windows_and_with_variables()
