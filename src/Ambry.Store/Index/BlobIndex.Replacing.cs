@@ -110,6 +110,7 @@ internal sealed partial class BlobIndex
         {
             replaced = Array.FindAll(_view.Files, file => file.FirstLsn <= lastLsn && file.LastLsn >= firstLsn);
             Invariant.Check(replaced.Length == 0 || replaced[0].FirstLsn >= firstLsn);
+            _journal.DropThrough(lastLsn);
             Volatile.Write(ref _view, _view.WithRange(firstLsn, lastLsn, made));
             foreach (IndexFile file in replaced)
             {

@@ -61,6 +61,17 @@ internal sealed class Journal(int capacity)
         }
     }
 
+    /// <summary>Forgets the entries up to an LSN, because compaction may have dropped their records.</summary>
+    public void DropThrough(long lsn)
+    {
+        lock (_gate)
+        {
+            int dropped = (int)Math.Clamp(lsn + 1 - _firstLsn, 0, _count);
+            _firstLsn += dropped;
+            _count -= dropped;
+        }
+    }
+
     private void Grow()
     {
         var larger = new IndexEntry[(int)Math.Min(capacity, 2L * _ring.Length)];

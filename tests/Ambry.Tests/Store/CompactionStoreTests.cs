@@ -57,6 +57,31 @@ public class CompactionStoreTests
     }
 
     [Fact]
+    public async Task Recent_records_that_compaction_has_dropped_are_not_listed()
+    {
+        var options = new BlobStoreOptions
+        {
+            PartitionId = Partition,
+            CapacityBytes = 64L << 20,
+            SegmentBytes = SegmentBytes,
+            DeletedRetention = TimeSpan.Zero,
+        };
+        await using BlobStore store = await OpenAsync(_disk, _time, options);
+        await PutManyAsync(store, 1, 2);
+        await DeleteAtAsync(store, 1, Start);
+        await PutManyAsync(store, 100, 20);
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        CompactionResult compacted = await CompactAsync(store);
+        await PutManyAsync(store, 200, 1);
+
+        StoreEntries listed = await store.FindSinceAsync(0, 100, CancellationToken.None);
+        listed.Entries.ShouldNotContain(entry => entry.Id == Id(1) && entry.Kind == StoreRecordKind.Put);
+        (listed.Entries.Count + compacted.RecordsDropped, listed.CoveredTo).ShouldBe((24, 24));
+        (await store.FindSinceAsync(23, 100, CancellationToken.None)).Entries.Single().Id.ShouldBe(Id(200));
+    }
+
+    [Fact]
     public async Task The_space_of_deleted_blobs_comes_back_and_the_others_stay()
     {
         BlobStore store = await OpenAsync(_disk, _time);
