@@ -14,18 +14,18 @@ internal static class HandleSettings
         "32 to 1,024 visible ASCII characters",
         "The key that authenticates clients of the handle API and signs its URLs. All gateways need the same one. "
         + "Without one it answers only requests that name `localhost` or a loopback address as their host.") with
-        {
-            IsSecret = true,
-        };
+    {
+        IsSecret = true,
+    };
 
     public static readonly SettingsKey<IReadOnlyList<string>> MoreKeys = SettingsKeys.TextList(
         "handle.keys",
         "as `handle.key`",
         "More accepted keys. The first of `handle.key`, `handle.keys` and `handle.keyFile` signs, so distribute a new "
         + "key before you put it first.") with
-        {
-            IsSecret = true,
-        };
+    {
+        IsSecret = true,
+    };
 
     public static readonly SettingsKey<string> KeyFile = SettingsKeys.Text(
         "handle.keyFile",

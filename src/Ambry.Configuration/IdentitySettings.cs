@@ -21,9 +21,9 @@ internal sealed record IdentitySettings
         "oidc.privateOrigins",
         "origins, such as https://keycloak.internal:8443",
         "OIDC providers that the gateway may contact at a private address or over plain HTTP.") with
-        {
-            Flag = "--oidc-private-origin",
-        };
+    {
+        Flag = "--oidc-private-origin",
+    };
 
     public static readonly SettingsKey<string> AccessFileKey = SettingsKeys.Text(
         "accessFile",

@@ -60,9 +60,9 @@ internal sealed record MetadataSettings(
         "Memory for recently read keys, about 150 bytes each; each shard has 2 MiB at least. Others are read "
         + "from the disk, which costs a request some 50 microseconds of a processor, and a listing of 1,000 about a "
         + "millisecond.") with
-        {
-            FormerFlag = "--name-cache",
-        };
+    {
+        FormerFlag = "--name-cache",
+    };
 
     public static readonly SettingsKey<TimeSpan> ElectionTimeoutKey = SettingsKeys.Duration(
         "metadata.electionTimeout",

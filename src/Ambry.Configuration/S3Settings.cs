@@ -15,22 +15,22 @@ internal static class S3Settings
 
     public static readonly SettingsKey<IReadOnlyList<string>> Domains = SettingsKeys.TextList(
         "s3.domains", "host names", "Names whose sub-domains are buckets (virtual-host style).") with
-        {
-            Flag = "--domain",
-        };
+    {
+        Flag = "--domain",
+    };
 
     public static readonly SettingsKey<IReadOnlyList<IPNetwork>> TrustedProxies = SettingsKeys.Networks(
         "s3.trustedProxies",
         "Proxies whose `X-Forwarded-For` and `X-Forwarded-Proto` set `aws:SourceIp` and `aws:SecureTransport`.") with
-        {
-            Flag = "--trusted-proxy",
-        };
+    {
+        Flag = "--trusted-proxy",
+    };
 
     public static readonly SettingsKey<IReadOnlyList<string>> CorsOrigins = SettingsKeys.TextList(
         "s3.corsOrigins", "origins or `*`", "Origins whose pages may use buckets without CORS rules of their own.") with
-        {
-            Flag = "--cors-origin",
-        };
+    {
+        Flag = "--cors-origin",
+    };
 
     public static readonly SettingsKey<TimeSpan> AbandonedUploadsAfter = SettingsKeys.Duration(
         "s3.abandonedUploadsAfter",

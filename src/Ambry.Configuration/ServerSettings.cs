@@ -41,9 +41,9 @@ internal static class ServerSettings
         "a folder; made when missing",
         "The folder for the stored cluster map, the metadata store, and disks whose mount path is relative. A cluster "
         + "requires it.") with
-        {
-            Flag = "--data",
-        };
+    {
+        Flag = "--data",
+    };
 
     public static readonly SettingsKey<string> ClusterMap = SettingsKeys.Text(
         "clusterMap",
@@ -61,9 +61,9 @@ internal static class ServerSettings
         null,
         "16 characters or more",
         "The token that operators send as `Authorization: Bearer …`. It has all rights.") with
-        {
-            IsSecret = true,
-        };
+    {
+        IsSecret = true,
+    };
 
     public static readonly SettingsKey<IReadOnlyList<AdminTokenSetting>> AdminTokens = new()
     {
@@ -97,23 +97,23 @@ internal static class ServerSettings
         + "64 hexadecimal digits each, as `openssl rand -hex 32` prints them. The first key encrypts, and all keys "
         + "decrypt. A changed file is reloaded within seconds. The environment variable `AMBRY_KEY_RING` holds the "
         + "keys themselves and takes precedence; the default is `keys` in `dataDir`.") with
-        {
-            Variable = "AMBRY_KEY_RING_FILE",
-        };
+    {
+        Variable = "AMBRY_KEY_RING_FILE",
+    };
 
     public static readonly SettingsKey<DurabilityMode> Durability = SettingsKeys.Choice(
         "durability",
         DurabilityMode.Group,
         "When a replica acknowledges a write: `group` after an fdatasync that concurrent writes share, `each` after "
         + "one of its own, `interval` from the page cache.") with
+    {
+        Parse = (JsonElement element, out DurabilityMode mode, out string fault) =>
         {
-            Parse = (JsonElement element, out DurabilityMode mode, out string fault) =>
-            {
-                fault = "must be one of group, interval, each";
-                return Enum.TryParse($"{element}", ignoreCase: true, out mode) && Enum.IsDefined(mode);
-            },
-            FlagFault = text => $"must be group, each or interval, not '{text}'",
-        };
+            fault = "must be one of group, interval, each";
+            return Enum.TryParse($"{element}", ignoreCase: true, out mode) && Enum.IsDefined(mode);
+        },
+        FlagFault = text => $"must be group, each or interval, not '{text}'",
+    };
 
     public static readonly SettingsKey<long> SegmentSize = SettingsKeys.Bytes(
         "segmentSize", "128MiB", "8MiB", "1GiB", "The unit in which a partition allocates and frees space.");

@@ -71,9 +71,9 @@ public static class ReplicaApi
 
     private static AdminOperation<SwitchRequest, TextLine> OnRequests(string verb, string summary) => new(
         $"POST /requests/{{partition}}/{{operation}}/{verb}", "ambry:SwitchRequests", OperatorRight.Operate, summary)
-        {
-            Malformed = BadPartition,
-        };
+    {
+        Malformed = BadPartition,
+    };
 }
 
 public sealed record ReplicaRequest(uint Partition);
