@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node;
 
-/// <summary>Log messages of a node's upkeep; event ids from the block 8000 to 8499.</summary>
+/// <summary>Log messages of a node's background work; event ids from the block 8000 to 8499.</summary>
 internal static partial class Log
 {
     [LoggerMessage(8000, LogLevel.Error, "The background worker '{Worker}' failed; it runs again after a pause.")]
