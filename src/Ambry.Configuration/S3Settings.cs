@@ -97,12 +97,21 @@ internal static class S3Settings
         Domains = settings.Get(ModeSettings.Minio)?.AddPublicHost(settings.Get(Domains)!) ?? settings.Get(Domains)!,
         DefaultOwnership = settings.Get(OwnershipSetting.Key)!,
         TrustedProxies = settings.Get(TrustedProxies)!,
-        Cors = new CorsOptions { AllowedOrigins = settings.Get(CorsOrigins)! },
+        Cors = new CorsOptions
+        {
+            AllowedOrigins = settings.Get(CorsOrigins)!,
+            ExposedHeaders = settings.Mode == ServerMode.Minio
+                ? [.. new CorsOptions().ExposedHeaders, "*"]
+                : new CorsOptions().ExposedHeaders,
+        },
         LogsRequests = settings.Get(RequestLog),
         AccessCacheBytes = MemoryBudget.OfProcess.Scale(new GatewayOptions().AccessCacheBytes),
         LifecycleDay = settings.Get(LifecycleDay),
         AllowsCustomerKeysWithoutTls = settings.Get(CustomerKeysWithoutTls),
         AllowsRegionDiscovery = settings.Mode == ServerMode.Minio,
+        IsLenient = settings.Mode == ServerMode.Minio,
+        ExplainsDefaultKey = settings.Mode == ServerMode.Minio
+            && string.IsNullOrEmpty(settings.Get(ModeSettings.Variables)!(RootCredentials.AccessKeyVariable)),
         Signatures = new SignatureOptions
         {
             OldUrlLifeMax = settings.Get(OldUrlLifeMax),

@@ -48,6 +48,12 @@ public sealed record GatewayOptions
     /// </summary>
     public bool AllowsRegionDiscovery { get; init; }
 
+    /// <summary>Whether requests that MinIO takes and AWS refuses are served; docs/minio.md lists them.</summary>
+    public bool IsLenient { get; init; }
+
+    /// <summary>Whether the first request with MinIO's default key logs the variables that would allow it.</summary>
+    public bool ExplainsDefaultKey { get; init; }
+
     /// <summary>
     /// Whether every request is logged at Information, without bucket and key. At Debug every request is logged with
     /// both.

@@ -53,6 +53,13 @@ internal static partial class Log
     public static partial void OtherProofsRefused(ILogger logger, long count);
 
     [LoggerMessage(
+        7008,
+        LogLevel.Warning,
+        "A client uses MinIO's default keys, but the root keys are random. To accept those public keys, set "
+        + "MINIO_ROOT_USER=minioadmin and MINIO_ROOT_PASSWORD=minioadmin.")]
+    public static partial void DefaultKeyUnknown(ILogger logger);
+
+    [LoggerMessage(
         7100, LogLevel.Information, "{RequestId} {AccessKey} at {Address} changed access with {Operation} on {Target}")]
     public static partial void AccessChanged(
         ILogger logger, string requestId, string accessKey, string address, string operation, PlainText target);

@@ -61,7 +61,7 @@ public sealed class S3Gateway : IDisposable
         _discoveryVerifier = options.AllowsRegionDiscovery
             ? new(credentials, time, options.Region, options.Signatures with { AcceptsAnyRegion = true })
             : _verifier;
-        _refusals = new RefusedProofs(time, _metrics, _logger);
+        _refusals = new RefusedProofs(time, _metrics, _logger) { ExplainsDefaultKey = options.ExplainsDefaultKey };
         _forms = new FormAuthentication(_verifier, _refusals, time);
         _owners = new Owners(options, credentials);
         _permissions = new Permissions(options, time, _metrics);

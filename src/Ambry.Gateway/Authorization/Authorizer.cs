@@ -254,7 +254,7 @@ internal sealed class Authorizer(
             };
         }
 
-        if (!call.Caller.IsOfAccount
+        if (!call.Caller.IsOfAccount && !call.Permissions.IsLenient
             && (HasSource(call) || call.Operation.Kind == S3OperationKind.CreateMultipartUpload))
         {
             throw new S3Exception(

@@ -26,6 +26,9 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
             new Decision(null, AccessReason.None, denial),
             target.Bucket?.Owner));
 
+    /// <inheritdoc cref="GatewayOptions.IsLenient"/>
+    public bool IsLenient => options.IsLenient;
+
     public bool IsRoot(Principal who) => AccessRules.IsRoot(who, _state);
 
     public RequestKeys KeysOf(OperationCall call) => call.Keys ??= new RequestKeys(call, options, time);

@@ -39,7 +39,7 @@ internal sealed class LifecycleRulesDocument(IBucketStore store, TimeSpan day) :
         OperationCall call, ReadOnlyMemory<byte> body)
     {
         var document = LifecycleDocument.Parse(
-            body, call.Header(LifecycleDocument.MinimumSizeHeader), call.Ids.RequestId);
+            body, call.Header(LifecycleDocument.MinimumSizeHeader), call.Ids.RequestId, call.Permissions.IsLenient);
         var stored = document.ToStored();
         if (stored.Length > BucketSettings.MaxValueBytes)
         {

@@ -34,14 +34,17 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
 
     /// <summary>Checks a request's document as AWS does, and gives an id to each rule that lacks one.</summary>
     /// <param name="uniqueText">The stem of generated ids.</param>
-    internal static LifecycleDocument Parse(ReadOnlyMemory<byte> body, string? minimumSize, string uniqueText)
+    /// <param name="isLenient">Whether MinIO's forms are accepted. They are stored in AWS's form.</param>
+    internal static LifecycleDocument Parse(
+        ReadOnlyMemory<byte> body, string? minimumSize, string uniqueText, bool isLenient = false)
     {
         if (minimumSize is not (null or MinimumSizeDefault or "varies_by_storage_class"))
         {
             throw new S3Exception(S3Errors.InvalidRequest, $"Invalid {MinimumSizeElement} found: {minimumSize}");
         }
 
-        var xml = XmlTree.Parse(body, Root).WithOnly("Rule");
+        var xml = XmlTree.Parse(body, Root);
+        xml = (isLenient ? MinioLifecycle.Normalize(xml) : xml).WithOnly("Rule");
         if (xml.Children.Count is 0 or > RulesMax)
         {
             throw new S3Exception(S3Errors.MalformedXML, $"A lifecycle configuration has 1 to {RulesMax} rules.");

@@ -38,7 +38,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
 
     public async Task HandleAsync(S3Call call)
     {
-        BucketName.Validate(call.BucketName);
+        BucketName.Validate(call.BucketName, allowsReserved: options.IsLenient);
         var target = AccessTarget.Unowned(new Resource(call.BucketName, Key: default));
         var settings = await ReadAccessAsync(call, target);
         settings.AddRange(LockValues.WantsBucketLock(call.Request.Headers) ? BucketLock.InitialSettings() : []);

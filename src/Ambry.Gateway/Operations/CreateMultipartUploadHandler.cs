@@ -29,7 +29,8 @@ internal sealed class CreateMultipartUploadHandler(
         }
 
         var name = algorithm is { } known ? ChecksumAlgorithms.Name(known) : null;
-        var request = new CreateUploadRequest(call.Owner, metadata.Headers, metadata.UserMetadata, name, isComposite)
+        var initiator = call.Caller.IsOfAccount ? call.Owner : call.BucketOwner;
+        var request = new CreateUploadRequest(initiator, metadata.Headers, metadata.UserMetadata, name, isComposite)
         {
             Tags = tags,
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),

@@ -31,7 +31,7 @@ internal static class ObjectHeaders
 
         foreach (var (parameter, _) in Overrides)
         {
-            if (!call.Caller.IsOfAccount && call.Parameter(parameter) is not null)
+            if (!call.Caller.IsOfAccount && !call.Permissions.IsLenient && call.Parameter(parameter) is not null)
             {
                 throw new S3Exception(
                     S3Errors.InvalidRequest,

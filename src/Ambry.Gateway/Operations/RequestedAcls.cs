@@ -12,10 +12,12 @@ namespace Ambry.Gateway.Operations;
 /// <summary>Reads the ACL of a request and checks it against object ownership and the public access block.</summary>
 internal static class RequestedAcls
 {
-    /// <summary>Returns null if no header names an ACL.</summary>
+    /// <summary>Returns null if no header names an ACL, or if a lenient gateway ignores it.</summary>
     /// <param name="owner">The owner of the bucket or object that gets the ACL.</param>
     public static Acl? FromHeaders(OperationCall call, in AccessTarget target, string owner) =>
         AclHeaders.Parse(call.Request.Headers, call.Target.Query, owner, target.Bucket?.Owner ?? owner) is { } acl
+        && !(call.Permissions.IsLenient && !target.Access.HasAcls && call.Operation.Selector != "acl"
+            && !acl.IsPrivateTo(target.Bucket?.Owner ?? call.Owner))
             ? Check(call, target, acl)
             : null;
 

@@ -23,6 +23,7 @@ internal sealed class RefusedProofs : IDisposable
     private readonly Dictionary<Refusal, long> _again = [];
     private long _others;
     private bool _isTimed;
+    private int _hasExplained;
 
     public RefusedProofs(TimeProvider time, GatewayMetrics metrics, ILogger logger)
     {
@@ -30,6 +31,9 @@ internal sealed class RefusedProofs : IDisposable
         _logger = logger;
         _timer = time.CreateTimer(_ => Flush(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    /// <inheritdoc cref="GatewayOptions.ExplainsDefaultKey"/>
+    public bool ExplainsDefaultKey { get; init; }
 
     /// <param name="accessKey">The claimed key; null for an anonymous request, which is only counted.</param>
     /// <param name="address">The remote address; null when unknown.</param>
@@ -39,6 +43,12 @@ internal sealed class RefusedProofs : IDisposable
         if (accessKey is null)
         {
             return;
+        }
+
+        if (ExplainsDefaultKey && accessKey == "minioadmin" && error == S3Errors.InvalidAccessKeyId
+            && Interlocked.Exchange(ref _hasExplained, 1) == 0)
+        {
+            Log.DefaultKeyUnknown(_logger);
         }
 
         var from = address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;

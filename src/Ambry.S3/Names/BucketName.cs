@@ -16,19 +16,23 @@ public static class BucketName
     public static string ToArn(string name) => $"arn:aws:s3:::{name}";
 
     public static bool IsValid(string name) =>
+        IsWellFormed(name)
+        && !Array.Exists(ReservedPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        && !Array.Exists(ReservedSuffixes, suffix => name.EndsWith(suffix, StringComparison.Ordinal));
+
+    /// <summary>Also true for the names that AWS reserves for its other services.</summary>
+    public static bool IsWellFormed(string name) =>
         name.Length is >= LengthMin and <= LengthMax
         && HasLegalCharacters(name)
         && char.IsAsciiLetterOrDigit(name[0])
         && char.IsAsciiLetterOrDigit(name[^1])
         && !name.Contains("..", StringComparison.Ordinal)
-        && !LooksLikeAddress(name)
-        && !Array.Exists(ReservedPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal))
-        && !Array.Exists(ReservedSuffixes, suffix => name.EndsWith(suffix, StringComparison.Ordinal));
+        && !LooksLikeAddress(name);
 
     /// <exception cref="S3Exception">InvalidBucketName.</exception>
-    public static void Validate(string name)
+    public static void Validate(string name, bool allowsReserved = false)
     {
-        if (!IsValid(name))
+        if (!(allowsReserved ? IsWellFormed(name) : IsValid(name)))
         {
             throw new S3Exception(S3Errors.InvalidBucketName) { Extras = [new("BucketName", name)] };
         }
