@@ -15,34 +15,50 @@ internal static class DefaultBuckets
         ["s3:ListBucketMultipartUploads"],
         ["s3:AbortMultipartUpload", "s3:DeleteObject", "s3:ListMultipartUploadParts", "s3:PutObject"]);
 
-    /// <exception cref="StartupException">A name or an access is invalid, or a bucket has two accesses.</exception>
-    public static IReadOnlyList<StartupBucket> Parse(IEnumerable<string> entries)
+    /// <summary>Skips an invalid name. A bucket whose access is unknown or contradictory is private.</summary>
+    public static IReadOnlyList<StartupBucket> Parse(IEnumerable<string> entries, List<string> warnings)
     {
-        StartupBucket[] buckets = [.. entries.Select(ParseEntry).Distinct()];
-        return buckets.CountBy(bucket => bucket.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice
-            ? throw new StartupException($"{Variable} gives {twice} two kinds of access.")
-            : buckets;
+        List<StartupBucket> buckets = [];
+        var parsed = entries.Select(entry => ParseEntry(entry, warnings)).OfType<StartupBucket>().Distinct();
+        foreach (IGrouping<string, StartupBucket> named in parsed.GroupBy(bucket => bucket.Name))
+        {
+            if (named.Count() > 1)
+            {
+                warnings.Add($"{Variable} gives {named.Key} two kinds of access: it will be private.");
+            }
+
+            buckets.Add(named.Count() > 1 ? new StartupBucket(named.Key, Policy: null) : named.First());
+        }
+
+        return buckets;
     }
 
-    private static StartupBucket ParseEntry(string entry)
+    private static StartupBucket? ParseEntry(string entry, List<string> warnings)
     {
         string[] parts = entry.Split(':', 2);
         string name = parts[0];
-        if (!BucketName.IsValid(name))
+        if (!BucketName.IsWellFormed(name))
         {
-            throw new StartupException(
+            warnings.Add(
                 $"{Variable}: '{name}' is not a bucket name: 3 to 63 lower-case letters, digits, dots and hyphens.");
+            return null;
         }
 
-        return new StartupBucket(name, parts.ElementAtOrDefault(1)?.ToLowerInvariant() switch
+        string access = parts.ElementAtOrDefault(1)?.ToLowerInvariant() ?? "";
+        string? policy = access switch
         {
-            null or "" or "none" or "private" => null,
             "download" => ToPolicy(name, Download),
             "upload" => ToPolicy(name, Upload),
             "public" => ToPolicy(name, Download, Upload),
-            _ => throw new StartupException(
-                $"{Variable}: the access of {name} must be none, download, upload or public, not '{parts[1]}'."),
-        });
+            _ => null,
+        };
+        if (policy is null && access is not ("" or "none" or "private"))
+        {
+            warnings.Add(
+                $"{Variable}: {name} will be private: use none, download, upload or public, not '{parts[1]}'.");
+        }
+
+        return new StartupBucket(name, policy);
     }
 
     private static string ToPolicy(string bucket, params Actions[] allowed)

@@ -43,6 +43,14 @@ internal static class MinioFlags
         (new Option<string>("--config-dir", "-C") { Hidden = true }, "certificates are read from --certs-dir"),
         (new Option<string[]>("--ftp") { Hidden = true }, "there is no FTP server"),
         (new Option<string[]>("--sftp") { Hidden = true }, "there is no SFTP server"),
+        (new Option<bool>("--log-compress") { Hidden = true }, "the log goes to standard output"),
+        .. Ignored("the log goes to standard output", "--log-dir", "--log-size", "--log-prefix"),
+        .. Ignored("memory follows the container's limit", "--memlimit"),
+        .. Ignored("--drain-limit bounds a stop", "--shutdown-timeout"),
+        .. Ignored("the timeouts are fixed", "--idle-timeout", "--read-header-timeout", "--conn-user-timeout"),
+        .. Ignored("the system sizes the buffers of sockets", "--send-buf-size", "--recv-buf-size"),
+        .. Ignored("a single server has no peers", "--max-idle-conns-per-host", "--dns-cache-ttl"),
+        .. Ignored("there is no crossdomain.xml", "--crossdomain-xml"),
     ];
 
     private static readonly Option[] All =
@@ -52,6 +60,38 @@ internal static class MinioFlags
     {
         command.Add(Folders);
         Array.ForEach(All, command.Add);
+    }
+
+    /// <summary>
+    /// Rewrites what only MinIO's parser takes: flags before the verb, long flags with one dash, and repeated flags,
+    /// of which the last counts. Any other command line stays as it is.
+    /// </summary>
+    public static string[] Normalize(string[] args, string verb)
+    {
+        List<(Option? Flag, string[] Words)> parts = [];
+        bool hasVerb = false;
+        for (int i = 0; i < args.Length; i++)
+        {
+            string[] pair = args[i].Split('=', 2);
+            Option? flag = Array.Find(All, one => NamesOf(one).Any(name => name == pair[0] || name == $"-{pair[0]}"));
+            if (flag is not null)
+            {
+                bool takesNext = pair.Length == 1 && flag is not Option<bool> && i + 1 < args.Length;
+                string first = string.Join('=', [flag.Name, .. pair[1..]]);
+                parts.RemoveAll(part => part.Flag == flag);
+                parts.Add((flag, takesNext ? [first, args[++i]] : [first]));
+            }
+            else if (hasVerb)
+            {
+                parts.Add((null, [args[i]]));
+            }
+            else if (!(hasVerb = args[i] == verb))
+            {
+                return args;
+            }
+        }
+
+        return hasVerb ? [verb, .. parts.SelectMany(part => part.Words)] : args;
     }
 
     /// <summary>The name of one of these flags on the command line; null when there is none.</summary>
@@ -67,4 +107,9 @@ internal static class MinioFlags
         key == S3Settings.Listen ? Address.Name
         : key == ServerSettings.Admin ? ConsoleAddress.Name
         : key.Flag;
+
+    private static IEnumerable<string> NamesOf(Option flag) => flag.Aliases.Append(flag.Name);
+
+    private static IEnumerable<(Option, string)> Ignored(string reason, params string[] names) =>
+        names.Select(name => ((Option)new Option<string>(name) { Hidden = true }, reason));
 }

@@ -1,5 +1,3 @@
-using Ambry.S3.Names;
-
 namespace Ambry.Configuration;
 
 /// <summary>Checks the drives of a MinIO command line. Changes nothing on disk.</summary>
@@ -7,9 +5,6 @@ internal static class MinioFolder
 {
     private const string HowToMove =
         "Start Ambry on an empty folder beside MinIO and copy each bucket with 'mc mirror'; see docs/minio.md.";
-
-    /// <summary>Keeps the warning to one line.</summary>
-    private const int NamesMax = 10;
 
     /// <summary>Returns the only folder.</summary>
     /// <exception cref="StartupException">There are several drives, or the folder is not usable.</exception>
@@ -31,28 +26,6 @@ internal static class MinioFolder
             ? throw new StartupException(
                 $"{folder} holds MinIO's data (.minio.sys), which Ambry cannot read; nothing was changed. {HowToMove}")
             : folder;
-    }
-
-    /// <summary>MinIO shows each subfolder as a bucket, and many set-ups create buckets with mkdir.</summary>
-    /// <returns>A warning about such folders; null when there are none.</returns>
-    public static string? FindBucketFolders(string folder, IReadOnlyList<StartupBucket> configured)
-    {
-        if (!Directory.Exists(folder))
-        {
-            return null;
-        }
-
-        string[] names =
-        [
-            .. new DirectoryInfo(folder).EnumerateDirectories("*", new EnumerationOptions { IgnoreInaccessible = true })
-                .Select(child => child.Name)
-                .Where(name => BucketName.IsValid(name) && configured.All(bucket => bucket.Name != name))
-                .Take(NamesMax)
-                .Order(StringComparer.Ordinal),
-        ];
-        return names.Length == 0
-            ? null
-            : $"folders in {folder} do not become buckets: set {DefaultBuckets.Variable}={string.Join(',', names)}.";
     }
 
     /// <summary>MinIO's notation for a range of drives: /data{1...4}.</summary>

@@ -22,38 +22,41 @@ internal sealed class MinioSetup(
     /// <summary>MinIO's default, which many compose files repeat.</summary>
     private const string PublicPassword = "minioadmin";
 
-    /// <param name="holdsStore">Whether a folder already holds a store.</param>
     /// <exception cref="StartupException">A setting is invalid, or asks for a protection that is missing.</exception>
-    public async Task ReadAsync(Func<string, bool> holdsStore, CancellationToken token)
+    public async Task ReadAsync(CancellationToken token)
     {
-        if (ReadFolder() is not { } folder)
+        if (ReadFolder() is null)
         {
-            settings.AddUsageFault("Option '--config' is required, or a folder.");
+            settings.AddUsageFault($"Option '--config' is required, or a folder, or {VolumesVariable}.");
             return;
         }
 
         settings.SetDefault(ModeSettings.Minio, new MinioOptions(ReadMetricsAccess(), ReadPublicUrl()));
         ReadCertificate();
         ReadRegion();
-        ReadAddress(S3Settings.Listen, MinioFlags.Address, "MINIO_ADDRESS");
+        await ReadAddressAsync(S3Settings.Listen, MinioFlags.Address, "MINIO_ADDRESS", token);
+        ReadBitnamiPort();
         ReadDomains();
-        IReadOnlyList<StartupBucket> buckets = DefaultBuckets.Parse(variables.FindList(DefaultBuckets.Variable));
-        settings.SetDefault(ModeSettings.Buckets, buckets);
+        string[] buckets = variables.FindList(DefaultBuckets.Variable);
+        settings.SetDefault(ModeSettings.Buckets, DefaultBuckets.Parse(buckets, settings.Warnings));
         IReadOnlyDictionary<string, string> withKeys = await ReadRootKeysAsync(token);
         settings.SetDefault(ModeSettings.Variables, withKeys.GetValueOrDefault);
         ReadOrigins(withKeys);
-        ReadConsole();
-        Warn(holdsStore(folder) ? null : MinioFolder.FindBucketFolders(folder, buckets));
+        await ReadConsoleAsync(token);
+        settings.Warnings.AddRange(variables.Warnings);
         settings.Warnings.AddRange([.. MinioFlags.FindUnsupported(parsed), .. UnsupportedVariables.Explain(variables)]);
     }
 
     /// <summary>Returns the data folder; null when no layer names one.</summary>
     private string? ReadFolder()
     {
-        string[] listed = variables.Find(VolumesVariable)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        string[] listed = variables.Find(VolumesVariable, "MINIO_ENDPOINTS")
+            ?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
         if (parsed.GetValue(MinioFlags.Folders) is { Length: > 0 } given)
         {
             settings.Set(ServerSettings.DataDir, MinioFolder.Choose(given), SettingsOrigin.Flag("DIR"));
+            bool isOverridden = listed.Length > 0 && !listed.SequenceEqual(given);
+            Warn(isOverridden ? $"{VolumesVariable} has no effect: the command line names the folder." : null);
         }
         else if (listed.Length > 0)
         {
@@ -67,14 +70,18 @@ internal sealed class MinioSetup(
     {
         foreach (string name in (string[])["MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME"])
         {
-            if (variables.Find(name) is { } region)
+            if (variables.Find(name) is not { } region)
+            {
+                continue;
+            }
+
+            if (region.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
             {
                 settings.Set(S3Settings.Region, region, SettingsOrigin.Variable(name));
-                if (settings.NameOf(S3Settings.Region) == name
-                    && !region.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-                {
-                    throw new StartupException($"the region '{region}' may have only letters, digits, '-' and '_'.");
-                }
+            }
+            else
+            {
+                Warn($"{name} has no effect: a region has only letters, digits, '.', '-' and '_'.");
             }
         }
     }
@@ -98,11 +105,11 @@ internal sealed class MinioSetup(
     }
 
     /// <summary>The console's address serves the admin API, with the certificate of the S3 listener.</summary>
-    private void ReadConsole()
+    private async Task ReadConsoleAsync(CancellationToken token)
     {
         int port = settings.Get(S3Settings.Listen)!.Port;
         settings.SetDefault(ServerSettings.Admin, new("127.0.0.1", port + (port < ushort.MaxValue ? 1 : -1)));
-        if (!ReadAddress(ServerSettings.Admin, MinioFlags.ConsoleAddress, "MINIO_CONSOLE_ADDRESS"))
+        if (!await ReadAddressAsync(ServerSettings.Admin, MinioFlags.ConsoleAddress, "MINIO_CONSOLE_ADDRESS", token))
         {
             return;
         }
@@ -117,22 +124,42 @@ internal sealed class MinioSetup(
     }
 
     /// <summary>Returns whether the flag or the variable is set.</summary>
-    private bool ReadAddress(SettingsKey<ListenAddress> key, Option<string?> flag, string variable)
+    private async Task<bool> ReadAddressAsync(
+        SettingsKey<ListenAddress> key, Option<string?> flag, string variable, CancellationToken token)
     {
         (string? given, string? fallback) = (parsed.GetValue(flag), variables.Find(variable));
-        if ((given ?? fallback)?.Trim() is not { } text)
+        if ((given ?? fallback)?.Trim() is not { Length: > 0 } text)
         {
             return false;
         }
 
         SettingsOrigin origin = given is null ? SettingsOrigin.Variable(variable) : SettingsOrigin.Flag(flag.Name);
-        if (!ListenAddress.TryParse(text.StartsWith(':') ? $"*{text}" : text, out var address, out string fault))
+        if (key == ServerSettings.Admin && text.EndsWith(":0", StringComparison.Ordinal))
         {
-            throw new StartupException($"{origin.Name}: {fault}");
+            Warn($"{origin.Name} has no effect: the admin API takes no random port.");
+            return false;
         }
 
-        settings.Set(key, address!, origin);
+        settings.Set(key, await MinioAddress.ParseAsync(text, origin.Name, token), origin);
         return true;
+    }
+
+    private void ReadBitnamiPort()
+    {
+        const string Variable = "MINIO_API_PORT_NUMBER";
+        if (variables.Find(Variable) is not { } port)
+        {
+            return;
+        }
+
+        if (ListenAddress.TryParse($"*:{port}", out ListenAddress? address, out _))
+        {
+            settings.Set(S3Settings.Listen, address!, SettingsOrigin.Variable(Variable));
+        }
+        else
+        {
+            Warn($"{Variable} has no effect: it is not a port.");
+        }
     }
 
     /// <summary>Charts pass --certs-dir also without TLS, so an empty folder means plain HTTP.</summary>
@@ -166,10 +193,11 @@ internal sealed class MinioSetup(
 
     private void ReadDomains()
     {
-        string[] domains = variables.FindList(DomainVariable);
-        if (domains.FirstOrDefault(domain => Uri.CheckHostName(domain) != UriHostNameType.Dns) is { } invalid)
+        string[] listed = variables.FindList(DomainVariable);
+        string[] domains = Array.FindAll(listed, domain => Uri.CheckHostName(domain) == UriHostNameType.Dns);
+        foreach (string other in listed.Except(domains))
         {
-            throw new StartupException($"{DomainVariable}: '{invalid}' is not a host name such as s3.example.com.");
+            Warn($"{DomainVariable}: '{other}' has no effect: it is not a host name such as s3.example.com.");
         }
 
         if (domains.Length > 0)
@@ -186,20 +214,19 @@ internal sealed class MinioSetup(
         _ => throw new StartupException("MINIO_SERVER_URL must be like https://s3.example.com, without a path."),
     };
 
-    private bool ReadMetricsAccess() => variables.Find("MINIO_PROMETHEUS_AUTH_TYPE")?.ToLowerInvariant() switch
+    private bool ReadMetricsAccess()
     {
-        null or "jwt" => false,
-        "public" => true,
-        _ => throw new StartupException("MINIO_PROMETHEUS_AUTH_TYPE must be jwt or public."),
-    };
+        string? type = variables.Find("MINIO_PROMETHEUS_AUTH_TYPE")?.ToLowerInvariant();
+        bool isKnown = type is null or "jwt" or "public";
+        Warn(isKnown ? null : "MINIO_PROMETHEUS_AUTH_TYPE is not jwt or public: jwt applies.");
+        return type == "public";
+    }
 
     /// <summary>Returns the environment with MinIO's root keys under Ambry's names.</summary>
     private async Task<IReadOnlyDictionary<string, string>> ReadRootKeysAsync(CancellationToken token)
     {
-        string? user = await variables.FindSecretAsync(UserVariable, token)
-            ?? await variables.FindSecretAsync("MINIO_ACCESS_KEY", token);
-        string? password = await variables.FindSecretAsync(PasswordVariable, token)
-            ?? await variables.FindSecretAsync("MINIO_SECRET_KEY", token);
+        string? user = await ReadKeyAsync(UserVariable, "MINIO_ACCESS_KEY", token);
+        string? password = await ReadKeyAsync(PasswordVariable, "MINIO_SECRET_KEY", token);
         if (user is null && password is null)
         {
             bool hasOwn = environment.GetValueOrDefault(RootCredentials.AccessKeyVariable) is { Length: > 0 };
@@ -219,6 +246,18 @@ internal sealed class MinioSetup(
         AddKey(merged, RootCredentials.AccessKeyVariable, UserVariable, user);
         AddKey(merged, RootCredentials.SecretKeyVariable, PasswordVariable, password);
         return merged;
+    }
+
+    private async Task<string?> ReadKeyAsync(string name, string olderName, CancellationToken token)
+    {
+        if (await variables.FindSecretAsync(name, token) is not { } value)
+        {
+            return await variables.FindSecretAsync(olderName, token);
+        }
+
+        variables.Find($"{olderName}_FILE");
+        Warn((variables.Find(olderName) ?? value) == value ? null : $"{name} overrides {olderName}.");
+        return value;
     }
 
     private static void AddKey(Dictionary<string, string> merged, string ownName, string minioName, string value)

@@ -16,8 +16,14 @@ internal sealed class MinioVariables
     /// <summary>Docker mounts secrets here, and MinIO finds them by their bare names.</summary>
     private const string SecretsFolder = "/run/secrets";
 
+    /// <summary>MinIO's image names these files, whether or not they exist.</summary>
+    private static readonly string[] OptionalFiles = ["access_key", "secret_key", "config.env"];
+
     private readonly SortedDictionary<string, string> _values = new(StringComparer.Ordinal);
     private readonly HashSet<string> _known = [];
+
+    /// <summary>One line for each named file that is missing or empty.</summary>
+    public List<string> Warnings { get; } = [];
 
     /// <summary>The names that were looked up, set or not.</summary>
     public IReadOnlySet<string> Known => _known;
@@ -35,7 +41,7 @@ internal sealed class MinioVariables
             variables.Set(name, value);
         }
 
-        if (variables.Find(FileVariable) is { } file)
+        if (variables.Find(FileVariable) is { } file && variables.Exists(FileVariable, file))
         {
             variables.Override(await ReadAsync(FileVariable, file, token));
         }
@@ -54,8 +60,8 @@ internal sealed class MinioVariables
     public string[] FindList(string name) =>
         Find(name)?.Split([',', ';', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    /// <summary>The content of the file that NAME_FILE names, else the value of NAME.</summary>
-    /// <exception cref="StartupException">The file is unreadable, or does not hold one line.</exception>
+    /// <summary>The content of the file that NAME_FILE names; if that is missing or empty, the value of NAME.</summary>
+    /// <exception cref="StartupException">The file is unreadable, or holds several lines.</exception>
     public async Task<string?> FindSecretAsync(string name, CancellationToken token)
     {
         string? plain = Find(name);
@@ -66,10 +72,33 @@ internal sealed class MinioVariables
         }
 
         string mounted = Path.Combine(SecretsFolder, file);
-        string secret = (await ReadAsync(variable, Path.Exists(mounted) ? mounted : file, token)).Trim();
-        return secret.Length > 0 && !secret.Contains('\n', StringComparison.Ordinal)
+        file = Path.Exists(mounted) ? mounted : file;
+        if (!Exists(variable, file))
+        {
+            return plain;
+        }
+
+        string secret = (await ReadAsync(variable, file, token)).Trim();
+        if (secret.Length == 0)
+        {
+            Warnings.Add($"{variable} has no effect: {file} is empty.");
+            return plain;
+        }
+
+        return !secret.Contains('\n', StringComparison.Ordinal)
             ? secret
             : throw new StartupException($"{variable}: {file} must hold one line.");
+    }
+
+    private bool Exists(string variable, string file)
+    {
+        bool exists = Path.Exists(file);
+        if (!exists && !OptionalFiles.Contains(file))
+        {
+            Warnings.Add($"{variable} has no effect: {file} is missing.");
+        }
+
+        return exists;
     }
 
     private static async Task<string> ReadAsync(string variable, string file, CancellationToken token)

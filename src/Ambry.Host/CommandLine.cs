@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 
@@ -19,6 +20,7 @@ internal static class CommandLine
         {
             DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(),
         };
+        args = MinioFlags.Normalize(args, "server");
         bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));
 
         // Disable response files: an argument that begins with @, such as a path, is literal.

@@ -45,6 +45,9 @@ internal static partial class Log
     [LoggerMessage(8601, LogLevel.Warning, "{Listener}: refused {Count} request(s) from {Address}: {Reason}")]
     public static partial void Refused(ILogger logger, string listener, long count, string address, Refusal reason);
 
+    [LoggerMessage(8470, LogLevel.Warning, "The folder {Name} in the data folder gets no bucket: {Fault}")]
+    public static partial void FolderWithoutBucket(ILogger logger, string name, string fault);
+
     [LoggerMessage(8700, LogLevel.Warning, "{State} was not sent to NOTIFY_SOCKET: {Fault}")]
     public static partial void ServiceManagerUnreached(ILogger logger, string state, string fault);
 

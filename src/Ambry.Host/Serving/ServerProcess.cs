@@ -96,6 +96,9 @@ internal sealed class ServerProcess(ServerOptions options)
 
             await using BackgroundLoop? pool =
                 ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
+            await using BackgroundLoop? folders = options.Minio is null
+                ? null
+                : await new FolderBuckets(options.DataFolder, node, logger).StartAsync(stop);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
                 ServesInline = ProcessRuntime.ServesInline,

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.CommandLine;
 using Ambry.Configuration;
-using Ambry.Host.Dev;
 using Ambry.Host.Minio;
 
 namespace Ambry.Host.Serving;
@@ -57,7 +56,7 @@ internal static class ServerStart
         if (mode == ServerMode.Minio)
         {
             MinioVariables variables = await MinioVariables.LoadAsync(environment, token);
-            await new MinioSetup(settings, parsed, variables, environment).ReadAsync(DevFolder.HoldsStore, token);
+            await new MinioSetup(settings, parsed, variables, environment).ReadAsync(token);
         }
 
         return settings;

@@ -96,16 +96,9 @@ public sealed class MinioSetupTests : IDisposable
     [Theory]
     [InlineData("MINIO_ROOT_PASSWORD", "short", "at least 8")]
     [InlineData("MINIO_ROOT_USER", "", "set both")]
-    [InlineData("MINIO_ROOT_USER_FILE", "missing-file", "MINIO_ROOT_USER_FILE: missing-file cannot be read")]
     [InlineData("AMBRY_SECRET_KEY", "another-password", "differ")]
-    [InlineData("MINIO_DEFAULT_BUCKETS", "good,Bad_Name", "'Bad_Name' is not a bucket name")]
-    [InlineData("MINIO_DEFAULT_BUCKETS", "one:open", "not 'open'")]
-    [InlineData("MINIO_DEFAULT_BUCKETS", "one,one:public", "two kinds of access")]
-    [InlineData("MINIO_DOMAIN", "https://s3.example.com", "not a host name")]
     [InlineData("MINIO_SERVER_URL", "https://example.com/s3", "without a path")]
-    [InlineData("MINIO_REGION", "eu/west", "only letters")]
     [InlineData("MINIO_ADDRESS", "9000", "MINIO_ADDRESS: '9000' is not HOST:PORT")]
-    [InlineData("MINIO_PROMETHEUS_AUTH_TYPE", "none", "jwt or public")]
     [InlineData("MINIO_KMS_AUTO_ENCRYPTION", "on", "stored unencrypted")]
     [InlineData("MINIO_API_ROOT_ACCESS", "OFF", "the root keys would work")]
     public async Task An_unusable_variable_stops_the_start(string name, string value, string cause)
@@ -114,6 +107,37 @@ public sealed class MinioSetupTests : IDisposable
 
         (await RefusalAsync(_folder)).ShouldContain(cause);
     }
+
+    [Theory]
+    [InlineData("MINIO_ROOT_USER_FILE", "missing-file", "missing-file is missing")]
+    [InlineData("MINIO_DEFAULT_BUCKETS", "good,Bad_Name", "'Bad_Name' is not a bucket name")]
+    [InlineData("MINIO_DEFAULT_BUCKETS", "one:open", "not 'open'")]
+    [InlineData("MINIO_DEFAULT_BUCKETS", "one,one:public", "two kinds of access")]
+    [InlineData("MINIO_DOMAIN", "https://s3.example.com", "not a host name")]
+    [InlineData("MINIO_REGION", "eu/west", "only letters")]
+    [InlineData("MINIO_PROMETHEUS_AUTH_TYPE", "none", "jwt or public")]
+    [InlineData("MINIO_CONFIG_ENV_FILE", "missing-file", "missing-file is missing")]
+    [InlineData("MINIO_ACCESS_KEY", "older", "MINIO_ROOT_USER overrides MINIO_ACCESS_KEY")]
+    [InlineData("MINIO_VOLUMES", "other", "the command line names the folder")]
+    public async Task A_variable_that_minio_starts_with_gets_a_warning_and_opens_nothing(
+        string name, string value, string cause)
+    {
+        _environment[name] = value;
+
+        ServerOptions options = await ReadAsync(_folder);
+
+        _warnings.ShouldHaveSingleItem().ShouldContain(cause);
+        options.S3!.Buckets.ShouldAllBe(bucket => bucket.Policy == null);
+        options.Minio!.HasPublicMetrics.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData("--quiet -S tls server data", "server --quiet --certs-dir tls data")]
+    [InlineData("server -address :1 data --address=:2", "server data --address=:2")]
+    [InlineData("dev --data server", "dev --data server")]
+    [InlineData("--quiet", "--quiet")]
+    public void Minios_spellings_of_a_command_line_are_rewritten(string line, string rewritten) =>
+        MinioFlags.Normalize(line.Split(' '), "server").ShouldBe(rewritten.Split(' '));
 
     [Theory]
     [InlineData("MINIO_KMS_SECRET_KEY", "key:c2VjcmV0", "MINIO_KMS_SECRET_KEY has no effect: encryption uses")]
@@ -146,16 +170,12 @@ public sealed class MinioSetupTests : IDisposable
     }
 
     [Fact]
-    public async Task Flags_without_effect_and_folders_that_minio_would_show_as_buckets_are_named()
+    public async Task Flags_without_effect_are_named()
     {
-        Directory.CreateDirectory(Path.Combine(_folder, "media"));
-        Directory.CreateDirectory(Path.Combine(_folder, "lost+found"));
-
-        await ReadAsync(_folder, "--ftp=address=:8021", "--json");
+        await ReadAsync(_folder, "--ftp=address=:8021", "--json", "--memlimit=1GiB");
 
         _warnings.Count.ShouldBe(3);
-        _warnings[0].ShouldEndWith("set MINIO_DEFAULT_BUCKETS=media.");
-        _warnings[2].ShouldBe("--ftp has no effect: there is no FTP server.");
+        _warnings[1].ShouldBe("--ftp has no effect: there is no FTP server.");
     }
 
     [Fact]
@@ -193,7 +213,7 @@ public sealed class MinioSetupTests : IDisposable
     [InlineData("--config node.json --address :9000", "'--address' does not go with --config alone")]
     [InlineData("data --data other", "'data' does not go with --data")]
     [InlineData("--confg node.json", "Did you mean '--config'?")]
-    [InlineData("data --memlimit=1GiB", "Unknown option '--memlimit'")]
+    [InlineData("data --interface=lo", "Unknown option '--interface'")]
     [InlineData("data --segment-size 1", "--segment-size: must be between")]
     public void A_wrong_command_line_is_a_usage_error(string line, string error) =>
         CommandLine.Parse(["server", .. line.Split(' ')]).Error.ShouldNotBeNull().ShouldContain(error);
