@@ -88,6 +88,12 @@ internal static class PolicyRules
             return (default, Denial.NotInTrustPolicy);
         }
 
+        // Such a session has its user's ARN, so a bucket policy that names the user would lift the session's limit.
+        if (who is { Kind: PrincipalKind.User, IssuedAt: not null } && !results.Session.IsAllowed)
+        {
+            return (default, Denial.NotInSessionPolicy);
+        }
+
         // A bucket policy can deny access to another account's object, but cannot allow it.
         var owner = AclRules.OwnerFor(action, facts);
         var byPolicy = owner == facts.Owner ? results.Resource.Allowed : PrincipalMatch.None;

@@ -28,8 +28,9 @@ internal static class QueryComponent
         var actions = new QueryActions();
         ProviderActions.Register(IamActions.Register(actions, iam), guard);
         CallerIdentity.Register(actions);
-        new CallerSessions(iam.Store, keys, iam.Audit).Register(actions);
-        new RoleSessions(iam.Store, keys, iam.Audit).Register(actions);
+        var own = new CallerSessions(iam.Store, keys, iam.Audit);
+        own.Register(actions);
+        new RoleSessions(iam.Store, keys, iam.Audit) { WithoutRole = options.IsLenient ? own : null }.Register(actions);
         new WebIdentitySessions(iam.Store.Directory, setup.Access, issuers, keys, iam.Audit).Register(actions);
         return new QueryEndpoint(gateway, actions, setup.Credentials, options, iam.Time);
     }

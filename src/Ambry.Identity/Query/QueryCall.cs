@@ -65,6 +65,19 @@ internal sealed class QueryCall(
         Credential = await credentials.FindLatestAsync(Credential!, CancellationToken.None) ?? throw new QueryException(
             QueryErrors.InvalidClientTokenId, "The security token included in the request is invalid.");
 
+    /// <summary>For an action that needs no Allow.</summary>
+    /// <exception cref="QueryException">AccessDenied, if a policy of the caller denies it on all resources.</exception>
+    public void RefuseIfDenied()
+    {
+        IsChecked = true;
+        var facts = new Facts(Caller.Account) { Context = requestKeys, Budget = _budget };
+        Decision decision = AccessRules.Decide(Caller, new Ask(Action, Resource.Store), facts, state);
+        if (decision.IsExplicitDeny || decision.Denial == Denial.BudgetExceeded)
+        {
+            throw Denied(Caller, Action, "*", Denials.Cause(decision.Denial, Action));
+        }
+    }
+
     /// <summary>Marks an action that every authenticated caller may perform.</summary>
     public void SkipAuthorization() => IsChecked = true;
 

@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
 using Microsoft.Extensions.Logging;
 
@@ -46,6 +47,25 @@ internal sealed class CallerSessions(IamStore store, SessionKeys keys, ILogger l
 
         IamAccount account = await store.ReadAsync(call.Caller.Account, call.Aborted);
         Session session = request.Start(SessionKind.Federation, account, call.Now, seconds) with { Name = name };
+        return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.AccessKey);
+    }
+
+    /// <summary>
+    /// AssumeRole as MinIO has it: the caller's own rights, narrowed by the session policies. Only an explicit Deny
+    /// forbids it, and a longer life is shortened without an error.
+    /// </summary>
+    public async ValueTask<QueryResult?> AssumeNoRoleAsync(QueryCall call)
+    {
+        RequireLongLivedKey(call, "AssumeRole without a role");
+        SessionRequest.RefuseMfa(call.Parameters);
+
+        // Tags are left out, because a policy may grant rights by them.
+        var request = new SessionRequest(call.Parameters, QueryParameters.Of([]));
+        int seconds = call.Parameters.Integer("DurationSeconds", SessionRequest.SecondsMin, int.MaxValue)
+            ?? IamRole.SessionSecondsDefault;
+        call.RefuseIfDenied();
+        IamAccount account = await store.ReadAsync(call.Caller.Account, call.Aborted);
+        Session session = request.Start(SessionKind.Caller, account, call.Now, Math.Min(seconds, SecondsMax));
         return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.AccessKey);
     }
 

@@ -13,7 +13,18 @@ internal sealed partial class RoleSessions(IamStore store, SessionKeys keys, ILo
     [GeneratedRegex(@"[\w+=,.@:/-]+", RegexOptions.ECMAScript)]
     private static partial Regex ExternalIdPattern { get; }
 
-    public void Register(QueryActions actions) => actions.Add(QueryService.Sts, "AssumeRole", AssumeAsync);
+    /// <summary>Serves a request whose ARN is absent or names no account of this store; null refuses it.</summary>
+    public CallerSessions? WithoutRole { get; init; }
+
+    public void Register(QueryActions actions) => actions.Add(
+        QueryService.Sts,
+        "AssumeRole",
+        call => WithoutRole is { } own && !NamesAccount(call) ? own.AssumeNoRoleAsync(call) : AssumeAsync(call));
+
+    /// <summary>A misspelt or deleted role of a real account must not give the caller's wider rights.</summary>
+    private bool NamesAccount(QueryCall call) =>
+        call.Parameters["RoleArn"]?.Split(':') is [_, _, _, _, var number, ..]
+        && store.Directory.FindAccountByNumber(number) is not null;
 
     private async ValueTask<QueryResult?> AssumeAsync(QueryCall call)
     {
