@@ -34,6 +34,8 @@ compose() {
   start composed compose "$COMPAT_PACKAGES/compose.yaml"
   same "$(runc exec composed id -u)" 10001
   runc exec composed curl --fail --silent http://localhost:9000/minio/health/live
+  runc exec composed timeout 5s bash -c ':> /dev/tcp/127.0.0.1/9000'
+  runc exec composed /usr/bin/docker-entrypoint.sh minio --version
   aws s3 cp "$dir/file" s3://first/file
   stop composed
   start composed compose "$COMPAT_PACKAGES/compose.yaml"

@@ -2,11 +2,11 @@
 # runs during the build, so any machine can build both architectures.
 IMAGE_USER=10001
 
-# The base layer: the libraries that .NET needs, and sh and curl for health checks. The OpenSSL of Debian 13 decrypts
+# The base layer: the libraries that .NET needs, and sh, bash and curl for health checks. The OpenSSL of Debian 13 decrypts
 # with AVX-512, which that of Debian 12 does not.
 make_base_layer() {
   mmdebstrap --quiet --variant=extract --architectures="$debian_arch" --format=tar \
-    --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3t64,ca-certificates,curl,busybox \
+    --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3t64,ca-certificates,curl,busybox,bash \
     --extract-hook="sh $(printf %q "$here/image/trim.sh") \"\$1\" $IMAGE_USER" \
     trixie "$1" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
 }
@@ -17,6 +17,7 @@ make_programs_layer() {
   cp -r "$programs" "$tree/usr/lib/ambry"
   ln -s ../lib/ambry/ambry ../lib/ambry/ambryctl "$tree/usr/bin"
   ln -s ambry "$tree/usr/bin/minio"
+  ln -s entrypoint "$tree/usr/bin/docker-entrypoint.sh"
   install -m 755 "$here"/image/{entrypoint,mc} "$tree/usr/bin"
   pack -C "$tree" usr >"$1"
 }
