@@ -1,0 +1,162 @@
+"""Starts MinIO or Ambry, and observes it through MinIO's client and through plain HTTP."""
+import base64
+import hashlib
+import http.client
+import json
+import os
+import re
+import shlex
+import ssl
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from botocore.auth import S3SigV4Auth, SigV4Auth
+from botocore.awsrequest import AWSRequest
+from botocore.credentials import Credentials
+from steps import Step
+
+ROOT = ("rootuser", "the-root-password")
+
+# No program looks for updates, and none reads the settings of the person at the keyboard.
+QUIET = {"MINIO_UPDATE": "off", "MC_UPDATE": "off", "MC_DISABLE_PAGER": "1"} | {
+    name: value for name, value in os.environ.items() if name == "PATH" or name.startswith("DOTNET_")
+}
+
+# Times, ids and addresses in the output of `mc --json`.
+VOLATILE = {"lastModified", "url", "versionId", "versionID", "VersionID", "CreateDate", "UpdateDate", "timestamp", "updatedAt",
+            "duration", "speed", "totalCount", "totalSize", "storageClass"}
+
+
+def send(url, method="GET", keys=None, body=b"", headers=None, region="us-east-1", service="s3"):
+    """Returns status, headers and body. `keys` is (access key, secret) with an optional token, or None for unsigned."""
+    body = body.encode() if isinstance(body, str) else body
+    headers = dict(headers or {})
+    if body:
+        headers["Content-MD5"] = base64.b64encode(hashlib.md5(body).digest()).decode()
+    if keys:
+        request = AWSRequest(method, url, headers, body)
+        (S3SigV4Auth if service == "s3" else SigV4Auth)(Credentials(*keys), service, region).add_auth(request)
+        headers = dict(request.headers)
+    parts = urlsplit(url)
+    if parts.scheme == "https":
+        connection = http.client.HTTPSConnection(parts.netloc, timeout=30, context=ssl._create_unverified_context())
+    else:
+        connection = http.client.HTTPConnection(parts.netloc, timeout=30)
+    try:
+        connection.request(method, parts.path + (f"?{parts.query}" if parts.query else ""), body, headers)
+        response = connection.getresponse()
+        return response.status, response.headers, response.read().decode(errors="replace")
+    finally:
+        connection.close()
+
+
+def outcome_of(status, text):
+    code = re.search(r"<Code>(.*?)</Code>", text)
+    return "ok" if status < 300 else f"{status} {code[1] if code else ''}".strip()
+
+
+def stable(value):
+    """Drops what varies between runs, the order of lists, and empty statement ids."""
+    if isinstance(value, dict):
+        return {key: stable(item) for key, item in value.items() if key not in VOLATILE and (key, item) != ("Sid", "")}
+    return sorted(map(stable, value), key=lambda item: json.dumps(item, sort_keys=True)) if isinstance(value, list) else value
+
+
+class Program:
+    """MinIO or Ambry. The shared server starts on first use, and `mc` knows it as the alias `s3`."""
+
+    def __init__(self, name, binary, scratch, port):
+        self.name, self.binary, self.port = name, binary, port
+        self.folder = Path(scratch) / name
+        self.folder.mkdir()
+        self.process = None
+        self.log = self.folder / "log"
+
+    def launch(self, arguments, variables, folder):
+        with open(self.log, "wb") as log:
+            self.process = subprocess.Popen([self.binary, *arguments], env=QUIET | {"HOME": str(folder)} | variables,
+                                            cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def serves(self, url):
+        """Waits until the server takes writes at this address. False if it exits or stays silent."""
+        deadline = time.monotonic() + 30
+        while self.process.poll() is None and time.monotonic() < deadline:
+            try:
+                if send(f"{url}/minio/health/cluster")[0] == 200:
+                    return True
+            except (OSError, http.client.HTTPException):
+                pass
+            time.sleep(0.05)
+        return False
+
+    def stop(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+            self.process = None
+
+    @property
+    def url(self):
+        url = f"http://127.0.0.1:{self.port}"
+        if not self.process:
+            variables = {"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1], "MINIO_BROWSER": "off",
+                         "MINIO_KMS_SECRET_KEY": "key:" + base64.b64encode(bytes(32)).decode()}
+            self.launch(["server", tempfile.mkdtemp(dir=self.folder), "--address", f"127.0.0.1:{self.port}"], variables, self.folder)
+            assert self.serves(url), self.log.read_text()
+        return url
+
+    def write(self, name, content):
+        """Saves a file for `mc`; a dictionary becomes JSON."""
+        path = self.folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(content if isinstance(content, str) else json.dumps(content), encoding="utf-8")
+
+    def run(self, command, keys=ROOT, stdin="", seconds=60):
+        """Returns the exit code, or None after the time is up, and the output."""
+        host = self.url.replace("//", f"//{':'.join(keys)}@")
+        variables = QUIET | {"HOME": str(self.folder), "MC_HOST_s3": host}
+        try:
+            done = subprocess.run(command, env=variables, cwd=self.folder, input=stdin.encode(), timeout=seconds,
+                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+            return done.returncode, done.stdout.decode(errors="replace")
+        except subprocess.TimeoutExpired as late:
+            return None, (late.stdout or b"").decode(errors="replace")
+
+    def mc(self, line, pick=None, **how):
+        """The outcome is `ok` with the stable output, or the server's error code. `pick` reduces the output's objects."""
+        code, text = self.run(["mc", "--json", *shlex.split(line)], **how)
+        text = text.replace(str(self.folder), "").replace(str(self.port), "PORT")
+        if code or '"status":"error"' in text:
+            error = re.search(r'"Code":"(\w+)"', text)
+            return Step(f"mc {line}", f"fails {error[1] if error else ''}".strip())
+        try:
+            output = [json.loads(row) for row in text.splitlines() if row.strip()]
+            text = json.dumps(stable(pick(output) if pick else output), sort_keys=True, ensure_ascii=False)
+        except json.JSONDecodeError:
+            text = text.strip()
+        return Step(f"mc {line}", f"{'waits' if code is None else 'ok'} {text}")
+
+    def prepare(self, *lines):
+        for line in lines:
+            code, text = self.run(["mc", *shlex.split(line)])
+            assert code == 0, f"mc {line}: {text}"
+
+    def send(self, method, path, keys=ROOT, **how):
+        return send(self.url + path, method, keys, **how)
+
+    def request(self, method, path, keys=ROOT, **how):
+        status, _, text = self.send(method, path, keys, **how)
+        return Step(f"{method} {path} {how.get('headers') or ''} by {keys[0][:4] if keys else 'anybody'}", outcome_of(status, text))
+
+
+def policy(*statements):
+    return {"Version": "2012-10-17", "Statement": list(statements)}
+
+
+def allow(actions, *resources, **more):
+    """A statement on S3 resources that are named without their ARN's beginning."""
+    statement = {"Effect": "Allow", "Action": actions.split()}
+    return statement | ({"Resource": [f"arn:aws:s3:::{name}" for name in resources]} if resources else {}) | more
