@@ -88,8 +88,9 @@ internal static class PolicyRules
             return (default, Denial.NotInTrustPolicy);
         }
 
-        // Such a session has its user's ARN, so a bucket policy that names the user would lift the session's limit.
-        if (who is { Kind: PrincipalKind.User, IssuedAt: not null } && !results.Session.IsAllowed)
+        // Such a session has its caller's identity, so a policy or an ACL that names the caller would lift its limit.
+        if (who is { Kind: PrincipalKind.User or PrincipalKind.Account, IssuedAt: not null }
+            && !results.Session.IsAllowed)
         {
             return (default, Denial.NotInSessionPolicy);
         }
