@@ -42,6 +42,8 @@ internal sealed record RouterServices(
 
     public NotFoundCache NotFounds { get; } = new(Options, Time);
 
+    public PendingChanges PendingChanges { get; } = new();
+
     /// <summary>
     /// Encryption adds 0.02% to the round sizes that clients use, which must not cost another buffer or request.
     /// </summary>

@@ -86,7 +86,8 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             services,
             replicas,
             tracker,
-            (replica, token) => services.Peers.UpdateTtlAsync(replica.Node, request, token));
+            (replica, token) => services.PendingChanges.TrackAsync(
+                request.Id, replica, services.Peers.UpdateTtlAsync(replica.Node, request, token)));
         await fanOut.Decided;
         if (tracker.Reached)
         {
@@ -124,7 +125,8 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             services,
             asked,
             tracker,
-            (replica, token) => services.Peers.UndeleteAsync(replica.Node, request, token));
+            (replica, token) => services.PendingChanges.TrackAsync(
+                request.Id, replica, services.Peers.UndeleteAsync(replica.Node, request, token)));
         await fanOut.Decided;
         if (tracker.Reached)
         {

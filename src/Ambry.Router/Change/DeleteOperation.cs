@@ -74,7 +74,8 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             services,
             replicas,
             tracker,
-            (replica, token) => services.Peers.DeleteAsync(replica.Node, request, token));
+            (replica, token) => services.PendingChanges.TrackAsync(
+                id, replica, services.Peers.DeleteAsync(replica.Node, request, token)));
         await fanOut.Decided;
         if (tracker.Reached)
         {

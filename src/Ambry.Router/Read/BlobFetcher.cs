@@ -86,7 +86,7 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         }
 
         ReadSize size = ReadLatencies.SizeOf(answerBytes);
-        IReadOnlyList<Replica> pool = selector.ForGet(view, partition, request.Id.Origin, size);
+        IReadOnlyList<Replica> pool = selector.ForGet(view, partition, request.Id, size);
         var tracker = new OperationTracker(
             pool, partition, request.Id.Origin, services.Options.PutSuccessTarget, request.IncludeDeleted);
         var fetch = new FetchRequest(request, exactLength, answerBytes);

@@ -17,16 +17,17 @@ internal sealed class ReplicaSelector(RouterServices services)
     private const int OtherRank = 20;
     private const int MayNotVote = 1;
     private const int Slow = 2;
+    private const int Behind = 50;
     private const int Down = 100;
     private const int Offline = 200;
 
     /// <summary>
     /// Orders all replicas that may hold the blob: healthy local ones, the origin data centre, other data centres,
-    /// those marked down, and offline ones. Within a data centre, much slower nodes come last. Ties are shuffled.
+    /// those that a change of the blob is still on its way to, those marked down, and offline ones. Within a data
+    /// centre, much slower nodes come last. Ties are shuffled.
     /// </summary>
     /// <param name="sizeClass">The response's size class, within which latencies are compared.</param>
-    public IReadOnlyList<Replica> ForGet(
-        ClusterView view, Partition partition, DataCenterId origin, ReadSize sizeClass)
+    public IReadOnlyList<Replica> ForGet(ClusterView view, Partition partition, BlobId id, ReadSize sizeClass)
     {
         if (partition.OnlyCopy is { } only)
         {
@@ -42,9 +43,10 @@ internal sealed class ReplicaSelector(RouterServices services)
         {
             Replica replica = replicas[i];
             bool isLocal = replica.DataCenter == view.LocalDataCenter;
-            int rank = isLocal ? LocalRank : replica.DataCenter == origin ? OriginRank : OtherRank;
+            int rank = isLocal ? LocalRank : replica.DataCenter == id.Origin ? OriginRank : OtherRank;
             rank += ReplicaEligibility.MayVoteNotFound(replica.State) ? 0 : MayNotVote;
             rank += isLocal && services.Latencies.IsSlow(replica.Node, sizeClass, slowFrom) ? Slow : 0;
+            rank += services.PendingChanges.Contains(id, replica) ? Behind : 0;
             rank += services.FailureDetector.Look(replica) == ReplicaHealth.Down ? Down : 0;
             rank += ReplicaEligibility.AllowsLastResortGet(replica.State) ? Offline : 0;
             ranks[i] = (rank << 16) | services.Ids.NextInt(1 << 16);
