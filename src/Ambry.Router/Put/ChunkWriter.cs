@@ -43,7 +43,7 @@ internal sealed class ChunkWriter(
                 }
 
                 BlobId id = NewId(view, options, kind, partition.Id);
-                (last, QuorumTracker? tracker) = Send(partition, id, options, userMetadata, buffer);
+                (last, QuorumTracker? tracker) = Send(partition, id, options, userMetadata, buffer, slips > 0);
                 await (last?.Decided ?? Task.CompletedTask);
                 if (tracker is { Reached: true })
                 {
@@ -98,10 +98,15 @@ internal sealed class ChunkWriter(
     }
 
     private (FanOut? FanOut, QuorumTracker? Tracker) Send(
-        Partition partition, BlobId id, PutBlobOptions options, ReadOnlyMemory<byte> userMetadata, ChunkBuffer buffer)
+        Partition partition,
+        BlobId id,
+        PutBlobOptions options,
+        ReadOnlyMemory<byte> userMetadata,
+        ChunkBuffer buffer,
+        bool hasSlipped)
     {
         int target = partition.Redundancy.WriteQuorum(services.Options.PutSuccessTarget);
-        IReadOnlyList<Replica> replicas = selector.ForPut(partition, target);
+        IReadOnlyList<Replica> replicas = selector.ForPut(partition, target, hasSlipped);
         if (replicas.Count < target)
         {
             return (null, null);

@@ -60,7 +60,9 @@ internal sealed class ReplicaSelector(RouterServices services)
     /// The local replicas to write to: those thought to be down are left out when the others are enough for the quorum.
     /// Fewer than the target means that the partition cannot be written to.
     /// </summary>
-    public IReadOnlyList<Replica> ForPut(Partition partition, int successTarget)
+    /// <param name="hasSlipped">Whether the chunk missed a quorum already. No replica is left out then: a node that
+    /// is back stays marked down until its back-off ends, and one that just died is not marked yet.</param>
+    public IReadOnlyList<Replica> ForPut(Partition partition, int successTarget, bool hasSlipped)
     {
         if (partition.Redundancy.LocalCopies == 1)
         {
@@ -78,7 +80,11 @@ internal sealed class ReplicaSelector(RouterServices services)
             }
         }
 
-        up.AddRange(down.Take(Math.Max(0, successTarget - up.Count)));
+        if (hasSlipped || up.Count < successTarget)
+        {
+            up.AddRange(down);
+        }
+
         return up.Count > services.Options.PutParallelism ? up.GetRange(0, services.Options.PutParallelism) : up;
     }
 
