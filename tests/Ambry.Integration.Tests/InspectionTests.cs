@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using System.Text.Json;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -98,7 +99,7 @@ public sealed class InspectionTests
                 answers.Release();
             }
             catch (Exception fault) when (fault is HttpRequestException or AmazonS3Exception or IOException
-                or Amazon.Runtime.AmazonServiceException)
+                or Amazon.Runtime.AmazonServiceException or SocketException)
             {
                 return;
             }

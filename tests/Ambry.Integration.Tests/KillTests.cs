@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -92,7 +93,7 @@ public sealed class KillTests
                 }
             }
             catch (Exception fault) when (fault is HttpRequestException or AmazonS3Exception or IOException
-                or Amazon.Runtime.AmazonServiceException)
+                or Amazon.Runtime.AmazonServiceException or SocketException)
             {
                 return;
             }

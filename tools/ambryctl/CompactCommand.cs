@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
@@ -60,7 +61,7 @@ internal static class CompactCommand
             await io.Output.WriteLineAsync(body);
             return round.Failed == 0 ? 0 : ControlLine.Failed;
         }
-        catch (HttpRequestException fault)
+        catch (Exception fault) when (fault is HttpRequestException or SocketException)
         {
             await io.Error.WriteLineAsync($"ambryctl: not reachable at {admin}: {fault.Message}");
             return ControlLine.Failed;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net.Sockets;
 using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
@@ -60,7 +61,7 @@ internal static class HealthCommand
             using var answer = await http.GetAsync(new Uri(HealthApi.Ready.Template, UriKind.Relative), token);
             return (answer.IsSuccessStatusCode, (await answer.Content.ReadAsStringAsync(token)).Trim());
         }
-        catch (HttpRequestException fault)
+        catch (Exception fault) when (fault is HttpRequestException or SocketException)
         {
             return (false, $"not reachable at {http.BaseAddress}: {fault.Message}");
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -79,7 +80,7 @@ internal sealed class S3RegisterStore(AmazonS3Client s3, string bucket) : IRegis
     private static string? FaultOf(string what, Exception fault)
     {
         bool isAllowed = fault is AmazonServiceException { StatusCode: HttpStatusCode.ServiceUnavailable }
-            or HttpRequestException or TaskCanceledException or IOException
+            or HttpRequestException or TaskCanceledException or IOException or SocketException
             || fault is AmazonServiceException { InnerException: HttpRequestException or IOException };
         return isAllowed ? null : $"{what}: {fault.GetType().Name} {fault.Message}";
     }

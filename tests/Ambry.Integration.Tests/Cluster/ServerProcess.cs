@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ambry.Integration.Tests.Support;
@@ -91,7 +92,7 @@ internal sealed class ServerProcess : IAsyncDisposable
 
                 last = ready.IsSuccessStatusCode ? status : last;
             }
-            catch (Exception fault) when (fault is HttpRequestException or OperationCanceledException)
+            catch (Exception fault) when (fault is HttpRequestException or SocketException or OperationCanceledException)
             {
                 last = fault.Message;
             }

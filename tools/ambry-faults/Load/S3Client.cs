@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Ambry.Bench;
 
 namespace Ambry.Faults.Load;
@@ -78,7 +79,8 @@ internal sealed class S3Client : IDisposable
             byte[] content = await answer.Content.ReadAsByteArrayAsync();
             return new S3Answer(answer.StatusCode, content, answer.Headers.ETag?.Tag);
         }
-        catch (Exception fault) when (fault is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception fault) when (fault is HttpRequestException or IOException or SocketException
+            or OperationCanceledException)
         {
             return new S3Answer(null, [], null);
         }

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Status;
@@ -66,7 +67,7 @@ internal sealed class ClusterHealth : IDisposable
                     return $"{node.Name}: {fault}";
                 }
             }
-            catch (HttpRequestException fault)
+            catch (Exception fault) when (fault is HttpRequestException or SocketException)
             {
                 return $"{node.Name}: {fault.Message}";
             }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using Ambry.Admin.Api;
 using Ambry.Control.Access;
 using Ambry.Protocol;
@@ -114,7 +115,8 @@ internal sealed class AdminClient : IDisposable
             await CopyAsync(body, target, copied, timed);
             return new AdminAnswer(answer.StatusCode, [], null);
         }
-        catch (Exception fault) when (fault is HttpRequestException or UriFormatException or HttpIOException)
+        catch (Exception fault) when (fault is HttpRequestException or SocketException or UriFormatException
+            or HttpIOException)
         {
             return new AdminAnswer(null, [], $"broke off: {fault.Message}");
         }
@@ -160,7 +162,7 @@ internal sealed class AdminClient : IDisposable
             using HttpResponseMessage answer = await _http.SendAsync(request, timed.Token);
             return new AdminAnswer(answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(timed.Token), null);
         }
-        catch (Exception fault) when (fault is HttpRequestException or UriFormatException)
+        catch (Exception fault) when (fault is HttpRequestException or SocketException or UriFormatException)
         {
             return new AdminAnswer(null, [], $"not reachable: {fault.Message}");
         }
