@@ -31,12 +31,14 @@ internal sealed class MetricsText : IDisposable
                 listener.EnableMeasurementEvents(instrument, AddInstrument(instrument));
             }
         };
+
+        // The state is null if the instrument's meter is disposed during a scrape.
         _listener.SetMeasurementEventCallback<double>(
-            (_, value, tags, state) => ((InstrumentSeries)state!).Record(value, tags));
+            (_, value, tags, state) => (state as InstrumentSeries)?.Record(value, tags));
         _listener.SetMeasurementEventCallback<long>(
-            (_, value, tags, state) => ((InstrumentSeries)state!).Record(value, tags));
+            (_, value, tags, state) => (state as InstrumentSeries)?.Record(value, tags));
         _listener.SetMeasurementEventCallback<int>(
-            (_, value, tags, state) => ((InstrumentSeries)state!).Record(value, tags));
+            (_, value, tags, state) => (state as InstrumentSeries)?.Record(value, tags));
         _listener.Start();
     }
 

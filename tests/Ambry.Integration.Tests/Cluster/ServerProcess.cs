@@ -92,7 +92,8 @@ internal sealed class ServerProcess : IAsyncDisposable
 
                 last = ready.IsSuccessStatusCode ? status : last;
             }
-            catch (Exception fault) when (fault is HttpRequestException or SocketException or OperationCanceledException)
+            catch (Exception fault) when (fault is HttpRequestException or SocketException
+                or OperationCanceledException)
             {
                 last = fault.Message;
             }

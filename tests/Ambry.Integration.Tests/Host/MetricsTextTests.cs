@@ -27,6 +27,23 @@ public sealed class MetricsTextTests
     }
 
     [Fact]
+    public void A_meter_that_is_disposed_during_a_scrape_does_not_fail_it()
+    {
+        using var text = new MetricsText();
+        using var closing = new Meter("Ambry.Closing");
+        foreach (string name in (string[])["first", "second", "third"])
+        {
+            closing.CreateObservableGauge($"ambry.test.{name}", () =>
+            {
+                closing.Dispose();
+                return 1;
+            });
+        }
+
+        text.Render().ShouldContain("# TYPE ambry_test_first gauge");
+    }
+
+    [Fact]
     public void Measurements_of_all_processors_add_up_in_one_series()
     {
         using var text = new MetricsText();
