@@ -5,9 +5,11 @@ internal sealed class MalformedPolicyException(string message) : Exception(messa
 {
     private const int QuoteLengthMax = 120;
 
-    /// <param name="cause">The user's text, which is shortened and reduced to printable ASCII.</param>
+    /// <param name="cause">The user's text, which is shortened and keeps only printable ASCII and letters.</param>
     public MalformedPolicyException(string message, string cause)
-        : this($"{message}: {string.Concat(cause.Take(QuoteLengthMax).Select(c => c is >= ' ' and <= '~' ? c : '?'))}")
+        : this($"{message}: {string.Concat(cause.Take(QuoteLengthMax).Select(c => IsShown(c) ? c : '?'))}")
     {
     }
+
+    private static bool IsShown(char c) => c is >= ' ' and <= '~' || char.IsLetterOrDigit(c);
 }

@@ -8,7 +8,8 @@ internal static class PolicyJson
     /// <summary>A valid document has at most six levels.</summary>
     private const int DepthMax = 8;
 
-    private const string NotJson = "Policies must be valid JSON and the first byte must be '{'";
+    private const string Invalid = "Policies must be valid JSON";
+    private const string NotJson = Invalid + " and the first byte must be '{'";
 
     public static T Read<T>(string text, Func<JsonElement, T> read)
     {
@@ -21,14 +22,14 @@ internal static class PolicyJson
         }
         catch (JsonException fault)
         {
-            throw new MalformedPolicyException(
-                $"{NotJson}: a syntax error or more than {DepthMax} levels of nesting "
-                + $"at line {fault.LineNumber + 1}, byte {fault.BytePositionInLine + 1}");
+            throw new MalformedPolicyException(!text.AsSpan().TrimStart().StartsWith('{')
+                ? NotJson
+                : $"{Invalid}: {CauseOf(text)} at line {fault.LineNumber + 1}, byte {fault.BytePositionInLine + 1}");
         }
         catch (Exception fault) when (fault is InvalidOperationException or ArgumentException)
         {
             // System.Text.Json reports an unpaired surrogate in this way.
-            throw new MalformedPolicyException($"{NotJson}: a string is not valid Unicode");
+            throw new MalformedPolicyException($"{Invalid}: a string is not valid Unicode");
         }
     }
 
@@ -75,6 +76,25 @@ internal static class PolicyJson
 
     public static string? FindText(Dictionary<string, JsonElement> fields, string name) =>
         fields.TryGetValue(name, out var element) ? Text(element, name) : null;
+
+    private static string CauseOf(string text) =>
+        Parses(text, new() { MaxDepth = DepthMax, AllowTrailingCommas = true }) ? "a comma before the closing bracket"
+        : Parses(text, new() { MaxDepth = DepthMax, CommentHandling = JsonCommentHandling.Skip }) ? "a comment"
+        : Parses(text, default) ? $"more than {DepthMax} levels of nesting"
+        : "a syntax error";
+
+    private static bool Parses(string text, JsonDocumentOptions options)
+    {
+        try
+        {
+            JsonDocument.Parse(text, options).Dispose();
+            return true;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
 
     private static string Text(JsonElement element, string name) => element.ValueKind == JsonValueKind.String
         ? element.GetString()!

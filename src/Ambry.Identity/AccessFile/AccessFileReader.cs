@@ -4,6 +4,7 @@ using System.Text.Json;
 using Ambry.Access.Policies;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Query;
 
 namespace Ambry.Identity.AccessFile;
 
@@ -139,8 +140,23 @@ internal sealed class AccessFileReader
     private static PolicyDocument ReadDocument(FileNode node, PolicyKind kind)
     {
         string text = node.Scalar ?? node.ToJson()?.ToJsonString(PolicyText) ?? throw node.Fault("needs a policy");
-        return AccessFileException.At(node.Line, () => PolicyDocument.Parse(text, kind));
+        try
+        {
+            return PolicyDocument.Parse(text, kind);
+        }
+        catch (QueryException fault)
+        {
+            // Such a message ends with the text at fault.
+            long line = fault.Message.Split(": ", 2) is [_, var cause] ? FindLine(node, cause) ?? node.Line : node.Line;
+            throw new AccessFileException(line, fault.Message);
+        }
     }
+
+    private static long? FindLine(FileNode node, string text) => node.Scalar == text
+        ? node.Line
+        : (node.Sequence ?? []).Select(item => FindLine(item, text))
+            .Concat((node.Mapping ?? []).Select(entry => entry.Key == text ? entry.Line : FindLine(entry.Value, text)))
+            .FirstOrDefault(line => line is not null);
 
     private static IReadOnlyList<FileEntry> Distinct(IReadOnlyList<FileEntry> entries, Func<string, string> nameOf)
     {

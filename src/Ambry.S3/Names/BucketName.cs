@@ -34,7 +34,10 @@ public static class BucketName
     {
         if (!(allowsReserved ? IsWellFormed(name) : IsValid(name)))
         {
-            throw new S3Exception(S3Errors.InvalidBucketName) { Extras = [new("BucketName", name)] };
+            var message = IsWellFormed(name)
+                ? $"{S3Errors.InvalidBucketName.Message} AWS reserves the beginning or the end of this name."
+                : null;
+            throw new S3Exception(S3Errors.InvalidBucketName, message) { Extras = [new("BucketName", name)] };
         }
     }
 

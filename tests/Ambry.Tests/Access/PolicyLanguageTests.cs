@@ -41,6 +41,9 @@ public sealed class PolicyLanguageTests
     [InlineData("{}", "{'Bool':{'aws:SecureTransprot':false}}", "invalid condition key")]
     [InlineData("{}", "{'StringLike':{'s3:prefix':'a'}}", "Conditions do not apply")]
     [InlineData("{}", "[[[[[[[[[[]]]]]]]]]]", "levels of nesting")]
+    [InlineData("{}", "{},", "valid JSON: a comma before the closing bracket at line")]
+    [InlineData("{}", "{} /* none */", "valid JSON: a comment at line")]
+    [InlineData("'Allow'", "'Разрешить'", "Invalid effect: Разрешить")]
     public void A_fault_in_a_bucket_policy_is_named(string right, string wrong, string message)
     {
         var text = Document(Allow("GetObject", "b/*", "*")).Replace(right.Replace('\'', '"'), wrong.Replace('\'', '"'));
