@@ -89,8 +89,8 @@ internal static class PolicyRules
         }
 
         // Such a session has its caller's identity, so a policy or an ACL that names the caller would lift its limit.
-        if (who is { Kind: PrincipalKind.User or PrincipalKind.Account, IssuedAt: not null }
-            && !results.Session.IsAllowed)
+        var isOwnSession = who is { Kind: PrincipalKind.User or PrincipalKind.Account, IssuedAt: not null };
+        if ((isOwnSession || who.IsServiceAccount) && !results.Session.IsAllowed)
         {
             return (default, Denial.NotInSessionPolicy);
         }

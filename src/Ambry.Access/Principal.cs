@@ -60,6 +60,15 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     /// <summary>Further condition keys, such as the claims of an identity provider.</summary>
     public ConditionValues Keys { get; init; } = ConditionValues.Empty;
 
+    /// <summary>
+    /// Whether the key is a MinIO service account. It has its parent's identity, and <see cref="SessionPolicies"/> is
+    /// its own policy.
+    /// </summary>
+    public bool IsServiceAccount { get; init; }
+
+    /// <summary>Whether one of the caller's policies is read as MinIO reads it.</summary>
+    public bool HasMinioPolicy => Policies.Concat(SessionPolicies ?? []).Any(named => named.Policy.IsMinio);
+
     /// <summary>Whether the principal is an account or an identity in one.</summary>
     public bool IsOfAccount =>
         Kind is PrincipalKind.Account or PrincipalKind.User or PrincipalKind.RoleSession or PrincipalKind.FederatedUser;

@@ -21,6 +21,13 @@ internal sealed class ActionSet
         _s3 = new BitArray(S3Actions.All.Select(action => Matches(action.Name, budget: null)).ToArray());
     }
 
+    /// <summary>A set of S3 actions only.</summary>
+    public ActionSet(Func<S3Action, bool> contains)
+    {
+        _patterns = [];
+        _s3 = new BitArray(S3Actions.All.Select(contains).ToArray());
+    }
+
     public bool Contains(S3Action action) => _s3[action.Index];
 
     public bool Matches(in Evaluation evaluation) =>

@@ -44,6 +44,9 @@ public sealed class Policy
 
     public PolicyKind Kind { get; }
 
+    /// <summary>Whether the text was read with MinIO's grammar and its wider meaning.</summary>
+    public bool IsMinio { get; internal init; }
+
     /// <summary>Whether the policy is public in the sense of the public access block.</summary>
     public bool IsPublic { get; }
 
@@ -58,17 +61,22 @@ public sealed class Policy
     public IReadOnlyList<string> NamedOwners =>
         [.. _statements.SelectMany(statement => statement.Principals?.CanonicalIds ?? []).Distinct()];
 
-    internal bool IsEmpty => _statements.Length == 0;
+    public bool IsEmpty => _statements.Length == 0;
 
     /// <param name="error">A sentence for the client that names the first fault.</param>
     public static bool TryParse(
         string json, PolicyKind kind, [NotNullWhen(true)] out Policy? policy, [NotNullWhen(false)] out string? error) =>
-        TryRead(json, kind, bucket: null, out policy, out error);
+        TryRead(() => PolicyReader.Read(json, kind, bucket: null), out policy, out error);
+
+    /// <summary>Compiles an identity policy as MinIO reads it.</summary>
+    public static bool TryParseMinio(
+        string json, [NotNullWhen(true)] out Policy? policy, [NotNullWhen(false)] out string? error) =>
+        TryRead(() => MinioPolicyReader.Read(json), out policy, out error);
 
     /// <summary>Compiles a new bucket policy, and also rejects statements that cannot apply to the bucket.</summary>
     public static bool TryParseForBucket(
         string json, string bucket, [NotNullWhen(true)] out Policy? policy, [NotNullWhen(false)] out string? error) =>
-        TryRead(json, PolicyKind.Resource, bucket, out policy, out error);
+        TryRead(() => PolicyReader.Read(json, PolicyKind.Resource, bucket), out policy, out error);
 
     /// <summary>The size that counts against IAM's quotas: the characters other than white space.</summary>
     public static int SizeOf(string json) => json.Count(character => character is not (' ' or '\t' or '\r' or '\n'));
@@ -137,11 +145,11 @@ public sealed class Policy
         PolicyKind.Identity,
         bucket: null);
 
-    private static bool TryRead(string json, PolicyKind kind, string? bucket, out Policy? policy, out string? error)
+    private static bool TryRead(Func<Policy> read, out Policy? policy, out string? error)
     {
         try
         {
-            (policy, error) = (PolicyReader.Read(json, kind, bucket), null);
+            (policy, error) = (read(), null);
         }
         catch (MalformedPolicyException fault)
         {

@@ -49,13 +49,7 @@ internal static class PolicyReader
     private static Statement ReadStatement(JsonElement element, PolicySyntax syntax, string? bucket)
     {
         var fields = PolicyJson.Fields(element, "Statement", StatementFields);
-        var isDeny = PolicyJson.FindText(fields, "Effect") switch
-        {
-            "Allow" => false,
-            "Deny" => true,
-            null => throw new MalformedPolicyException("Missing required field Effect"),
-            var other => throw new MalformedPolicyException("Invalid effect", other),
-        };
+        var isDeny = IsDeny(fields);
         var isTrust = syntax.Kind == PolicyKind.Trust;
         var principal = Choose(fields, "Principal", NamesPrincipals(syntax.Kind));
         var action = Choose(fields, "Action", isWanted: true);
@@ -91,10 +85,18 @@ internal static class PolicyReader
         return statement;
     }
 
+    public static bool IsDeny(Dictionary<string, JsonElement> fields) => PolicyJson.FindText(fields, "Effect") switch
+    {
+        "Allow" => false,
+        "Deny" => true,
+        null => throw new MalformedPolicyException("Missing required field Effect"),
+        var other => throw new MalformedPolicyException("Invalid effect", other),
+    };
+
     private static bool IsOutsideSts(string action) => !action.StartsWith("sts:", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Finds a field or its negated form, exactly one of which must be present if it is wanted.</summary>
-    private static (JsonElement Value, bool IsNegated) Choose(
+    public static (JsonElement Value, bool IsNegated) Choose(
         Dictionary<string, JsonElement> fields, string name, bool isWanted) =>
         (fields.TryGetValue(name, out var plain), fields.TryGetValue("Not" + name, out var negated), isWanted) switch
         {
@@ -121,7 +123,7 @@ internal static class PolicyReader
             : throw new MalformedPolicyException("Invalid principal in policy", element.GetRawText());
     }
 
-    private static ArnPattern ReadResource(string text, PolicySyntax syntax)
+    public static ArnPattern ReadResource(string text, PolicySyntax syntax)
     {
         var fields = ArnPattern.Split(text);
         var isValid = fields is ["*"] or ["arn", .., "*"] or ["arn", not "", not "", _, _, not ""]
@@ -131,7 +133,7 @@ internal static class PolicyReader
             : throw new MalformedPolicyException("Policy has invalid resource", text);
     }
 
-    private static IEnumerable<Condition> ReadConditions(JsonElement block, PolicySyntax syntax)
+    public static IEnumerable<Condition> ReadConditions(JsonElement block, PolicySyntax syntax)
     {
         foreach (var (name, tests) in PolicyJson.Fields(block, "Condition"))
         {

@@ -36,9 +36,7 @@ internal sealed class Authorizer(
         var resource = isOfService ? Resource.Store : new Resource(call.BucketName, call.Target.Key);
         if (isOfService || kind == S3OperationKind.CreateBucket)
         {
-            await PrefetchDocumentAsync(call);
-            await RequireAsync(call, AccessTarget.Unowned(resource), found: null, ofSource: false);
-            CheckAccount(call);
+            await CheckUnownedAsync(call, resource);
             return;
         }
 
@@ -128,6 +126,19 @@ internal sealed class Authorizer(
     private static bool ConcernsExistingObject(OperationCall call) =>
         call.Target.IsObject && !OperationKeys.IsUpload(call)
         && call.Operation is not ({ Selector: "uploadId" } or { Kind: S3OperationKind.RenameObject });
+
+    private async ValueTask CheckUnownedAsync(OperationCall call, Resource resource)
+    {
+        await PrefetchDocumentAsync(call);
+
+        // The handler of a filtered list decides bucket by bucket.
+        if (call.Permissions.FindBucketFilter(call) is null)
+        {
+            await RequireAsync(call, AccessTarget.Unowned(resource), found: null, ofSource: false);
+        }
+
+        CheckAccount(call);
+    }
 
     private async ValueTask PrefetchDocumentAsync(OperationCall call)
     {

@@ -69,7 +69,7 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
             {
                 action = ask.ActionFor(target.VersionId);
                 var decision = Decide(call, action, target);
-                if (decision.Grant is null)
+                if (decision.Grant is null && !IsWaived(call, ask, target, decision))
                 {
                     return decision;
                 }
@@ -98,6 +98,39 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
         };
         return Decide(call, List, bucket) is { Grant: null } denied ? Deny(call, List, bucket, denied.Denial) : null;
     }
+
+    /// <summary>
+    /// The buckets that ListBuckets shows to a caller without the right to list all, as MinIO does. Null if the
+    /// operation is not filtered in this way.
+    /// </summary>
+    public Func<string, bool>? FindBucketFilter(OperationCall call)
+    {
+        if (call.Operation.Kind != S3OperationKind.ListBuckets || !call.Caller.HasMinioPolicy
+            || !IsMissingAllow(Decide(call, "s3:ListAllMyBuckets", AccessTarget.Unowned(Resource.Store))))
+        {
+            return null;
+        }
+
+        var listing = ConditionValues.Empty.With("s3:prefix", "").With("s3:delimiter", "/");
+        return bucket => Allows("s3:ListBucket", bucket) || Allows("s3:GetBucketLocation", bucket);
+
+        // Each bucket has a budget of its own, or a long list would lose its end.
+        bool Allows(string action, string bucket)
+        {
+            var target = AccessTarget.Unowned(new Resource(bucket, default)) with { Keys = listing };
+            var facts = new Facts(call.Owner) { Context = new RequestContext(call, target, KeysOf(call), options) };
+            return AccessRules.Decide(call.Caller, new Ask(action, target.Resource), facts, _state).Grant is not null;
+        }
+    }
+
+    private static bool IsMissingAllow(in Decision decision) =>
+        decision.Denial is Denial.NotInIdentityPolicy or Denial.NotInSessionPolicy;
+
+    /// <summary>At MinIO, the right to write covers the tags and the ignored ACL that come with the write.</summary>
+    private static bool IsWaived(OperationCall call, S3Ask ask, in AccessTarget target, in Decision decision) =>
+        ask.When is not null && IsMissingAllow(decision) && call.Caller.HasMinioPolicy
+        && (ask.Action == "s3:PutObjectTagging"
+            || (ask.Action == "s3:PutObjectAcl" && !target.Access.HasAcls));
 
     /// <summary>Like a canned ACL, a grant to the writer or the bucket's owner needs no right of its own.</summary>
     private static bool IsNeeded(OperationCall call, S3Ask ask, in AccessTarget target) => ask.When is null

@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 using Ambry.S3.Listing;
 using Ambry.S3.Operations;
 using Ambry.S3.Xml;
@@ -18,10 +19,11 @@ internal sealed class ListBucketsHandler(IObjectStore store, GatewayOptions opti
     {
         var query = ListBucketsQuery.Parse(call.Target.Query);
         var page = new List<XmlBucket>();
+        var mayShow = call.Permissions.FindBucketFilter(call);
         string? token = null;
         foreach (var bucket in await store.ListBucketsAsync(call.Aborted))
         {
-            if (bucket.Owner != call.Owner || !IsWanted(bucket, query))
+            if (bucket.Owner != call.Owner || !IsWanted(bucket, query) || mayShow?.Invoke(bucket.Name) == false)
             {
                 continue;
             }
@@ -33,6 +35,11 @@ internal sealed class ListBucketsHandler(IObjectStore store, GatewayOptions opti
             }
 
             page.Add(new XmlBucket(bucket.Name, bucket.CreatedAt, bucket.Region));
+        }
+
+        if (page.Count == 0 && mayShow is not null)
+        {
+            throw new S3Exception(S3Errors.AccessDenied);
         }
 
         // A bucket keeps its region when the configured one changes, so a name that finds a bucket is valid.

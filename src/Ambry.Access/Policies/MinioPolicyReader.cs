@@ -1,0 +1,145 @@
+using System.Collections.Frozen;
+using System.Text.Json;
+
+namespace Ambry.Access.Policies;
+
+/// <summary>
+/// Compiles an identity policy with MinIO's grammar and meaning; see docs/minio.md, "Policies". Its Allow statements
+/// reach only S3 and MinIO's admin API, never IAM or STS.
+/// </summary>
+internal static class MinioPolicyReader
+{
+    private const string AdminPrefix = "admin:";
+
+    private static readonly string[] DocumentFields = ["Version", "ID", "Statement"];
+
+    /// <summary>MinIO ignores Principal in a user's policy. Another name may be a misspelt Condition.</summary>
+    private static readonly string[] StatementFields =
+        ["Sid", "Effect", "Principal", "Action", "NotAction", "Resource", "NotResource", "Condition"];
+
+    /// <summary>Valid in a policy, although no request here asks for them.</summary>
+    private static readonly FrozenSet<string> OwnActions = S3Actions.Split(
+        "s3:",
+        "DeleteBucketCors ForceDeleteBucket HeadBucket ListenBucketNotification ListenNotification PutObjectFanOut "
+            + "ResetBucketReplicationState").ToFrozenSet();
+
+    /// <exception cref="MalformedPolicyException">The document is invalid.</exception>
+    public static Policy Read(string text)
+    {
+        text = text.TrimStart('\uFEFF');
+        return PolicyJson.Read(text, root =>
+        {
+            var fields = Fields(root, "Policy", DocumentFields);
+            if (PolicyJson.FindText(fields, "Version") is not (null or "" or "2012-10-17") and var version)
+            {
+                throw new MalformedPolicyException("The policy must contain a valid version string", version);
+            }
+
+            var syntax = new PolicySyntax(PolicyKind.Identity, hasVariables: true);
+            JsonElement[] items = fields.TryGetValue("Statement", out var list) ? PolicyJson.Items(list, "") : [];
+            Statement[] statements = [.. items.SelectMany(item => ReadStatement(item, syntax))];
+            return new Policy(text, PolicyKind.Identity, statements, syntax.ReadsObjectTags) { IsMinio = true };
+        });
+    }
+
+    /// <summary>Names match in any case. A null or an empty list counts as absent.</summary>
+    private static Dictionary<string, JsonElement> Fields(JsonElement element, string name, string[] known)
+    {
+        var fields = new Dictionary<string, JsonElement>();
+        foreach (var (key, value) in PolicyJson.Fields(element, name))
+        {
+            var field = Array.Find(known, one => one.Equals(key, StringComparison.OrdinalIgnoreCase))
+                ?? throw new MalformedPolicyException("Unknown field", key);
+            var isEmpty = value.ValueKind == JsonValueKind.Null
+                || (value.ValueKind == JsonValueKind.Array && value.GetArrayLength() == 0);
+            if (!isEmpty && !fields.TryAdd(field, value))
+            {
+                throw new MalformedPolicyException("Policy has a duplicate key", key);
+            }
+        }
+
+        return fields;
+    }
+
+    /// <summary>Returns up to three statements: for the admin API, for objects, and for buckets.</summary>
+    private static List<Statement> ReadStatement(JsonElement element, PolicySyntax syntax)
+    {
+        var fields = Fields(element, "Statement", StatementFields);
+        var isDeny = PolicyReader.IsDeny(fields);
+        var action = PolicyReader.Choose(fields, "Action", isWanted: true);
+        var names = Array.ConvertAll(PolicyJson.Strings(action.Value, "Action"), CheckAction);
+        Condition[] conditions = fields.TryGetValue("Condition", out var block) ? ReadConditions(block, syntax) : [];
+
+        // Other services have no resources. An Allow counts only if it names the admin API.
+        var others = Array.FindAll(names, name => isDeny ? !Has(name, "s3:") : Has(name, AdminPrefix));
+        List<Statement> statements = others.Length > 0 && !action.IsNegated
+            ? [Create(new ActionSet(others, isNegated: false), ["*"], isNotResource: false)]
+            : [];
+        if (action.IsNegated || Array.Exists(names, name => name == "*" || Has(name, "s3:")))
+        {
+            var resource = PolicyReader.Choose(fields, "Resource", isWanted: true);
+            var resources = Array.ConvertAll(PolicyJson.Strings(resource.Value, "Resource"), CheckResource);
+            var named = new ActionSet(names, isNegated: false);
+            string[] buckets = [.. resources.Union(resources.Select(BucketOf).OfType<string>())];
+            var isSplit = buckets.Length > resources.Length;
+            statements.Add(Create(
+                new ActionSet(one => Covers(one) && !(isSplit && one.Scope == S3Scope.Bucket)),
+                resources,
+                resource.IsNegated));
+            if (isSplit)
+            {
+                var ofBuckets = new ActionSet(one => Covers(one) && one.Scope == S3Scope.Bucket);
+                statements.Add(Create(ofBuckets, buckets, resource.IsNegated));
+            }
+
+            bool Covers(S3Action one) => (named.Contains(one) || named.Contains(Unversioned(one))) != action.IsNegated;
+        }
+
+        return statements;
+
+        Statement Create(ActionSet actions, string[] resources, bool isNotResource) => new()
+        {
+            Sid = PolicyJson.FindText(fields, "Sid"),
+            IsDeny = isDeny,
+            Principals = null,
+            IsNotPrincipal = false,
+            Actions = actions,
+            Resources = Array.ConvertAll(resources, text => PolicyReader.ReadResource(text, syntax)),
+            IsNotResource = isNotResource,
+            Conditions = conditions,
+        };
+    }
+
+    private static bool Has(string name, string prefix) => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>MinIO asks for the same action with and without a version.</summary>
+    private static S3Action Unversioned(S3Action action) => action.Name == "s3:listbucketversions"
+        ? S3Actions.Find("s3:ListBucket")!
+        : S3Actions.Find(action.Name.Replace("objectversion", "object", StringComparison.Ordinal)) ?? action;
+
+    /// <summary>MinIO matches a bucket as "NAME/", so the pattern "NAME/*" covers the bucket itself.</summary>
+    private static string? BucketOf(string resource) =>
+        resource.Split('/', 2) is [var bucket, var key] && key.AsSpan().Trim('*').IsEmpty ? bucket : null;
+
+    private static string CheckAction(string name)
+    {
+        var pattern = new Wildcard(name.ToLowerInvariant());
+        var isKnown = Has(name, AdminPrefix) || Has(name, "kms:") || Has(name, "sts:")
+            || S3Actions.All.Select(action => action.Name).Concat(OwnActions).Any(known => pattern.Matches(known));
+        return isKnown ? name : throw new MalformedPolicyException("Policy has invalid action", name);
+    }
+
+    private static string CheckResource(string text) =>
+        text == "*" || (text.StartsWith(Arns.S3Prefix, StringComparison.Ordinal) && text != Arns.S3Prefix)
+            ? text
+            : throw new MalformedPolicyException("Policy has invalid resource", text);
+
+    /// <summary>A key that no request has, such as aws:groups, would silently disable a Deny.</summary>
+    private static Condition[] ReadConditions(JsonElement block, PolicySyntax syntax)
+    {
+        Condition[] conditions = [.. PolicyReader.ReadConditions(block, syntax)];
+        return Array.Find(conditions, condition => !S3ConditionKeys.IsKnown(condition.Key)) is { } unknown
+            ? throw new MalformedPolicyException("Policy has an invalid condition key", unknown.Key.Text)
+            : conditions;
+    }
+}
