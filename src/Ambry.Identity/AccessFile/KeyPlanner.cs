@@ -129,7 +129,7 @@ internal sealed class KeyPlanner(IamServices services, string source)
 
     /// <summary>Whether the key is this file's, or is left over from an interruption and signs nothing.</summary>
     private bool IsAvailable(IamAccount account, CredentialRecord key) =>
-        key.IamUserId is { } id
+        key is { IamUserId: { } id, Service: null }
         && (account.FindById<IamUser>(id) is not { } user || !user.AccessKeys.Contains(key.AccessKey)
             || (user.Source == source && user.FileKeys.Contains(key.AccessKey)));
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Access;
+using Ambry.Access.Policies;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.S3.Auth;
@@ -13,11 +14,12 @@ namespace Ambry.Identity.Accounts;
 /// <param name="secret">Null if this process cannot unseal it.</param>
 internal sealed class CachedKey(CredentialRecord record, string? secret)
 {
+    private readonly PolicyDocument? _policy = record.Service?.Policy is { } text ? new(text, isMinio: true) : null;
     private volatile Resolution? _last;
 
     public CredentialRecord Record => record;
 
-    /// <summary>Null if the key is disabled, or its IAM user is gone or does not list it.</summary>
+    /// <summary>Null if the key is disabled, or its IAM user is gone, disabled or does not list it.</summary>
     public S3Credential? Resolve(IamAccount account)
     {
         Resolution? last = _last;
@@ -32,9 +34,20 @@ internal sealed class CachedKey(CredentialRecord record, string? secret)
     private S3Credential? Open(IamAccount account, S3Credential? previous)
     {
         Principal? principal = record.IamUserId is null ? account.Owner.Principal
-            : account.FindById<IamUser>(record.IamUserId) is { } user && user.AccessKeys.Contains(record.AccessKey)
+            : account.FindById<IamUser>(record.IamUserId) is { IsDisabled: not true } user
+                && (record.Service is not null || user.AccessKeys.Contains(record.AccessKey))
                 ? account.PrincipalOf(user)
             : null;
+        if (principal is not null && record.Service is { } service)
+        {
+            principal = principal with
+            {
+                IsServiceAccount = true,
+                ExpiresAt = service.ExpiresAt,
+                SessionPolicies = _policy is null ? null : [new(record.AccessKey, _policy.Compile(PolicyKind.Session))],
+            };
+        }
+
         return principal is null || secret is null || !record.IsEnabled ? null
             : ReferenceEquals(previous?.Principal, principal) ? previous
             : new S3Credential(record.AccessKey, Encoding.UTF8.GetBytes(secret), principal);

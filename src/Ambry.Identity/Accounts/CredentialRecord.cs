@@ -1,5 +1,7 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text.Json;
+using Ambry.Identity.Iam.Storage;
 using Ambry.Identity.Secrets;
 
 namespace Ambry.Identity.Accounts;
@@ -30,6 +32,11 @@ internal sealed record CredentialRecord(
     /// </summary>
     private const string IamPrefix = "iam.";
 
+    /// <summary>The same for a service account, whose limits an earlier release would ignore.</summary>
+    private const string ServicePrefix = "service.";
+
+    private const string ServiceName = "serviceAccount";
+
     /// <summary>The secret as sealed by <see cref="KeyRing"/>; null when it is stored in plaintext.</summary>
     public string? SealedSecret { get; init; }
 
@@ -43,6 +50,9 @@ internal sealed record CredentialRecord(
 
     /// <summary>The unique id of an IAM user in that account; null for a key of the account itself.</summary>
     public string? IamUserId { get; init; }
+
+    /// <summary>Null for an ordinary key.</summary>
+    public ServiceAccount? Service { get; init; }
 
     public string SettingName => Prefix + AccessKey;
 
@@ -64,7 +74,13 @@ internal sealed record CredentialRecord(
                 json.WriteString("iamUserId", IamUserId);
             }
 
-            string prefix = IamUserId is null ? "" : IamPrefix;
+            if (Service is not null)
+            {
+                json.WritePropertyName(ServiceName);
+                json.WriteRawValue(IamCodec.Write(Service));
+            }
+
+            string prefix = PrefixOf(IamUserId, Service);
             if (SealedSecret is not null)
             {
                 json.WriteString(prefix + SealedSecretName, SealedSecret);
@@ -92,7 +108,10 @@ internal sealed record CredentialRecord(
             JsonElement root = json.RootElement;
             string accessKey = settingName[Prefix.Length..];
             (string? userId, string? iamUserId) = (FindText(root, "userId"), FindText(root, "iamUserId"));
-            string prefix = iamUserId is null ? "" : IamPrefix;
+            ServiceAccount? service = root.TryGetProperty(ServiceName, out JsonElement limits)
+                ? IamCodec.TryRead<ServiceAccount>(JsonMarshal.GetRawUtf8Value(limits).ToArray())
+                : null;
+            string prefix = PrefixOf(iamUserId, service);
             string? box = FindText(root, prefix + SealedSecretName);
             string? secret = box is null
                 ? root.GetProperty(prefix + (userId is null ? RootSecretName : UserSecretName)).GetString()
@@ -108,6 +127,7 @@ internal sealed record CredentialRecord(
                     UserId = userId,
                     IamUserId = iamUserId,
                     SealedSecret = box,
+                    Service = service,
                 }
                 : null;
         }
@@ -118,6 +138,9 @@ internal sealed record CredentialRecord(
             return null;
         }
     }
+
+    private static string PrefixOf(string? iamUserId, ServiceAccount? service) =>
+        service is not null ? ServicePrefix : iamUserId is not null ? IamPrefix : "";
 
     private static string? FindText(JsonElement root, string name) =>
         root.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;

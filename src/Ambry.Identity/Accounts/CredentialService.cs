@@ -35,6 +35,7 @@ internal sealed class CredentialService(ISystemSettings settings, SecretSeal sea
         {
             UserId = wanted.UserId,
             IamUserId = wanted.IamUserId,
+            Service = wanted.Service,
         };
         (CredentialRecord? stored, string? fault) = await seal.CloseAsync(record, settings, token);
         if (stored is null)
@@ -64,19 +65,34 @@ internal sealed class CredentialService(ISystemSettings settings, SecretSeal sea
 
     /// <returns>NoSuchKey when there is none.</returns>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
-    public async ValueTask<MetadataError> EnableAsync(string accessKey, bool isEnabled, CancellationToken token)
+    public ValueTask<MetadataError> EnableAsync(string accessKey, bool isEnabled, CancellationToken token) =>
+        ChangeAsync(accessKey, record => record with { IsEnabled = isEnabled }, secretKey: null, token);
+
+    /// <param name="change">Runs again if another change comes first. Null counts as a missing key.</param>
+    /// <param name="secretKey">A valid new secret; null keeps the present one.</param>
+    /// <returns>NoSuchKey when there is none.</returns>
+    /// <exception cref="IOException">The settings cannot be read, or the secret cannot be sealed.</exception>
+    public async ValueTask<MetadataError> ChangeAsync(
+        string accessKey, Func<CredentialRecord, CredentialRecord?> change, string? secretKey, CancellationToken token)
     {
         for (int attempt = 0; attempt < AttemptsMax; attempt++)
         {
             string name = CredentialRecord.Prefix + accessKey;
             if (await settings.FindAsync(name, token) is not { } setting
-                || CredentialRecord.TryParse(name, setting.Value) is not { } record)
+                || CredentialRecord.TryParse(name, setting.Value) is not { } record
+                || change(record) is not { } changed)
             {
                 return MetadataError.NoSuchKey;
             }
 
-            byte[] changed = (record with { IsEnabled = isEnabled }).ToJson();
-            SettingResult kept = await settings.PutAsync(name, changed, setting.Version, token);
+            if (secretKey is not null)
+            {
+                (CredentialRecord? stored, string? fault) =
+                    await seal.CloseAsync(changed with { SecretKey = secretKey, SealedSecret = null }, settings, token);
+                changed = stored ?? throw new IOException(fault);
+            }
+
+            SettingResult kept = await settings.PutAsync(name, changed.ToJson(), setting.Version, token);
             if (kept.Error != MetadataError.PreconditionFailed)
             {
                 return kept.Error;

@@ -19,7 +19,7 @@ internal interface IKeyCache
     /// <summary>A stored key, even a disabled one; null if the copy has none.</summary>
     CredentialRecord? FindRecord(string accessKey);
 
-    /// <summary>The stored keys of an account itself, disabled ones too, without those of its IAM users.</summary>
+    /// <summary>An account's own stored keys, disabled ones too, without users' keys and service accounts.</summary>
     IReadOnlyList<CredentialRecord> ListOwnKeys(string accountId);
 
     /// <summary>Reloads keys and accounts from the settings.</summary>

@@ -27,6 +27,9 @@ internal sealed record NewCredential(string? AccessKey, string? SecretKey)
     /// <summary>The unique id of an IAM user in that account; null for a key of the account itself.</summary>
     public string? IamUserId { get; init; }
 
+    /// <summary>Null for an ordinary key.</summary>
+    public ServiceAccount? Service { get; init; }
+
     public string Note { get; init; } = "";
 
     /// <summary>A one-line validation error; null when the request is valid.</summary>

@@ -46,7 +46,12 @@ internal static class IamPrincipals
 
     private static IEnumerable<NamedPolicy> GroupPoliciesOf(IamAccount account, IamIdentity identity) =>
         ((identity as IamUser)?.GroupIds ?? []).SelectMany(
-            id => account.FindById<IamGroup>(id) is { } group ? PoliciesOf(account, group) : [Unreadable(id)]);
+            id => account.FindById<IamGroup>(id) switch
+            {
+                null => [Unreadable(id)],
+                { IsDisabled: true } => [],
+                var group => PoliciesOf(account, group),
+            });
 
     private static NamedPolicy Unreadable(string id) => new($"{id} (unreadable)", Policy.DenyAll);
 }

@@ -127,11 +127,14 @@ internal sealed class QueryEndpoint(
                     + "credentials from GetSessionToken or GetFederationToken cannot call IAM.");
         }
 
-        return credential;
+        // A session or a new key would outlive the service account's policy and expiry.
+        return credential.Principal.IsServiceAccount && action.Name != "GetCallerIdentity"
+            ? throw new QueryException(QueryErrors.AccessDenied, $"A service account cannot call {action.Name}.")
+            : credential;
     }
 
     /// <summary>Grows with the bytes received, so that a stated length alone reserves no memory.</summary>
-    private static async ValueTask<byte[]> ReadBodyAsync(HttpContext http)
+    public static async ValueTask<byte[]> ReadBodyAsync(HttpContext http)
     {
         using var body = new MemoryStream();
         byte[] buffer = new byte[ReadBytes];

@@ -185,7 +185,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
     private bool TakeKey(string accessKey, Setting? setting)
     {
-        if (_keys.GetValueOrDefault(accessKey)?.Record is { IamUserId: null } old)
+        if (_keys.GetValueOrDefault(accessKey)?.Record is { IamUserId: null, Service: null } old)
         {
             _ownKeys[AccountOf(old)] = _ownKeys[AccountOf(old)].Remove(accessKey);
         }
@@ -197,7 +197,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         }
 
         _keys[accessKey] = new CachedKey(record, record.IsEnabled ? TryOpen(record) : null);
-        if (record.IamUserId is null)
+        if (record is { IamUserId: null, Service: null })
         {
             _ownKeys[AccountOf(record)] = _ownKeys.GetValueOrDefault(AccountOf(record), []).Add(accessKey);
         }

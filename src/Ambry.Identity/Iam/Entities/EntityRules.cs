@@ -39,7 +39,8 @@ internal static partial class EntityRules
             case ManagedPolicy policy:
                 CheckDescription(policy.Description);
                 Limit(policy.Versions.Count, VersionsMax, "VersionsPerPolicy");
-                Limit(policy.Versions.Max(version => version.Document.Size), ManagedSizeMax, "PolicySize");
+                int size = policy.Versions.Max(version => version.Document.IsMinio ? 0 : version.Document.Size);
+                Limit(size, ManagedSizeMax, "PolicySize");
                 break;
             default:
                 break;

@@ -10,6 +10,12 @@ internal abstract record IamIdentity : IamEntity
     /// <summary>The managed policy that is the permissions boundary. A group has none.</summary>
     public string? BoundaryId { get; init; }
 
+    /// <summary>
+    /// True or null. A disabled user's keys sign nothing, and a disabled group's policies do not apply. Only MinIO's
+    /// admin API sets it.
+    /// </summary>
+    public bool? IsDisabled { get; init; }
+
     internal override IEnumerable<string> References =>
         BoundaryId is null ? AttachedPolicyIds : AttachedPolicyIds.Append(BoundaryId);
 }
