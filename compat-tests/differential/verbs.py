@@ -78,6 +78,12 @@ SUCCEEDING = """
     ilm rule list s3/data
     ilm rule remove --all --force s3/data
     event list s3/data
+    admin info s3
+    admin user list s3
+    admin group list s3
+    admin policy list s3
+    admin accesskey list s3
+    quota info s3/data
     admin prometheus generate s3
     admin prometheus metrics s3
     rb --force s3/data
@@ -99,8 +105,6 @@ MISSING = {
     "Select": ["sql --query 'select * from s3object' s3/data/table.csv"],
     "Replication": ["admin replicate info s3"],
     "Administration": [
-        "admin info s3", "admin user list s3", "admin group list s3", "admin policy list s3", "admin accesskey list s3",
-        "quota info s3/data",
         "ilm tier list s3", "batch list s3", "idp openid list s3", "idp ldap list s3", "admin config get s3 region",
         "admin kms key list s3", "admin trace s3", "admin logs s3", "admin service unfreeze s3",
         "admin cluster iam export s3", "admin cluster bucket export s3/data"],

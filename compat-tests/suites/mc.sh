@@ -163,7 +163,7 @@ metrics() {
 }
 
 missing() {
-  refuses "use ambryctl" mc admin user add local someone some-password
+  refuses "see ambryctl" mc admin config get local region
   has "not supported" bash -c 'timeout 10 mc watch local/media 2>&1'
 }
 

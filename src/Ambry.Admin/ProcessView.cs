@@ -17,6 +17,7 @@ internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics,
     private static readonly AdminError NoStore =
         AdminError.NotFound("no metadata store here: it is starting, or this process neither has nor asks one");
 
+    private readonly long _startedAt = time.GetTimestamp();
     private volatile INodeComponents? _node;
 
     public ReadinessState Readiness { get; } = readiness;
@@ -24,6 +25,8 @@ internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics,
     public MetricsText Metrics { get; } = metrics;
 
     public TimeProvider Time { get; } = time;
+
+    public TimeSpan Uptime => Time.GetElapsedTime(_startedAt);
 
     /// <summary>Held while a backup is downloaded, because each pins a snapshot.</summary>
     public SemaphoreSlim BackupGate { get; } = new(1, 1);

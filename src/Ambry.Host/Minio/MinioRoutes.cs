@@ -1,7 +1,7 @@
 using System.Text;
 using Ambry.Admin;
 using Ambry.Admin.Api;
-using Ambry.Admin.Metrics;
+using Ambry.Admin.Minio;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Http;
@@ -9,18 +9,17 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Host.Minio;
 
 /// <summary>
-/// MinIO's health and metrics paths on the S3 listener. Signed and virtual-host requests go on to the gateway, so a
-/// bucket named "minio" keeps all its keys. Thread safe.
+/// MinIO's health, metrics and admin paths on the S3 listener. Other signed requests and those to a virtual host go on
+/// to the gateway, so a bucket named "minio" keeps all its keys. Thread safe.
 /// </summary>
-internal sealed class MinioRoutes(ServerOptions options, ServerNode node, ReadinessState readiness, MetricsText metrics)
+internal sealed class MinioRoutes(ServerOptions options, ServerNode node, ProcessView process, MinioAdminEndpoint admin)
 {
     private const string Bearer = "Bearer ";
 
-    private const string NoAdminApi =
-        """{"Code":"NotImplemented","Message":"Ambry.S3 does not have MinIO's admin API; use ambryctl"}""";
-
     private const string NoEvents =
         "<Error><Code>NotImplemented</Code><Message>Listening for events is not implemented</Message></Error>";
+
+    private string? Reason => process.Readiness.Reason;
 
     public static bool Claims(HttpRequest request) =>
         AsksForEvents(request) || request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
@@ -37,6 +36,11 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
 
         bool isOwn = request.Path.StartsWithSegments("/minio", StringComparison.Ordinal, out PathString rest)
             && !MinioOptions.NamesBucket(request.Host.Host, options.S3!.Gateway.Domains);
+        if (isOwn && rest.Value?.StartsWith("/admin/v", StringComparison.Ordinal) == true)
+        {
+            return AnswerAdminAsync(context, gateway);
+        }
+
         return (isOwn ? TryAnswerAsync(context, rest.Value ?? "") : null) ?? gateway(context);
     }
 
@@ -53,25 +57,25 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
             or "/prometheus/metrics" or "/metrics/v3"
         || path.StartsWith("/metrics/v3/", StringComparison.Ordinal);
 
-    /// <summary>The admin client signs like an S3 client, so only its name distinguishes its requests.</summary>
-    private static bool IsAdminCall(HttpRequest request, string path) =>
-        path.StartsWith("/admin/", StringComparison.Ordinal)
-        && request.Headers.UserAgent.ToString().Contains("madmin-go/", StringComparison.Ordinal);
-
     /// <summary>The response has one word, because the reasons name disks and folders.</summary>
     private static Task AnswerHealthAsync(HttpContext context, string? fault) => fault is null
         ? AdminServer.WriteAsync(context, StatusCodes.Status200OK, "ready")
         : AdminServer.WriteAsync(context, StatusCodes.Status503ServiceUnavailable, "unready");
 
+    /// <summary>Admin clients sign like S3 clients. Beside a bucket named "minio", only their name counts.</summary>
+    private async Task AnswerAdminAsync(HttpContext context, RequestDelegate gateway)
+    {
+        bool isAdmin = context.Request.Headers.UserAgent.ToString().Contains("madmin-go/", StringComparison.Ordinal)
+            || await process.Store.FindBucketAsync("minio", context.RequestAborted) is null;
+        await (isAdmin && node is { S3: { } s3, Iam: { } iam }
+            ? admin.InvokeAsync(context, s3, iam, node.Secrets.Accounts!.RootKeys.AccessKey)
+            : gateway(context));
+    }
+
     /// <summary>Null when the request belongs to S3.</summary>
     private Task? TryAnswerAsync(HttpContext context, string path)
     {
         HttpRequest request = context.Request;
-        if (IsAdminCall(request, path))
-        {
-            return AdminServer.WriteAsync(context, StatusCodes.Status501NotImplemented, NoAdminApi);
-        }
-
         if (!(HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) || IsSigned(request))
         {
             return null;
@@ -84,8 +88,8 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
                 AdminServer.WriteAsync(context, StatusCodes.Status412PreconditionFailed, "this is the only server"),
 
             // A full disk must not take the only server out of a load balancer: deletions make room.
-            "/health/ready" or "/health/cluster/read" => AnswerHealthAsync(context, readiness.Reason ?? node.Fault),
-            "/health/cluster" => AnswerHealthAsync(context, readiness.Reason ?? node.Fault ?? node.WriteFault),
+            "/health/ready" or "/health/cluster/read" => AnswerHealthAsync(context, Reason ?? node.Fault),
+            "/health/cluster" => AnswerHealthAsync(context, Reason ?? node.Fault ?? node.WriteFault),
             _ => IsMetrics(path) ? AnswerMetricsAsync(context) : null,
         };
     }
@@ -103,7 +107,7 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Readin
                 context, StatusCodes.Status403Forbidden, "send the token of 'mc admin prometheus generate'");
         }
 
-        byte[] text = Encoding.UTF8.GetBytes(metrics.Render());
+        byte[] text = Encoding.UTF8.GetBytes(process.Metrics.Render());
         return HttpExchange.SendAsync(
             context, HealthApi.Metrics.ContentType, Download.Of(text), context.RequestAborted);
     }

@@ -76,7 +76,8 @@ internal sealed class ServerProcess(ServerOptions options)
         AdminAccess access = await OpenAccessAsync(stop);
         var view = new ProcessView(readiness, metrics, TimeProvider.System);
         metrics.WatchReadiness(() => view.UnreadyCause);
-        AdminEndpoint.Serve(admin, new AdminDispatcher(AdminHandler.FindAll(), view, logs), access);
+        var dispatcher = new AdminDispatcher(AdminHandler.FindAll(), view, logs);
+        AdminEndpoint.Serve(admin, dispatcher, access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
         {
@@ -102,9 +103,8 @@ internal sealed class ServerProcess(ServerOptions options)
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
                 ServesInline = ProcessRuntime.ServesInline,
-                Middleware = options.Minio is null
-                    ? null
-                    : new(MinioRoutes.Claims, new MinioRoutes(options, node, readiness, metrics).InvokeAsync),
+                Middleware = options.Minio is null ? null : new(
+                    MinioRoutes.Claims, new MinioRoutes(options, node, view, new(view, dispatcher, logs)).InvokeAsync),
             };
             await listeners.StartAsync(options, node, logs, () => readiness.Reason, stop);
             readiness.SetReady();

@@ -12,7 +12,7 @@ internal static class AuthorizationHeader
     public static SignedRequest Read(S3Request request, string authorization, string? bodyHash = null)
     {
         var (credential, signedHeaders, signature) = ReadParts(authorization);
-        if (!CredentialScope.TryParse(credential, out var scope))
+        if (!CredentialScope.TryParse(credential, out var scope, mayLackRegion: bodyHash is not null))
         {
             throw AuthErrors.Malformed(false, $"the Credential is mal-formed; {AuthErrors.CredentialForm}");
         }

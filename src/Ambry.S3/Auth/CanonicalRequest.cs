@@ -25,7 +25,7 @@ internal sealed class CanonicalRequest : IDisposable
         Write("\n");
         CanonicalUri.WritePath(_text, question < 0 ? target : target[..question]);
         Write("\n");
-        CanonicalUri.WriteQuery(_text, question < 0 ? [] : target[(question + 1)..]);
+        CanonicalUri.WriteQuery(_text, question < 0 ? [] : target[(question + 1)..], signed.KeepsQueryOrder);
         Write("\n");
         foreach (var name in signed.SignedHeaders)
         {

@@ -33,7 +33,7 @@ internal static class CanonicalUri
     }
 
     /// <summary>Sorted by encoded name, then by encoded value; the signature itself is left out.</summary>
-    public static void WriteQuery(PooledText output, ReadOnlySpan<char> rawQuery)
+    public static void WriteQuery(PooledText output, ReadOnlySpan<char> rawQuery, bool keepsOrder = false)
     {
         // Nearly every client sends the parameters in the order it signed them, so they are written as they come.
         var start = output.Length;
@@ -52,7 +52,7 @@ internal static class CanonicalUri
             }
         }
 
-        if (!isSorted)
+        if (!isSorted && !keepsOrder)
         {
             RewriteSorted(output, start, parameters[..count]);
         }

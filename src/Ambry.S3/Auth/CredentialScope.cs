@@ -8,12 +8,14 @@ internal readonly record struct CredentialScope(
     public const string Aws4Request = "aws4_request";
 
     /// <summary>Parses from the right, because an access key may contain slashes.</summary>
-    public static bool TryParse(string credential, out CredentialScope scope)
+    /// <param name="mayLackRegion">MinIO's admin clients sign for S3 with an empty region.</param>
+    public static bool TryParse(string credential, out CredentialScope scope, bool mayLackRegion = false)
     {
         scope = default;
         var rest = credential.AsSpan();
         if (!TryTakeLast(ref rest, out var terminator) || !TryTakeLast(ref rest, out var service)
-            || !TryTakeLast(ref rest, out var region) || !TryTakeLast(ref rest, out var date) || rest.IsEmpty)
+            || !(TryTakeLast(ref rest, out var region) || (mayLackRegion && service is S3Service))
+            || !TryTakeLast(ref rest, out var date) || rest.IsEmpty)
         {
             return false;
         }

@@ -40,7 +40,7 @@ public sealed class S3Credential
     /// </summary>
     public string? SessionToken { get; init; }
 
-    /// <summary>The secret in UTF-8. Only signing reads it.</summary>
+    /// <summary>The secret in UTF-8. Only signing and sealing read it.</summary>
     internal ReadOnlySpan<byte> Secret => _secret;
 
     /// <summary>A keyed hash of the secret, which shows whether the secret has changed.</summary>

@@ -3,8 +3,8 @@ using Ambry.S3.Requests;
 namespace Ambry.S3.Auth;
 
 /// <summary>
-/// Requests to IAM and STS. Unlike in S3, the signature always covers the hash of the body, and any region is valid:
-/// clients sign IAM requests for us-east-1 wherever they run.
+/// Requests to IAM, STS and MinIO's admin API. Unlike in S3, the signature always covers the hash of the body, and any
+/// region is valid: clients sign IAM requests for us-east-1 wherever they run.
 /// </summary>
 public sealed partial class SignatureVerifier
 {
@@ -34,7 +34,16 @@ public sealed partial class SignatureVerifier
         CheckServiceScope(signed, service);
         var credential = await FindAsync(signed.Scope.AccessKey, signed.SessionToken, token);
         var key = SigningKeys.Derive(credential.Secret, signed.Scope.Date, signed.Scope.Region, service);
-        CheckSignature(request, signed, key);
+        try
+        {
+            CheckSignature(request, signed, key);
+        }
+        catch (Errors.S3Exception) when (signed.Scope.Region.Length == 0)
+        {
+            // MinIO's admin client leaves the values of a repeated parameter unsorted.
+            CheckSignature(request, signed with { KeepsQueryOrder = true }, key);
+        }
+
         CheckSession(signed.SessionToken, credential);
         return credential;
     }

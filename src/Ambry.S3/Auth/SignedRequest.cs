@@ -24,6 +24,9 @@ internal sealed record SignedRequest(
 
     private HashSet<string>? _names;
 
+    /// <summary>Whether the query's parameters were signed in the order sent, instead of sorted.</summary>
+    public bool KeepsQueryOrder { get; init; }
+
     /// <summary>In the order sent.</summary>
     public string[] SignedHeaders { get; } = SignedHeaderList.Split(';');
 

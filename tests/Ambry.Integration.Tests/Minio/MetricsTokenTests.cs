@@ -30,7 +30,9 @@ public sealed class MetricsTokenTests : IDisposable
         };
         await using var node = await ServerNode.OpenAsync(options, raw => raw, new NullLoggerFactory(), null, default);
         using var metrics = new MetricsText();
-        var routes = new MinioRoutes(options, node, new ReadinessState(), metrics);
+        var view = new ProcessView(new ReadinessState(), metrics, TimeProvider.System);
+        var logs = NullLoggerFactory.Instance;
+        var routes = new MinioRoutes(options, node, view, new(view, new AdminDispatcher([], view, logs), logs));
         var second = new RootCredentials("second-key", "second-key", FromEnvironment: true);
         var former = new Dictionary<string, string> { ["first-key"] = "first-key" };
 

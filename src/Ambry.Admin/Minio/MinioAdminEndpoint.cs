@@ -1,0 +1,160 @@
+using System.Collections.Frozen;
+using System.Text.Json;
+using Ambry.Gateway;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Query;
+using Ambry.S3.Auth;
+using Ambry.S3.Minio;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Admin.Minio;
+
+/// <summary>
+/// MinIO's admin API on the S3 listener: verifies the signature, runs the call, and writes its result or error. Changes
+/// run one at a time, because each takes several steps and opening its body takes 64 MiB. Thread safe.
+/// </summary>
+internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher dispatcher, ILoggerFactory logs)
+{
+    private const string Prefix = "/minio/admin/v3/";
+
+    private static readonly TimeSpan TurnWaitMax = TimeSpan.FromSeconds(30);
+
+    private static readonly FrozenDictionary<string, MinioOperation> Operations = MinioUsers.Operations
+        .Concat(MinioGroups.Operations).Concat(MinioPolicies.Operations).Concat(MinioAttachments.Operations)
+        .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations)
+        .ToFrozenDictionary(operation => operation.Route, StringComparer.Ordinal);
+
+    private readonly SemaphoreSlim _changing = new(1, 1);
+    private readonly AuditLog _audit = new(logs);
+
+    public async Task InvokeAsync(HttpContext http, S3Gateway gateway, IamServices iam, string rootUser)
+    {
+        var exchange = new Exchange(http, gateway.BeginServiceRequest(http), iam, rootUser);
+        QueryException? error = null;
+        try
+        {
+            await AnswerAsync(exchange);
+        }
+        catch (Exception exception)
+        {
+            error = exception as QueryException
+                ?? (exchange.Request.Translate(exception) is { } fault
+                    ? MinioErrors.Of(fault.Error.Code, fault.Error.Status, fault.Message)
+                    : null);
+            if (error is null)
+            {
+                return;
+            }
+
+            exchange.Request.AbandonBody();
+            http.Response.StatusCode = error.Error.Status;
+            exchange.Answer = JsonSerializer.SerializeToUtf8Bytes(
+                new { error.Error.Code, error.Message, RequestId = exchange.Request.Id });
+        }
+
+        // The typed operations write their own lines.
+        if (exchange.Call is { } call && exchange.Operation is { IsChange: true, Action: not "SetBucketQuota" })
+        {
+            string line = $"{http.Request.Method} {http.Request.Path}{http.Request.QueryString}";
+            _audit.Note(
+                AdminAccess.ToOperator(call.Credential.AccessKey, default),
+                http.Connection.RemoteIpAddress,
+                IamErrors.Quote(line),
+                http.Response.StatusCode,
+                call.Note is { } note ? IamErrors.Quote(note) : null,
+                isCutOff: false);
+        }
+
+        await WriteAsync(exchange);
+        exchange.Request.Finish(error?.Error.Code, exchange.Body.Length);
+    }
+
+    private static async Task WriteAsync(Exchange exchange)
+    {
+        HttpResponse response = exchange.Http.Response;
+        response.Headers.CacheControl = "no-store";
+        response.Headers["x-amz-request-id"] = exchange.Request.Id;
+        if (exchange.Answer.Length > 0)
+        {
+            response.ContentType = "application/json";
+            response.ContentLength = exchange.Answer.Length;
+            await response.Body.WriteAsync(exchange.Answer, CancellationToken.None);
+        }
+    }
+
+    private static async Task<S3Credential> AuthenticateAsync(Exchange exchange) =>
+        await exchange.Request.AuthenticateAsync("s3", exchange.Body) ?? throw MinioErrors.Denied();
+
+    private async Task AnswerAsync(Exchange exchange)
+    {
+        HttpRequest request = exchange.Http.Request;
+        string path = request.Path.Value!;
+
+        // Clients that speak version 4 repeat the call with version 3 after this status.
+        if (!path.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            throw MinioErrors.Of("XMinioAdminVersionMismatch", 426, "This server has version 3 of the admin API.");
+        }
+
+        MinioOperation operation = Operations.GetValueOrDefault($"{request.Method} {path[Prefix.Length..]}")
+            ?? throw MinioErrors.Of(
+                "NotImplemented", 501, "Ambry.S3 does not have this call of MinIO's admin API; see ambryctl --help.");
+        (exchange.Operation, exchange.Request.Operation) = (operation, $"MinioAdmin{operation.Action}");
+        exchange.Body = await QueryEndpoint.ReadBodyAsync(exchange.Http);
+        S3Credential credential = await AuthenticateAsync(exchange);
+        if (!operation.IsChange)
+        {
+            await RunAsync(exchange, operation, credential);
+            return;
+        }
+
+        if (!await _changing.WaitAsync(TurnWaitMax, exchange.Http.RequestAborted))
+        {
+            throw MinioErrors.Of("SlowDown", 503, "Too many changes are waiting; try again.");
+        }
+
+        try
+        {
+            // The change before this one may have revoked the caller.
+            await RunAsync(exchange, operation, await AuthenticateAsync(exchange));
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    private async Task RunAsync(Exchange exchange, MinioOperation operation, S3Credential credential)
+    {
+        MinioCall call = exchange.Call = new MinioCall(operation, exchange.Http, credential, exchange.Body)
+        {
+            Iam = exchange.Iam,
+            RootUser = exchange.RootUser,
+            Process = process,
+            Dispatcher = dispatcher,
+            Keys = exchange.Request.ReadKeys(),
+        };
+        object? result = await operation.Run(call);
+        if (!call.IsChecked)
+        {
+            throw new InvalidOperationException($"{operation.Route} did not check the caller's permission.");
+        }
+
+        byte[] json = result is null ? [] : JsonSerializer.SerializeToUtf8Bytes(result);
+        exchange.Answer = operation.IsSealed ? MinioPayload.Seal(credential, json) : json;
+        exchange.Http.Response.StatusCode = operation.Status;
+    }
+
+    /// <summary>The parts of a request that its response, log line and audit line need.</summary>
+    private sealed record Exchange(HttpContext Http, ServiceRequest Request, IamServices Iam, string RootUser)
+    {
+        public MinioOperation? Operation { get; set; }
+
+        public MinioCall? Call { get; set; }
+
+        public byte[] Body { get; set; } = [];
+
+        public byte[] Answer { get; set; } = [];
+    }
+}

@@ -1,0 +1,112 @@
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+
+namespace Ambry.Admin.Minio;
+
+/// <summary>Attaches policies to MinIO's users and groups, and lists the attachments.</summary>
+internal static class MinioAttachments
+{
+    private const string Attach = "AttachUserOrGroupPolicy";
+
+    public static readonly MinioOperation[] Operations =
+    [
+        new("POST idp/builtin/policy/attach", Attach, call => ChangeAsync(call, isAttach: true)) { IsSealed = true },
+        new("POST idp/builtin/policy/detach", Attach, call => ChangeAsync(call, isAttach: false)) { IsSealed = true },
+        new("PUT set-user-or-group-policy", Attach, ReplaceAsync),
+        new("GET idp/builtin/policy-entities", "ListUserPolicies", ListAsync) { IsSealed = true },
+    ];
+
+    private static async Task<object?> ChangeAsync(MinioCall call, bool isAttach)
+    {
+        call.Authorize(action: call.IsAllowed("UpdatePolicyAssociation") ? "UpdatePolicyAssociation" : null);
+        Association wanted = await call.OpenAsync<Association>();
+        if (wanted.Policies is null or [] || string.IsNullOrEmpty(wanted.User) == string.IsNullOrEmpty(wanted.Group))
+        {
+            throw MinioErrors.Invalid("Name at least one policy, and either a user or a group.");
+        }
+
+        call.Note = $"{wanted.User}{wanted.Group}: {string.Join(' ', wanted.Policies)}";
+        string[] changed = await call.ChangeAsync(edit =>
+        {
+            IamAccount account = edit.Account;
+            IamIdentity identity =
+                wanted.User is { Length: > 0 } user ? account.RequireUser(user) : account.RequireGroup(wanted.Group!);
+            ManagedPolicy[] policies =
+            [
+                .. wanted.Policies.Select(name => account.RequirePolicy(name ?? "")).Distinct()
+                    .Where(policy => identity.AttachedPolicyIds.Contains(policy.Id) != isAttach),
+            ];
+            IEnumerable<string> ids = policies.Select(policy => policy.Id);
+            ids = isAttach ? identity.AttachedPolicyIds.Union(ids) : identity.AttachedPolicyIds.Except(ids);
+            edit.Put(identity with { AttachedPolicyIds = [.. ids] });
+            return MinioEntities.Names(policies);
+        });
+        return changed.Length == 0
+            ? throw MinioErrors.Of("XMinioAdminPolicyChangeAlreadyApplied", 400, "The change is already in effect.")
+            : new
+            {
+                policiesAttached = isAttach ? changed : null,
+                policiesDetached = isAttach ? null : changed,
+                updatedAt = call.Iam.Time.GetUtcNow(),
+            };
+    }
+
+    /// <summary>The call of `mc admin policy set` and of Terraform's provider, which names all policies.</summary>
+    private static async Task<object?> ReplaceAsync(MinioCall call)
+    {
+        call.Authorize();
+        string name = call["userOrGroup"];
+        await call.ChangeAsync(edit =>
+        {
+            IamAccount account = edit.Account;
+            IamIdentity identity = call["isGroup"] == "true" ? account.RequireGroup(name) : account.RequireUser(name);
+            IEnumerable<string> ids = call["policyName"]
+                .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+                .Select(policy => account.RequirePolicy(policy).Id);
+            return edit.Put(identity with { AttachedPolicyIds = [.. ids.Distinct()] });
+        });
+        return null;
+    }
+
+    /// <summary>Without any name, lists all attachments by policy.</summary>
+    private static async Task<object?> ListAsync(MinioCall call)
+    {
+        call.Authorize();
+        IamAccount account = await call.ReadAccountAsync();
+        (string[] users, string[] groups, string[] names) = (call.All("user"), call.All("group"), call.All("policy"));
+        IEnumerable<ManagedPolicy?> policies = users.Length + groups.Length + names.Length > 0
+            ? names.Select(account.FindPolicy)
+            : account.List<ManagedPolicy>().Concat(BuiltInPolicies.OfMinio).Concat(BuiltInPolicies.All);
+        return new
+        {
+            timestamp = call.Iam.Time.GetUtcNow(),
+            userMappings = users.Select(account.FindExactly<IamUser>).OfType<IamUser>().Select(user => new
+            {
+                user = user.Name,
+                policies = OrNull(account.PolicyNames(user)),
+                memberOfMappings = OfGroups(account.GroupsOf(user)),
+            }).Where(mapping => mapping.policies is not null || mapping.memberOfMappings.Length > 0),
+            groupMappings = OfGroups(groups.Select(account.FindExactly<IamGroup>).OfType<IamGroup>()),
+            policyMappings = policies.OfType<ManagedPolicy>().Select(policy => new
+            {
+                policy = policy.Name,
+                users = Attached<IamUser>(policy),
+                groups = Attached<IamGroup>(policy),
+            }).Where(mapping => (mapping.users ?? mapping.groups) is not null),
+        };
+
+        object[] OfGroups(IEnumerable<IamGroup> found) =>
+        [
+            .. found.Where(group => group.AttachedPolicyIds.Count > 0)
+                .Select(group => new { group = group.Name, policies = account.PolicyNames(group) }),
+        ];
+
+        string[]? Attached<T>(ManagedPolicy policy)
+            where T : IamIdentity => OrNull(MinioEntities.Names(
+            account.ListReferrers(policy.Id).OfType<T>().Where(one => one.AttachedPolicyIds.Contains(policy.Id))));
+    }
+
+    private static string[]? OrNull(string[] names) => names.Length == 0 ? null : names;
+
+    private sealed record Association(string?[]? Policies, string? User, string? Group);
+}

@@ -1,0 +1,108 @@
+using System.Text.Json;
+using Ambry.Access;
+using Ambry.Admin.Api;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Query;
+using Ambry.S3.Auth;
+using Ambry.S3.Minio;
+using Microsoft.AspNetCore.Http;
+
+namespace Ambry.Admin.Minio;
+
+/// <summary>
+/// An authenticated call of MinIO's admin API as its handler sees it. Refusals throw <see cref="QueryException"/>.
+/// Not thread safe.
+/// </summary>
+internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Credential credential, byte[] body)
+{
+    /// <summary>Like Go's, this reader takes field names in any case.</summary>
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
+
+    public required IamServices Iam { get; init; }
+
+    public required ProcessView Process { get; init; }
+
+    public required AdminDispatcher Dispatcher { get; init; }
+
+    /// <summary>The root's access key, which MinIO takes for its name.</summary>
+    public required string RootUser { get; init; }
+
+    /// <summary>The condition keys of the request.</summary>
+    public required ConditionValues Keys { get; init; }
+
+    public S3Credential Credential => credential;
+
+    public Principal Caller => credential.Principal;
+
+    /// <summary>The IAM user behind the key; null for the root account.</summary>
+    public string? CallerUserId => Caller.Kind == PrincipalKind.User ? Caller.UniqueId : null;
+
+    public string Host => http.Request.Host.Value ?? "";
+
+    public byte[] Body => body;
+
+    /// <summary>Whether the handler has asked for a decision. No response is sent otherwise.</summary>
+    public bool IsChecked { get; private set; }
+
+    /// <summary>Extra detail for the audit line; never a secret.</summary>
+    public string? Note { get; set; }
+
+    /// <summary>A client that disconnects must not leave half a change.</summary>
+    public CancellationToken Token => operation.IsChange ? CancellationToken.None : http.RequestAborted;
+
+    private AccessState State => new(Iam.Keys.Iam.Root.Id);
+
+    /// <summary>Empty if the query lacks the parameter.</summary>
+    public string this[string name] => http.Request.Query[name].FirstOrDefault() ?? "";
+
+    public string[] All(string name) => [.. http.Request.Query[name].OfType<string>()];
+
+    public bool IsAllowed(string? action = null) =>
+        MinioAdminRules.Allows(Caller, $"admin:{action ?? operation.Action}", Keys, State);
+
+    /// <param name="isOwn">Whether the call concerns only the caller's own user or keys.</param>
+    public void Authorize(bool isOwn = false, string? action = null)
+    {
+        IsChecked = true;
+        if (!IsAllowed(action)
+            && !(isOwn && MinioAdminRules.AllowsOwn(Caller, $"admin:{action ?? operation.Action}", Keys, State)))
+        {
+            throw MinioErrors.Denied();
+        }
+    }
+
+    public ValueTask<IamAccount> ReadAccountAsync() => Iam.Store.ReadAsync(Iam.Keys.Iam.Root.Id, Token);
+
+    /// <summary>Runs a transaction on the root account. It may run more than once.</summary>
+    public ValueTask<T> ChangeAsync<T>(Func<IamEdit, T> change) =>
+        Iam.Store.ChangeAsync(Iam.Keys.Iam.Root.Id, change, Token);
+
+    /// <summary>Runs an operation of the admin listener, which this call's authorization stands for.</summary>
+    public Task<AdminResult<TResponse>> RunAsync<TRequest, TResponse>(
+        AdminOperation<TRequest, TResponse> typed, TRequest request)
+        where TRequest : class
+        where TResponse : class => Dispatcher.CallAsync(
+        typed,
+        request,
+        AdminAccess.ToOperator(credential.AccessKey, typed.Action.Right),
+        http.Connection.RemoteIpAddress,
+        Token);
+
+    public T Read<T>() => Parse<T>(body);
+
+    public async Task<T> OpenAsync<T>() => Parse<T>(
+        await MinioPayload.TryOpenAsync(credential, body)
+        ?? throw MinioErrors.BadBody("The body is not encrypted with the caller's secret key."));
+
+    private static T Parse<T>(byte[] json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<T>(json, Json) ?? throw MinioErrors.BadBody("The body is null.");
+        }
+        catch (JsonException fault)
+        {
+            throw MinioErrors.BadBody($"The body is not the JSON of this call, at {fault.Path}.");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+
+namespace Ambry.Admin.Minio;
+
+/// <summary>
+/// Finds and describes IAM entities as MinIO's admin API does. Its names have case and IAM's do not, so a name in
+/// another case finds nothing and cannot be created either. Pure.
+/// </summary>
+internal static class MinioEntities
+{
+    public static T? FindExactly<T>(this IamAccount account, string name)
+        where T : IamEntity => account.Find<T>(name) is { } found && found.Name == name ? found : null;
+
+    public static IamUser RequireUser(this IamAccount account, string name) =>
+        account.FindExactly<IamUser>(name) ?? throw MinioErrors.NoSuchUser(name);
+
+    public static IamGroup RequireGroup(this IamAccount account, string name) =>
+        account.FindExactly<IamGroup>(name) ?? throw MinioErrors.NoSuchGroup(name);
+
+    /// <summary>
+    /// Only a policy of this API overrides a built-in one. Otherwise a user who may only create IAM policies could have
+    /// a script attach its own as "readonly".
+    /// </summary>
+    public static ManagedPolicy? FindPolicy(this IamAccount account, string name)
+    {
+        ManagedPolicy? own = account.FindExactly<ManagedPolicy>(name);
+        ManagedPolicy? builtIn = BuiltInPolicies.Find(name);
+        return own is not { Document.IsMinio: true } && builtIn?.Name == name ? builtIn : own;
+    }
+
+    public static ManagedPolicy RequirePolicy(this IamAccount account, string name) =>
+        account.FindPolicy(name) ?? throw MinioErrors.NoSuchPolicy(name);
+
+    public static string[] PolicyNames(this IamAccount account, IamIdentity identity) =>
+        Names(identity.AttachedPolicyIds.Select(account.FindById<ManagedPolicy>));
+
+    public static IEnumerable<IamGroup> GroupsOf(this IamAccount account, IamUser user) =>
+        user.GroupIds.Select(account.FindById<IamGroup>).OfType<IamGroup>();
+
+    public static string[] Names(IEnumerable<IamEntity?> entities) =>
+        [.. entities.OfType<IamEntity>().Select(entity => entity.Name).Order(StringComparer.Ordinal)];
+
+    public static string StatusOf(IamIdentity identity) => identity.IsDisabled == true ? "disabled" : "enabled";
+
+    /// <summary>Returns the value of <see cref="IamIdentity.IsDisabled"/>.</summary>
+    public static bool? ReadStatus(string? status) => status switch
+    {
+        "enabled" => null,
+        "disabled" => true,
+        _ => throw MinioErrors.Invalid("The status is 'enabled' or 'disabled'."),
+    };
+}

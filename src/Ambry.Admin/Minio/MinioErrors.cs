@@ -1,0 +1,31 @@
+using Ambry.Identity.Iam;
+using Ambry.Identity.Query;
+
+namespace Ambry.Admin.Minio;
+
+/// <summary>The errors of MinIO's admin API, under the codes that its clients and scripts test.</summary>
+internal static class MinioErrors
+{
+    public static QueryException Denied() => Of("AccessDenied", 403, "Access Denied.");
+
+    public static QueryException NoSuchUser(string name) => Missing("XMinioAdminNoSuchUser", "user", name);
+
+    public static QueryException NoSuchGroup(string name) => Missing("XMinioAdminNoSuchGroup", "group", name);
+
+    public static QueryException NoSuchPolicy(string name) => Missing("XMinioAdminNoSuchPolicy", "policy", name);
+
+    public static QueryException NoSuchKey(string name) =>
+        Missing("XMinioInvalidIAMCredentials", "service account", name);
+
+    public static QueryException NoSuchBucket(string name) => Missing("NoSuchBucket", "bucket", name);
+
+    public static QueryException Invalid(string message) => Of("XMinioAdminInvalidArgument", 400, message);
+
+    public static QueryException BadBody(string message) => Of("XMinioAdminConfigBadJSON", 400, message);
+
+    public static QueryException Of(string code, int status, string message) =>
+        new(new QueryError(code, status), message);
+
+    private static QueryException Missing(string code, string kind, string name) =>
+        Of(code, 404, $"The {kind} '{IamErrors.Quote(name)}' does not exist.");
+}

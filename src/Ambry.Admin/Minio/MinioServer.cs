@@ -1,0 +1,113 @@
+using System.Globalization;
+using Ambry.Admin.Api;
+using Ambry.ClusterMap.Status;
+using Ambry.Metadata;
+
+namespace Ambry.Admin.Minio;
+
+/// <summary>The server's state and the buckets' quotas, through the operations of the admin listener.</summary>
+internal static class MinioServer
+{
+    public static readonly MinioOperation[] Operations =
+    [
+        new("GET info", "ServerInfo", DescribeAsync),
+        new("GET get-bucket-quota", "GetBucketQuota", GetQuotaAsync),
+        new("PUT set-bucket-quota", "SetBucketQuota", SetQuotaAsync),
+    ];
+
+    /// <summary>The first call starts the counters. It reports no objects until they have counted all.</summary>
+    private static async Task<object?> DescribeAsync(MinioCall call)
+    {
+        call.Authorize();
+        NodeStatus node = Require(await call.RunAsync(ClusterApi.GetStatus, new NoRequest()));
+        UsageList? usage = (await call.RunAsync(QuotaApi.GetUsage, new NoRequest())).Value;
+        if (usage is null && (await call.RunAsync(QuotaApi.CountUsage, new NoRequest())).Status == AdminStatus.Ok)
+        {
+            usage = (await call.RunAsync(QuotaApi.GetUsage, new NoRequest())).Value;
+        }
+
+        int online = node.Disks.Count(IsOnline);
+        return new
+        {
+            mode = "online",
+            buckets = new { count = (await call.Process.Store.ListBucketsAsync(call.Token)).Count },
+            objects = new { count = usage?.Buckets.Sum(bucket => bucket.Objects) ?? 0 },
+            usage = new { size = usage?.Buckets.Sum(bucket => bucket.Bytes) ?? 0 },
+            backend = new
+            {
+                backendType = "Erasure",
+                onlineDisks = online,
+                offlineDisks = node.Disks.Count - online,
+                totalSets = new[] { 1 },
+                totalDrivesPerSet = new[] { node.Disks.Count },
+            },
+            servers = new[] { DescribeServer(call, node) },
+        };
+    }
+
+    private static bool IsOnline(DiskStatus disk) => disk.State != "failed";
+
+    private static object DescribeServer(MinioCall call, NodeStatus node) => new
+    {
+        state = "online",
+        endpoint = call.Host,
+        uptime = (long)call.Process.Uptime.TotalSeconds,
+        version = $"Ambry.S3 {typeof(MinioServer).Assembly.GetName().Version!.ToString(3)}",
+        network = new Dictionary<string, string> { [call.Host] = "online" },
+        poolNumber = 1,
+        poolNumbers = new[] { 1 },
+        drives = node.Disks.Select((disk, index) => new
+        {
+            endpoint = disk.MountPath,
+            path = disk.MountPath,
+            state = IsOnline(disk) ? "ok" : "faulty",
+            totalspace = disk.CapacityBytes,
+            usedspace = Math.Max(0, disk.CapacityBytes - disk.FreeBytes),
+            availspace = disk.FreeBytes,
+            local = true,
+            disk_index = index,
+        }),
+    };
+
+    private static async Task<object?> GetQuotaAsync(MinioCall call)
+    {
+        call.Authorize();
+        return (await FindQuotaAsync(call)).Bytes is { } bytes
+            ? new { quota = bytes, size = bytes, quotatype = "hard" }
+            : new object();
+    }
+
+    /// <summary>A size of 0 lifts the limit. A limit on objects, which MinIO does not have, stays.</summary>
+    private static async Task<object?> SetQuotaAsync(MinioCall call)
+    {
+        call.Authorize();
+        BucketQuota wanted = call.Read<BucketQuota>();
+        long size = wanted.Size != 0 ? wanted.Size : wanted.Quota;
+        if (size < 0 || wanted.Rate != 0 || wanted.Requests != 0 || wanted.QuotaType is not (null or "" or "hard"))
+        {
+            throw MinioErrors.Invalid("A quota is a hard limit on bytes.");
+        }
+
+        string? objects = (await FindQuotaAsync(call)).Objects?.ToString(CultureInfo.InvariantCulture);
+        string? bytes = size == 0 ? null : size.ToString(CultureInfo.InvariantCulture);
+        Require((bytes ?? objects) is null
+            ? await call.RunAsync(QuotaApi.RemoveForBucket, new RemoveQuotaRequest(call["bucket"]))
+            : await call.RunAsync(QuotaApi.SetForBucket, new SetQuotaRequest(call["bucket"], bytes, objects)));
+        return null;
+    }
+
+    private static async Task<Quota> FindQuotaAsync(MinioCall call)
+    {
+        ShardedMetadataStore store = call.Process.Store;
+        BucketRecord bucket = await store.FindBucketAsync(call["bucket"], call.Token)
+            ?? throw MinioErrors.NoSuchBucket(call["bucket"]);
+        return (await store.Quotas.FindLimitedAsync(bucket, call.Token))?.Quota ?? default;
+    }
+
+    private static T Require<T>(AdminResult<T> result)
+        where T : class =>
+        result.Value ?? throw MinioErrors.Of($"XMinioAdmin{result.Status}", (int)result.Status, result.Error!.Message);
+
+    /// <param name="Quota">The name of the size in older clients.</param>
+    private sealed record BucketQuota(long Size, long Quota, long Rate, long Requests, string? QuotaType);
+}

@@ -1,0 +1,253 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Ambry.Identity.Accounts;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+
+namespace Ambry.Admin.Minio;
+
+/// <summary>
+/// MinIO's service accounts, which `mc` also calls access keys. A user manages its own without an Allow. Only the root
+/// manages the root's, because they reach the other accounts too.
+/// </summary>
+internal static class MinioServiceAccounts
+{
+    private const string List = "ListServiceAccounts";
+    private const int NameLengthMax = 32;
+
+    /// <summary>Every user may create keys, and all keys share the limit of the settings.</summary>
+    private const int PerParentMax = 1000;
+
+    public static readonly MinioOperation[] Operations =
+    [
+        new("PUT add-service-account", "CreateServiceAccount", AddAsync) { IsSealed = true },
+        new("POST update-service-account", "UpdateServiceAccount", UpdateAsync) { Status = 204 },
+        new("DELETE delete-service-account", "RemoveServiceAccount", RemoveAsync) { Status = 204 },
+        new("GET info-service-account", List, DescribeAsync) { IsSealed = true },
+        new("GET info-access-key", List, DescribeAsync) { IsSealed = true },
+        new("GET list-service-accounts", List, ListOfOneAsync) { IsSealed = true },
+        new("GET list-access-keys-bulk", List, ListOfSeveralAsync) { IsSealed = true },
+    ];
+
+    private static async Task<object?> AddAsync(MinioCall call)
+    {
+        call.Authorize(isOwn: true);
+        Creation wanted = await call.OpenAsync<Creation>();
+        IamAccount account = await call.ReadAccountAsync();
+        string? parentId = RequireParent(call, account, wanted.TargetUser);
+        (string accessKey, string secretKey) = (
+            wanted.AccessKey is null or "" ? RandomText(20).ToUpperInvariant() : wanted.AccessKey,
+            wanted.SecretKey is null or "" ? RandomText(40) : wanted.SecretKey);
+        MinioUsers.CheckKeys(accessKey, secretKey);
+        call.Note = $"service account {accessKey} of {NameOf(call, account, parentId)}";
+        var service = new ServiceAccount(
+            CheckName(wanted.Name) ?? "", ReadPolicy(wanted.Policy), ReadExpiry(call, wanted.Expiration));
+        var key = new NewCredential(accessKey, secretKey)
+        {
+            IamUserId = parentId,
+            Service = service,
+            Note = CheckDescription(wanted.Description ?? wanted.Comment) ?? "",
+        };
+        await ClaimNameAsync(call, account, accessKey);
+        EntityRules.Limit((await ListAsync(call))[parentId].Count() + 1, PerParentMax, "ServiceAccountsPerUser");
+        if ((await call.Iam.Credentials.CreateAsync(key, call.Token)).Answer is { Fault: { } fault } answer)
+        {
+            throw answer.IsTemporary ? new IOException(fault) : IamErrors.LimitExceeded(fault);
+        }
+
+        await call.Iam.RefreshKeysAsync([accessKey], call.Token);
+        return new { credentials = new { accessKey, secretKey, expiration = ExpiryOf(service) } };
+    }
+
+    private static string RandomText(int length) =>
+        RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", length);
+
+    private static async Task ClaimNameAsync(MinioCall call, IamAccount account, string accessKey)
+    {
+        // Left-over keys of other kinds stay: the IAM API may be about to list one.
+        CredentialRecord? taken = await call.Iam.Credentials.FindAsync(accessKey, call.Token);
+        if (call.Iam.Keys.IsConfigured(accessKey) || account.FindExactly<IamUser>(accessKey) is not null
+            || (taken is not null && (taken.Service is null || !MinioUsers.IsLeftOver(taken, account))))
+        {
+            throw MinioErrors.Of("XMinioIAMServiceAccountNotAllowed", 400, $"The name {accessKey} is taken.");
+        }
+
+        if (taken is not null)
+        {
+            await MinioUsers.DeleteKeyAsync(call, accessKey);
+        }
+    }
+
+    /// <summary>Fields that the request leaves out stay as they are. An empty policy removes the policy.</summary>
+    private static async Task<object?> UpdateAsync(MinioCall call)
+    {
+        CredentialRecord key = await RequireKeyAsync(call);
+        Update wanted = await call.OpenAsync<Update>();
+        string? secretKey = wanted.NewSecretKey is "" ? null : wanted.NewSecretKey;
+        if (secretKey is not null)
+        {
+            MinioUsers.CheckKeys(key.AccessKey, secretKey);
+        }
+
+        bool? isEnabled = wanted.NewStatus switch
+        {
+            null or "" => null,
+            "on" or "off" => wanted.NewStatus == "on",
+            var other => MinioEntities.ReadStatus(other) is null,
+        };
+        string? policy = ReadPolicy(wanted.NewPolicy);
+        DateTimeOffset? expiry = ReadExpiry(call, wanted.NewExpiration);
+        (string? name, string? description) = (CheckName(wanted.NewName), CheckDescription(wanted.NewDescription));
+        await MinioUsers.FinishAsync(
+            call, key.AccessKey, await call.Iam.Credentials.ChangeAsync(key.AccessKey, Change, secretKey, call.Token));
+        return null;
+
+        CredentialRecord? Change(CredentialRecord stored) =>
+            stored.Service is not { } service || stored.IamUserId != key.IamUserId ? null : stored with
+            {
+                IsEnabled = isEnabled ?? stored.IsEnabled,
+                Note = description ?? stored.Note,
+                Service = new ServiceAccount(
+                    name ?? service.Name,
+                    wanted.NewPolicy is null ? service.Policy : policy,
+                    wanted.NewExpiration is null ? service.ExpiresAt : expiry),
+            };
+    }
+
+    private static async Task<object?> RemoveAsync(MinioCall call)
+    {
+        await MinioUsers.DeleteKeyAsync(call, (await RequireKeyAsync(call)).AccessKey);
+        return null;
+    }
+
+    private static async Task<object?> DescribeAsync(MinioCall call)
+    {
+        CredentialRecord key = await RequireKeyAsync(call, isChange: false);
+        return Describe(call, await call.ReadAccountAsync(), key, isListed: false);
+    }
+
+    private static async Task<object?> ListOfOneAsync(MinioCall call)
+    {
+        IamAccount account = await call.ReadAccountAsync();
+        IEnumerable<CredentialRecord> keys = TryFindParent(call, account, call["user"], out string? parentId)
+            ? (await ListAsync(call))[parentId]
+            : [];
+        return new { accounts = keys.Select(key => Describe(call, account, key, isListed: true)) };
+    }
+
+    /// <summary>Sessions are not stored, so no user has any to list.</summary>
+    private static async Task<object?> ListOfSeveralAsync(MinioCall call)
+    {
+        IamAccount account = await call.ReadAccountAsync();
+        string[] names = call.All("users") is { Length: > 0 } named ? named : [""];
+        if (call["all"] == "true")
+        {
+            call.Authorize(action: "ListUsers");
+            names = [NameOf(call, account, null), .. MinioEntities.Names(account.List<IamUser>())];
+        }
+
+        ILookup<string?, CredentialRecord> keys = await ListAsync(call);
+        var found = new Dictionary<string, object>();
+        foreach (string name in names)
+        {
+            if (TryFindParent(call, account, name, out string? id) && call["listType"] != "sts-only"
+                && (keys.Contains(id) || call["listType"] != "svcacc-only"))
+            {
+                found[NameOf(call, account, id)] =
+                    new { serviceAccounts = keys[id].Select(key => Describe(call, account, key, isListed: true)) };
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>The root account's service accounts by the id of their user, which is null for the root.</summary>
+    private static async Task<ILookup<string?, CredentialRecord>> ListAsync(MinioCall call) =>
+        (await call.Iam.Credentials.ListAsync(call.Token))
+        .Where(key => key is { Service: not null, UserId: null }).ToLookup(key => key.IamUserId);
+
+    private static object Describe(MinioCall call, IamAccount account, CredentialRecord key, bool isListed) => new
+    {
+        accessKey = key.AccessKey,
+        parentUser = NameOf(call, account, key.IamUserId),
+        accountStatus = key.IsEnabled ? "on" : "off",
+        impliedPolicy = key.Service!.Policy is null,
+        policy = key.Service.Policy ?? "{}",
+        name = key.Service.Name,
+        description = key.Note,
+        expiration = isListed ? ExpiryOf(key.Service) : key.Service.ExpiresAt?.UtcDateTime,
+        userType = "Service Account",
+        userProvider = "builtin",
+    };
+
+    /// <summary>Authorizes the call for the key that the query names.</summary>
+    private static async Task<CredentialRecord> RequireKeyAsync(MinioCall call, bool isChange = true)
+    {
+        CredentialRecord? key = await call.Iam.Credentials.FindAsync(call["accessKey"], call.Token);
+        bool exists = key is { Service: not null, UserId: null }
+            && !MinioUsers.IsLeftOver(key, await call.ReadAccountAsync());
+        call.Authorize(isOwn: exists && key!.IamUserId == call.CallerUserId);
+        return !exists ? throw MinioErrors.NoSuchKey(call["accessKey"])
+            : isChange && key!.IamUserId is null && call.CallerUserId is not null ? throw MinioErrors.Denied()
+            : key!;
+    }
+
+    private static string? RequireParent(MinioCall call, IamAccount account, string? name) =>
+        !TryFindParent(call, account, name, out string? id) ? throw MinioErrors.NoSuchUser(name!)
+        : id is null && call.CallerUserId is not null ? throw MinioErrors.Denied()
+        : id;
+
+    /// <summary>Authorizes the call for a user's keys. No name means the caller.</summary>
+    private static bool TryFindParent(MinioCall call, IamAccount account, string? name, out string? id)
+    {
+        bool isSelf = name is null or "" || name == call.Credential.AccessKey;
+        id = isSelf ? call.CallerUserId : account.FindExactly<IamUser>(name!)?.Id;
+        bool exists = isSelf || id is not null || call.Iam.Keys.IsConfigured(name!);
+        call.Authorize(isOwn: exists && id == call.CallerUserId);
+        return exists;
+    }
+
+    private static string NameOf(MinioCall call, IamAccount account, string? userId) =>
+        userId is null ? call.RootUser : account.FindById<IamUser>(userId)?.Name ?? userId;
+
+    /// <summary>MinIO writes "never" as the start of 1970.</summary>
+    private static DateTime ExpiryOf(ServiceAccount service) => service.ExpiresAt?.UtcDateTime ?? DateTime.UnixEpoch;
+
+    private static DateTimeOffset? ReadExpiry(MinioCall call, DateTimeOffset? time) =>
+        time is null || time <= DateTimeOffset.UnixEpoch ? null
+        : time > call.Iam.Time.GetUtcNow() ? time
+        : throw MinioErrors.Invalid("The expiry must lie in the future.");
+
+    /// <summary>A policy without statements keeps the parent's rights, as at MinIO.</summary>
+    private static string? ReadPolicy(JsonElement? json) =>
+        json is { } element && PolicyDocument.ParseMinio(element.GetRawText()) is var document
+        && !document.Compile(default).IsEmpty
+            ? document.Text
+            : null;
+
+    private static string? CheckName(string? name) => name is null or "" ? null
+        : name.Length <= NameLengthMax && !name.Any(char.IsControl) ? name
+        : throw MinioErrors.Invalid($"A name has at most {NameLengthMax} printable characters.");
+
+    private static string? CheckDescription(string? text) => text is null or "" ? null
+        : (new NewCredential(null, null) { Note = text }).Fault is { } fault ? throw MinioErrors.Invalid(fault)
+        : text;
+
+    private sealed record Creation(
+        string? TargetUser,
+        string? AccessKey,
+        string? SecretKey,
+        JsonElement? Policy,
+        string? Name,
+        string? Description,
+        string? Comment,
+        DateTimeOffset? Expiration);
+
+    private sealed record Update(
+        string? NewSecretKey,
+        string? NewStatus,
+        JsonElement? NewPolicy,
+        string? NewName,
+        string? NewDescription,
+        DateTimeOffset? NewExpiration);
+}

@@ -1,0 +1,149 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Ambry.S3.Auth;
+using Konscious.Security.Cryptography;
+
+namespace Ambry.S3.Minio;
+
+/// <summary>
+/// The bodies that MinIO's admin API encrypts with the caller's secret key: a salt, an algorithm, a nonce, and
+/// authenticated chunks of 16 KiB. Pure, except for the random salt and nonce.
+/// </summary>
+public static class MinioPayload
+{
+    private const int KeyBytes = 32;
+    private const int SaltBytes = 32;
+    private const int NonceBytes = 8;
+    private const int HeaderBytes = SaltBytes + 1 + NonceBytes;
+    private const int ChunkBytes = 16 * 1024;
+    private const int TagBytes = 16;
+    private const int Pbkdf2Rounds = 8192;
+    private const byte LastChunk = 0x80;
+
+    private enum Algorithm : byte
+    {
+        Argon2AesGcm,
+        Argon2ChaCha20,
+        Pbkdf2AesGcm,
+    }
+
+    /// <summary>Uses PBKDF2, which every client and server reads and which needs no memory.</summary>
+    public static byte[] Seal(S3Credential credential, ReadOnlySpan<byte> plain)
+    {
+        int chunks = Math.Max(1, (plain.Length + ChunkBytes - 1) / ChunkBytes);
+        byte[] box = new byte[HeaderBytes + plain.Length + (chunks * TagBytes)];
+        RandomNumberGenerator.Fill(box.AsSpan(0, HeaderBytes));
+        box[SaltBytes] = (byte)Algorithm.Pbkdf2AesGcm;
+        using var cipher = new Cipher(box, DeriveWithPbkdf2(credential, box));
+        for (int i = 0; i < chunks; i++)
+        {
+            ReadOnlySpan<byte> chunk = plain[(i * ChunkBytes)..Math.Min(plain.Length, (i + 1) * ChunkBytes)];
+            Span<byte> target = box.AsSpan(HeaderBytes + (i * (ChunkBytes + TagBytes)), chunk.Length + TagBytes);
+            cipher.Encrypt(i + 1, isLast: i == chunks - 1, chunk, target);
+        }
+
+        return box;
+    }
+
+    /// <summary>Null if the body is damaged, cut short or sealed with another secret. May take 64 MiB.</summary>
+    public static async Task<byte[]?> TryOpenAsync(S3Credential credential, byte[] box)
+    {
+        if (box.Length < HeaderBytes + TagBytes || !Enum.IsDefined((Algorithm)box[SaltBytes]))
+        {
+            return null;
+        }
+
+        byte[] key = (Algorithm)box[SaltBytes] == Algorithm.Pbkdf2AesGcm
+            ? DeriveWithPbkdf2(credential, box)
+            : await DeriveWithArgon2Async(credential, box);
+        using var cipher = new Cipher(box, key);
+        var plain = new List<byte>(box.Length);
+        byte[][] chunks = [.. box[HeaderBytes..].Chunk(ChunkBytes + TagBytes)];
+        for (int i = 0; i < chunks.Length; i++)
+        {
+            if (cipher.TryDecrypt(i + 1, isLast: i == chunks.Length - 1, chunks[i]) is not { } opened)
+            {
+                return null;
+            }
+
+            plain.AddRange(opened);
+        }
+
+        return [.. plain];
+    }
+
+    private static async Task<byte[]> DeriveWithArgon2Async(S3Credential credential, byte[] box)
+    {
+        using var argon2 = new Argon2id(credential.Secret.ToArray())
+        {
+            Salt = box[..SaltBytes],
+            Iterations = 1,
+            MemorySize = 64 * 1024,
+            DegreeOfParallelism = 4,
+        };
+        return await argon2.GetBytesAsync(KeyBytes);
+    }
+
+    private static byte[] DeriveWithPbkdf2(S3Credential credential, byte[] box) => Rfc2898DeriveBytes.Pbkdf2(
+        credential.Secret, box.AsSpan(0, SaltBytes), Pbkdf2Rounds, HashAlgorithmName.SHA256, KeyBytes);
+
+    /// <summary>
+    /// A chunk's nonce ends in its number. Its associated data is a flag for the last chunk, followed by the tag of an
+    /// empty chunk 0. Not thread safe.
+    /// </summary>
+    private sealed class Cipher : IDisposable
+    {
+        private readonly AesGcm? _aes;
+        private readonly ChaCha20Poly1305? _chaCha;
+        private readonly byte[] _nonce = new byte[NonceBytes + sizeof(int)];
+        private readonly byte[] _associated = new byte[1 + TagBytes];
+
+        public Cipher(byte[] box, byte[] key)
+        {
+            _chaCha = (Algorithm)box[SaltBytes] == Algorithm.Argon2ChaCha20 ? new ChaCha20Poly1305(key) : null;
+            _aes = _chaCha is null ? new AesGcm(key, TagBytes) : null;
+            box.AsSpan(SaltBytes + 1, NonceBytes).CopyTo(_nonce);
+            _aes?.Encrypt(_nonce, [], [], _associated.AsSpan(1));
+            _chaCha?.Encrypt(_nonce, [], [], _associated.AsSpan(1));
+        }
+
+        public void Encrypt(int number, bool isLast, ReadOnlySpan<byte> plain, Span<byte> target)
+        {
+            MoveTo(number, isLast);
+            _aes!.Encrypt(_nonce, plain, target[..^TagBytes], target[^TagBytes..], _associated);
+        }
+
+        public byte[]? TryDecrypt(int number, bool isLast, ReadOnlySpan<byte> chunk)
+        {
+            if (chunk.Length < TagBytes)
+            {
+                return null;
+            }
+
+            MoveTo(number, isLast);
+            byte[] plain = new byte[chunk.Length - TagBytes];
+            try
+            {
+                _aes?.Decrypt(_nonce, chunk[..^TagBytes], chunk[^TagBytes..], plain, _associated);
+                _chaCha?.Decrypt(_nonce, chunk[..^TagBytes], chunk[^TagBytes..], plain, _associated);
+                return plain;
+            }
+            catch (AuthenticationTagMismatchException)
+            {
+                return null;
+            }
+        }
+
+        public void Dispose()
+        {
+            _aes?.Dispose();
+            _chaCha?.Dispose();
+        }
+
+        private void MoveTo(int number, bool isLast)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(_nonce.AsSpan(NonceBytes), number);
+            _associated[0] = isLast ? LastChunk : default;
+        }
+    }
+}
