@@ -88,6 +88,11 @@ internal sealed record ServerOptions
 
     public required LogVerbosity LogLevel { get; init; }
 
+    /// <summary>The user that root changes to; 0 for none.</summary>
+    public int RunAs { get; init; }
+
+    public string? AddressFile { get; init; }
+
     /// <summary>See <see cref="SettingsReader.NameOf"/>.</summary>
     public required Func<SettingsKey, string> NameOf { get; init; }
 

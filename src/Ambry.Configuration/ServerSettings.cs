@@ -138,6 +138,17 @@ internal static class ServerSettings
     public static readonly SettingsKey<LogVerbosity> LogLevel = SettingsKeys.Choice(
         "logLevel", LogVerbosity.Information, "The lowest level that is logged; `debug` logs every request.");
 
+    public static readonly SettingsKey<int> RunAs = SettingsKeys.Number(
+        "runAs",
+        null,
+        1,
+        int.MaxValue,
+        "A process that starts as root in the group of this number gives `dataDir` to the user of this number, and "
+        + "becomes that user. It stays root, with a warning, if that user could not use the store or its files.");
+
+    public static readonly SettingsKey<string> AddressFile = SettingsKeys.Text(
+        "addressFile", null, "a file", "Receives the URL of the S3 listener at the start, for a local health check.");
+
     /// <summary>Keys and objects about peers and the cluster map. A single server has no capacity to reserve.</summary>
     public static readonly IReadOnlyList<string> ClusterOnly =
     [
@@ -210,6 +221,8 @@ internal static class ServerSettings
             Router = new RouterOptions { MemoryBudgetBytes = settings.Get(RouterMemory) },
             DrainLimit = settings.Get(DrainLimit),
             LogLevel = settings.Get(LogLevel),
+            RunAs = settings.Get(RunAs),
+            AddressFile = settings.GetPath(AddressFile),
         };
     }
 

@@ -37,6 +37,8 @@ internal static class ServerStart
         await PrintAsync(settings.Warnings.Select(warning => $"warning: {warning}"));
         if (!parsed.GetValue(SettingsFlags.Check))
         {
+            string?[] warnings = [ContainerStart.LeaveRoot(options), ContainerStart.WriteAddress(options)];
+            await PrintAsync(warnings.OfType<string>().Select(warning => $"warning: {warning}"));
             return await create(options).RunAsync(token);
         }
 
