@@ -17,7 +17,7 @@ from pathlib import Path
 from steps import Step, cases
 from stores import Program
 
-MODULES = ["verbs", "documents", "sessions", "anonymous", "browser", "starts"]
+MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
 MANUAL = Path(__file__).resolve().parents[2] / "docs" / "minio.md"
 
 

@@ -52,7 +52,10 @@ internal static class ProjectTable
         new("Objects", ["Protocol", "Access", "Router", "Metadata"], ["Polly.Core"]),
 
         // Access, for whom a signature proves.
-        new("S3", ["Access"], ["System.IO.Hashing"]),
+        new("S3", ["Access"], ["Konscious.*", "System.IO.Hashing"]),
+
+        // Shares no code with the server's side, so that each checks the other.
+        new("S3.Client", [], []),
 
         // Disks, because a server hands the disks to its stores.
         new("Server", ["Protocol", "Disks", "Log", "Store", "ClusterMap", "Replication"], []),
@@ -128,7 +131,10 @@ internal static class ProjectTable
         new(
             "S3.Embedded",
             ["Disks", "Log", "S3", "Configuration", "Node", "Admin", "Host"],
-            ["DotNext*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing", "YamlDotNet"])
+            [
+                "DotNext*", "Konscious.*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing",
+                "YamlDotNet",
+            ])
         {
             UsesAspNet = true,
         },

@@ -1,0 +1,17 @@
+namespace Ambry.S3.Client;
+
+/// <summary>A path-style request before it is signed. Immutable, so it can be sent again.</summary>
+/// <param name="Path">Not encoded and without the first slash, such as "bucket/a key".</param>
+public sealed record ClientRequest(HttpMethod Method, string Path)
+{
+    /// <summary>Not encoded. A null value leaves the parameter out.</summary>
+    public IReadOnlyList<(string Name, string? Value)> Query { get; init; } = [];
+
+    /// <summary>With names in lower case. All are signed.</summary>
+    public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
+
+    public ReadOnlyMemory<byte> Body { get; init; }
+
+    /// <summary>Overrides the client's region. MinIO's admin API wants an empty one.</summary>
+    public string? Region { get; init; }
+}

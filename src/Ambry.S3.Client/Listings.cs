@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Net;
+using System.Runtime.CompilerServices;
+using System.Xml.Linq;
+
+namespace Ambry.S3.Client;
+
+/// <summary>Lists buckets and objects, a page at a time.</summary>
+public static class Listings
+{
+    public static async Task<IReadOnlyList<ListedEntry>> ListBucketsAsync(this S3Client s3, CancellationToken token) =>
+    [
+        .. (await s3.ReadDocumentAsync(new ClientRequest(HttpMethod.Get, ""), token))
+            .Children("Buckets").SelectMany(buckets => buckets.Children("Bucket"))
+            .Select(bucket => new ListedEntry(bucket.Text("Name") ?? "", 0, TimeOf(bucket, "CreationDate"))),
+    ];
+
+    /// <param name="delimiter">Null lists all keys below the prefix.</param>
+    public static async IAsyncEnumerable<ListedEntry> ListObjectsAsync(
+        this S3Client s3,
+        string bucket,
+        string prefix,
+        string? delimiter,
+        [EnumeratorCancellation] CancellationToken token)
+    {
+        string? next = null;
+        do
+        {
+            var request = new ClientRequest(HttpMethod.Get, bucket)
+            {
+                Query =
+                [
+                    ("list-type", "2"), ("encoding-type", "url"), ("prefix", prefix), ("delimiter", delimiter),
+                    ("continuation-token", next),
+                ],
+            };
+            XElement page = await s3.ReadDocumentAsync(request, token);
+            Func<string?, string> decode =
+                page.Text("EncodingType") == "url" ? text => WebUtility.UrlDecode(text ?? "") : text => text ?? "";
+            foreach (XElement item in page.Children("Contents"))
+            {
+                long size = long.Parse(item.Text("Size") ?? "0", CultureInfo.InvariantCulture);
+                yield return new ListedEntry(decode(item.Text("Key")), size, TimeOf(item, "LastModified"));
+            }
+
+            foreach (XElement folder in page.Children("CommonPrefixes"))
+            {
+                yield return new ListedEntry(decode(folder.Text("Prefix")), 0, Time: null);
+            }
+
+            next = page.Text("IsTruncated") == "true" ? page.Text("NextContinuationToken") : null;
+        }
+        while (next is not null);
+    }
+
+    private static DateTimeOffset TimeOf(XElement item, string name) =>
+        DateTimeOffset.TryParse(item.Text(name), CultureInfo.InvariantCulture, out var time) ? time : default;
+}
+
+/// <summary>A bucket, an object or a common prefix.</summary>
+/// <param name="Time">Null for a common prefix.</param>
+public sealed record ListedEntry(string Name, long SizeBytes, DateTimeOffset? Time);

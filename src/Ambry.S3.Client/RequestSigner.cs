@@ -1,0 +1,74 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Ambry.S3.Client;
+
+/// <summary>Builds HTTP requests with Signature Version 4 over the path, query, headers and body. Pure.</summary>
+internal static class RequestSigner
+{
+    /// <summary>Keys may have segments such as "..", which a URI would otherwise remove.</summary>
+    private static readonly UriCreationOptions AsWritten =
+        new() { DangerousDisablePathAndQueryCanonicalization = true };
+
+    /// <param name="keys">Null leaves the request unsigned.</param>
+    public static HttpRequestMessage Create(
+        Uri endpoint, ClientRequest request, S3Keys? keys, string region, DateTimeOffset now)
+    {
+        string path = "/" + string.Join('/', request.Path.Split('/').Select(Uri.EscapeDataString));
+        string query = string.Join('&', request.Query.Where(one => one.Value is not null)
+            .Select(one => (Name: Uri.EscapeDataString(one.Name), Value: Uri.EscapeDataString(one.Value!)))
+            .OrderBy(one => one.Name, StringComparer.Ordinal).ThenBy(one => one.Value, StringComparer.Ordinal)
+            .Select(one => $"{one.Name}={one.Value}"));
+        var headers = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["host"] = endpoint.Authority };
+        foreach ((string name, string value) in request.Headers)
+        {
+            headers[name] = value;
+        }
+
+        if (keys is not null)
+        {
+            headers["x-amz-content-sha256"] = Hash(request.Body.Span);
+            headers["x-amz-date"] = now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+            if (keys.SessionToken is { } token)
+            {
+                headers["x-amz-security-token"] = token;
+            }
+
+            headers["authorization"] = Sign($"{request.Method}\n{path}\n{query}", headers, keys, region);
+        }
+
+        string url = $"{endpoint.Scheme}://{endpoint.Authority}{path}{(query.Length > 0 ? "?" : "")}{query}";
+        var message = new HttpRequestMessage(request.Method, new Uri(url, AsWritten));
+        if (request.Method == HttpMethod.Put || request.Method == HttpMethod.Post)
+        {
+            message.Content = new ReadOnlyMemoryContent(request.Body);
+        }
+
+        foreach ((string name, string value) in headers)
+        {
+            _ = message.Headers.TryAddWithoutValidation(name, value)
+                || message.Content!.Headers.TryAddWithoutValidation(name, value);
+        }
+
+        return message;
+    }
+
+    private static string Sign(string target, SortedDictionary<string, string> headers, S3Keys keys, string region)
+    {
+        string names = string.Join(';', headers.Keys);
+        string lines = string.Concat(headers.Select(header =>
+            $"{header.Key}:{string.Join(' ', header.Value.Split(' ', StringSplitOptions.RemoveEmptyEntries))}\n"));
+        string canonical = $"{target}\n{lines}\n{names}\n{headers["x-amz-content-sha256"]}";
+        string[] parts = [headers["x-amz-date"][..8], region, "s3", "aws4_request"];
+        string scope = string.Join('/', parts);
+        string text = $"AWS4-HMAC-SHA256\n{headers["x-amz-date"]}\n{scope}\n{Hash(Encoding.UTF8.GetBytes(canonical))}";
+        byte[] signature = parts.Append(text).Aggregate(
+            Encoding.UTF8.GetBytes($"AWS4{keys.SecretKey}"),
+            (key, part) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part)));
+        return $"AWS4-HMAC-SHA256 Credential={keys.AccessKey}/{scope}, SignedHeaders={names}, "
+            + $"Signature={Convert.ToHexStringLower(signature)}";
+    }
+
+    private static string Hash(ReadOnlySpan<byte> data) => Convert.ToHexStringLower(SHA256.HashData(data));
+}

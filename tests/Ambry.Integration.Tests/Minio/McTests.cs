@@ -1,0 +1,65 @@
+using Ambry.Integration.Tests.Support;
+using Ambry.S3.Client;
+
+namespace Ambry.Integration.Tests.Minio;
+
+public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
+{
+    [Theory]
+    [InlineData("mirror a b", "'mc mirror' is missing")]
+    [InlineData("admin user sts info s3 key", "'mc admin user sts' is missing")]
+    [InlineData("rm --older-than 1d -r --force s3/any", "The flag --older-than is missing")]
+    [InlineData("mb", "Usage: mc mb TARGET")]
+    [InlineData("mb typo/bucket", "There is no alias 'typo'")]
+    [InlineData("rm -r s3/any", "needs --recursive and --force")]
+    [InlineData("rm s3/any/key", "does not exist")]
+    [InlineData("ls s3/none", "NoSuchBucket")]
+    [InlineData("alias set other localhost:9000", "must be like http://host:9000")]
+    public Task A_line_that_cannot_work_fails_and_names_the_cause(string line, string message) =>
+        store.FailAsync(line, message);
+
+    [Fact]
+    public async Task An_alias_with_wrong_keys_is_not_stored()
+    {
+        await store.FailAsync($"alias set bad {store.Ambry.Endpoint} {AmbryProcess.AccessKey} wrong", "Signature");
+        await store.FailAsync("ls bad", "There is no alias");
+    }
+
+    [Fact]
+    public async Task The_health_check_finds_the_port() =>
+        (await store.SucceedAsync("ready local")).ShouldContain("is ready");
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(Uploads.PartBytesMin)]
+    [InlineData(Uploads.PartBytesMin + 1)]
+    public async Task A_file_comes_back_as_it_was(int length)
+    {
+        byte[] content = new byte[length];
+        new Random(length).NextBytes(content);
+        await File.WriteAllBytesAsync(store.PathOf("file"), content);
+
+        await store.SucceedAsync("mb -p s3/files", "cp ~/file s3/files/ü+%/", "cp s3/files/ü+%/file ~/back");
+
+        (await File.ReadAllBytesAsync(store.PathOf("back"))).AsSpan().SequenceEqual(content).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_key_cannot_lead_a_download_out_of_its_folder()
+    {
+        await store.SucceedAsync("mb s3/dots", "cp ~/access.yaml s3/dots/in/../../escaped");
+
+        await store.FailAsync("cp -r s3/dots/in/ ~/deep/down", "outside");
+        File.Exists(store.PathOf("escaped")).ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task Removing_a_folder_leaves_the_keys_that_only_begin_like_it()
+    {
+        await store.SucceedAsync("mb s3/logs", "cp ~/access.yaml s3/logs/a/1", "cp ~/access.yaml s3/logs/ab");
+
+        string left = await store.SucceedAsync("rm -r --force s3/logs/a", "ls -r s3/logs");
+
+        left.Trim().Split('\n').ShouldHaveSingleItem().ShouldEndWith(" ab");
+    }
+}

@@ -1,0 +1,93 @@
+using System.Text;
+using Ambry.Identity.AccessFile;
+using Ambry.Identity.Accounts;
+
+namespace Ambry.Integration.Tests.Minio;
+
+/// <summary>Where MinIO's admin API meets IAM and the disk. The suite `differential` has the calls.</summary>
+public sealed class MinioAdminTests(MinioStore store) : IClassFixture<MinioStore>
+{
+    [Fact]
+    public async Task Users_their_limits_and_the_dialect_survive_a_kill()
+    {
+        Task audited = store.Ambry.Output.WaitForAsync("service account lister of alice", TimeSpan.FromMinutes(2));
+        await WritePolicyAsync("all.json", "s3:*");
+        await WritePolicyAsync("list.json", "s3:ListBucket");
+        await store.SucceedAsync(
+            "mb s3/media s3/private",
+            "admin policy create s3 media ~/all.json",
+            "admin user add s3 alice alicesecret",
+            "admin user add s3 gone gonesecret",
+            "admin policy attach s3 media --user alice",
+            "admin policy attach s3 media --user gone",
+            "admin user disable s3 gone",
+            "admin user svcacct add s3 alice --access-key lister --secret-key listersecret --policy ~/list.json");
+        store.AddAlias("alice", "alicesecret");
+        store.AddAlias("gone", "gonesecret");
+        store.AddAlias("lister", "listersecret");
+
+        await audited;
+        store.Ambry.Output.ToString().ShouldNotContain("listersecret");
+        await store.Ambry.KillAsync();
+        await store.Ambry.StartAsync();
+
+        await store.SucceedAsync("cp ~/all.json alice/media/", "ls lister/media");
+        (await store.SucceedAsync("ls alice")).Trim().Split('\n').ShouldHaveSingleItem().ShouldEndWith("media/");
+        await store.FailAsync("cp ~/all.json lister/media/", "AccessDenied");
+        await store.FailAsync("ls gone/media", "InvalidAccessKeyId");
+    }
+
+    [Fact]
+    public async Task An_iam_administrator_gains_no_access_and_a_file_keeps_its_users()
+    {
+        store.AddAlias("boss", "the-secret-of-boss");
+
+        await store.SucceedAsync("ls boss");
+        await store.FailAsync("admin user list boss", "AccessDenied");
+        await store.FailAsync("admin accesskey create boss", "AccessDenied");
+        await store.FailAsync("admin user add s3 boss anothersecret", "managed by the access file");
+        await store.FailAsync("admin user remove s3 boss", "managed by the access file");
+        (await store.SucceedAsync("admin user info s3 reader")).ShouldContain("readonly");
+    }
+
+    [Fact]
+    public async Task A_new_user_of_an_old_name_inherits_no_service_account()
+    {
+        await store.SucceedAsync(
+            "admin user add s3 carol carolsecret",
+            "admin user svcacct add s3 carol --access-key ofcarol --secret-key ofcarolsecret",
+            "admin user remove s3 carol",
+            "admin user add s3 carol carolsecret",
+            "admin policy attach s3 readwrite --user carol");
+        store.AddAlias("ofcarol", "ofcarolsecret");
+
+        await store.FailAsync("ls ofcarol", "InvalidAccessKeyId");
+        await store.FailAsync("admin user svcacct add s3 carol --expiry 2020-01-01", "future");
+    }
+
+    [Fact]
+    public void A_service_account_expires_and_hides_its_secret_from_earlier_releases()
+    {
+        var record = new CredentialRecord("key", "the-secret", IsEnabled: true, DateTimeOffset.UnixEpoch, "")
+        {
+            Service = new ServiceAccount("", null, DateTimeOffset.UnixEpoch.AddDays(1)),
+        };
+        var root = new Identity.Iam.IamAccount(Account.Root("root", "root"));
+
+        CredentialRecord.TryParse(record.SettingName, record.ToJson()).ShouldBe(record);
+        Encoding.UTF8.GetString(record.ToJson()).ShouldNotContain("\"secretKey\"");
+        new CachedKey(record, "the-secret").Resolve(root)!.ExpiresAt.ShouldBe(record.Service.ExpiresAt);
+    }
+
+    [Fact]
+    public void An_access_file_names_the_line_of_a_wrong_value_in_a_policy() => Should.Throw<AccessFileException>(() =>
+        AccessFileReader.Read(
+            "policies:\n  p:\n    document:\n      Statement:\n        - Action: '*'\n          Effect: ALLOW\n",
+            new Dictionary<string, string>())).Message.ShouldContain("line 6");
+
+    /// <summary>With a byte order mark, as some editors save it.</summary>
+    private Task WritePolicyAsync(string name, string action) => File.WriteAllTextAsync(
+        store.PathOf(name),
+        $$"""{"Statement":[{"Effect":"Allow","Action":["{{action}}"],"Resource":["arn:aws:s3:::media/*"]}]}""",
+        Encoding.UTF8);
+}

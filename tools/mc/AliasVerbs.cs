@@ -1,0 +1,89 @@
+using System.Net.Sockets;
+using Ambry.S3.Client;
+
+namespace Ambry.Mc;
+
+/// <summary>Names servers, and waits for them.</summary>
+internal static class AliasVerbs
+{
+    public static readonly Verb[] All =
+    [
+        new("alias set,alias s,config host add", "ALIAS URL [ACCESS_KEY] [SECRET_KEY] [API]", SetAsync)
+        {
+            Flags = "api= path= lookup=",
+        },
+        new("alias remove,alias rm,config host remove,config host rm", "ALIAS", RemoveAsync),
+        new("ready", "ALIAS", WaitAsync) { Flags = "cluster-read" },
+    ];
+
+    private static readonly TimeSpan ReadyPause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Stores the alias only if the server accepts its keys. Scripts repeat this until it succeeds.</summary>
+    private static async Task SetAsync(Invocation run)
+    {
+        string name = run.Arguments[0].TrimEnd('/');
+        if (!char.IsAsciiLetter(name.FirstOrDefault())
+            || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+        {
+            throw new CommandException("An alias is a letter followed by letters, digits, '-' and '_'.");
+        }
+
+        var alias = new Alias(Aliases.ParseUrl(run.Arguments[1]), run.Arguments switch
+        {
+            [_, _] or [_, _, "", "", ..] => null,
+            [_, _, var key, var secret, ..] => new S3Keys(key, secret),
+            _ => throw new CommandException("Give both the access key and the secret key, or neither."),
+        });
+        try
+        {
+            await run.Connect(alias).ListBucketsAsync(default);
+        }
+        catch (S3ClientException refusal) when (refusal.Code == "AccessDenied")
+        {
+            run.Print($"`{name}` may not list the buckets.");
+        }
+
+        run.Aliases.Set(name, alias);
+        run.Print($"Added `{name}` successfully.");
+    }
+
+    private static Task RemoveAsync(Invocation run)
+    {
+        run.Aliases.Set(run.Arguments[0], null);
+        run.Print($"Removed `{run.Arguments[0]}` successfully.");
+        return Task.CompletedTask;
+    }
+
+    /// <summary>
+    /// Waits until the alias's server is ready. A name without keys is a health check of this container: it is asked
+    /// once, whatever name its certificate has.
+    /// </summary>
+    private static async Task WaitAsync(Invocation run)
+    {
+        string name = run.Arguments[0].TrimEnd('/');
+        Alias alias = run.Aliases.FindConfigured(name) ?? run.Aliases.FindLocal();
+        bool waits = alias.Keys is not null;
+        (run.Patience, run.IsInsecure) = (TimeSpan.Zero, run.IsInsecure || !waits);
+        S3Client s3 = run.Connect(alias with { Keys = null });
+        string path = run.Has("cluster-read") ? "minio/health/cluster/read" : "minio/health/cluster";
+        for (string? last = null; ;)
+        {
+            try
+            {
+                await s3.SendAsync(new ClientRequest(HttpMethod.Get, path), default);
+                run.Print($"The cluster '{name}' is ready");
+                return;
+            }
+            catch (Exception fault) when (
+                waits && fault is S3ClientException or HttpRequestException or SocketException or IOException)
+            {
+                if (fault.Message != last)
+                {
+                    run.Print($"The cluster '{name}' is not ready: {last = fault.Message}");
+                }
+
+                await Task.Delay(ReadyPause);
+            }
+        }
+    }
+}

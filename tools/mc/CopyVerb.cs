@@ -1,0 +1,131 @@
+using Ambry.S3.Client;
+using Microsoft.AspNetCore.StaticFiles;
+
+namespace Ambry.Mc;
+
+/// <summary>
+/// Copies files and objects. With --recursive, a source that ends in a slash stands for its content, and any other
+/// for the folder with its name.
+/// </summary>
+internal static class CopyVerb
+{
+    public static readonly Verb[] All = [new("cp", "SOURCE... TARGET", RunAsync) { Flags = "recursive|r" }];
+
+    private static readonly FileExtensionContentTypeProvider Types = new();
+
+    private static async Task RunAsync(Invocation run)
+    {
+        (List<string> sources, string target) = (run.Arguments[..^1], run.Arguments[^1]);
+        Target? remote = run.FindTarget(target);
+        if (remote is null && sources.Any(source => run.FindTarget(source) is null))
+        {
+            throw new CommandException($"There is no alias '{target.Split('/')[0]}'. Add it with 'mc alias set'.");
+        }
+
+        bool isFolder = sources.Count > 1 || target.EndsWith('/')
+            || (remote is null ? Directory.Exists(target) : run.Bucket(target).Key.Length == 0);
+        foreach (string source in sources)
+        {
+            await foreach ((string from, string? below) in ExpandAsync(run, source))
+            {
+                string? name = below ?? (isFolder ? Path.GetFileName(from) : null);
+                if (remote is null && name is not null && name.Split('/').Contains(".."))
+                {
+                    throw new CommandException($"`{from}` would be written outside `{target}`.");
+                }
+
+                string to = name is null ? target : $"{target.TrimEnd('/')}/{name}";
+                await CopyAsync(run, from, to, isUpload: remote is not null);
+                run.Print($"`{from}` -> `{to}`");
+            }
+        }
+    }
+
+    /// <summary>Each file or object of a source, with its name below the target; null for the source itself.</summary>
+    private static async IAsyncEnumerable<(string From, string? Below)> ExpandAsync(Invocation run, string source)
+    {
+        Target? remote = run.FindTarget(source);
+        string top = Path.GetFileName(source) is { Length: > 0 } last and not ("." or "..") ? $"{last}/" : "";
+        if (remote is not null && run.Has("recursive"))
+        {
+            await foreach (ListedEntry entry in ObjectVerbs.ListBelowAsync(run.Bucket(source)))
+            {
+                int start = ObjectVerbs.FolderOf(remote).Length;
+                string? below = entry.Name == remote.Key ? null : top + entry.Name[start..];
+                if (!entry.Name.EndsWith('/'))
+                {
+                    yield return ($"{remote.Alias}/{remote.Bucket}/{entry.Name}", below);
+                }
+            }
+        }
+        else if (remote is null ? !Directory.Exists(source) : remote.Key is not ("" or [.., '/']))
+        {
+            yield return (source, null);
+        }
+        else if (!run.Has("recursive"))
+        {
+            throw new CommandException($"`{source}` is a folder; copying it needs --recursive.");
+        }
+        else
+        {
+            foreach (string file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories))
+            {
+                yield return (Path.GetFullPath(file), top + Path.GetRelativePath(source, file));
+            }
+        }
+    }
+
+    private static async Task CopyAsync(Invocation run, string from, string to, bool isUpload)
+    {
+        if (run.FindTarget(from) is not { } source)
+        {
+            await using FileStream file = File.OpenRead(from);
+            string type = Types.TryGetContentType(from, out string? known) ? known : "application/octet-stream";
+            await UploadAsync(run.Bucket(to), file, file.CanSeek ? file.Length : 0, [("content-type", type)]);
+            return;
+        }
+
+        using HttpResponseMessage response = await source.S3.OpenAsync(source.OfObject(HttpMethod.Get), default);
+        await using Stream content = await response.Content.ReadAsStreamAsync();
+        if (!isUpload)
+        {
+            await DownloadAsync(content, Path.GetFullPath(to));
+            return;
+        }
+
+        (string, string)[] headers =
+        [
+            .. response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated)
+                .Select(header => (Name: header.Key.ToLowerInvariant(), Value: header.Value.ToString()))
+                .Where(header => IsCopied(header.Name)),
+        ];
+        await UploadAsync(run.Bucket(to), content, response.Content.Headers.ContentLength ?? 0, headers);
+    }
+
+    private static bool IsCopied(string header) => header.StartsWith("x-amz-meta-", StringComparison.Ordinal)
+        || header is "content-type" or "content-encoding" or "content-disposition" or "content-language"
+            or "cache-control";
+
+    private static Task UploadAsync(Target target, Stream content, long length, (string, string)[] headers) =>
+        target.S3.UploadAsync(target.OfObject(HttpMethod.Put) with { Headers = headers }, content, length, default);
+
+    /// <summary>A download that breaks off leaves the present file as it is.</summary>
+    private static async Task DownloadAsync(Stream content, string path)
+    {
+        string draft = Path.Combine(Path.GetDirectoryName(path)!, $".mc-{Guid.NewGuid():N}");
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        try
+        {
+            await using (FileStream file = File.Create(draft))
+            {
+                await content.CopyToAsync(file);
+            }
+
+            File.Move(draft, path, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
+    }
+}

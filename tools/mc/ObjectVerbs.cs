@@ -1,0 +1,104 @@
+using System.Globalization;
+using Ambry.S3.Client;
+
+namespace Ambry.Mc;
+
+/// <summary>Lists and removes objects.</summary>
+internal static class ObjectVerbs
+{
+    public static readonly Verb[] All =
+    [
+        new("ls", "TARGET...", ListAsync) { Flags = "recursive|r" },
+        new("rm", "TARGET...", RemoveAsync) { Flags = "recursive|r force" },
+    ];
+
+    /// <summary>The target's key as a folder: empty, or with a slash at its end.</summary>
+    public static string FolderOf(Target target) => target.Key is "" or [.., '/'] ? target.Key : target.Key + "/";
+
+    /// <summary>The object of the target's key if there is one, and all objects in the folder of that name.</summary>
+    public static IAsyncEnumerable<ListedEntry> ListBelowAsync(Target target) =>
+        target.S3.ListObjectsAsync(target.Bucket, target.Key, delimiter: null, default).Where(
+            entry => entry.Name == target.Key || entry.Name.StartsWith(FolderOf(target), StringComparison.Ordinal));
+
+    private static async Task ListAsync(Invocation run)
+    {
+        foreach (Target target in run.Arguments.Select(run.Server))
+        {
+            if (target.Bucket.Length > 0)
+            {
+                await ListBucketAsync(run, target, shownAs: "");
+                continue;
+            }
+
+            foreach (ListedEntry bucket in await target.S3.ListBucketsAsync(default))
+            {
+                Print(run, bucket, $"{bucket.Name}/");
+                if (run.Has("recursive"))
+                {
+                    await ListBucketAsync(run, target with { Bucket = bucket.Name }, $"{bucket.Name}/");
+                }
+            }
+        }
+    }
+
+    /// <summary>A key that names a folder lists that folder. Any other key is the beginning of the names.</summary>
+    private static async Task ListBucketAsync(Invocation run, Target target, string shownAs)
+    {
+        string folder = FolderOf(target);
+        bool isFolder = folder == target.Key || await target.S3.ListObjectsAsync(target.Bucket, folder, "/", default)
+            .AnyAsync();
+        string prefix = isFolder ? folder : target.Key;
+        string? delimiter = run.Has("recursive") ? null : "/";
+        await foreach (ListedEntry entry in target.S3.ListObjectsAsync(target.Bucket, prefix, delimiter, default))
+        {
+            Print(run, entry, shownAs + entry.Name[(prefix.LastIndexOf('/') + 1)..]);
+        }
+    }
+
+    private static void Print(Invocation run, ListedEntry entry, string name) => run.Print(string.Create(
+        CultureInfo.InvariantCulture,
+        $"[{(entry.Time ?? TimeProvider.System.GetUtcNow()).UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC] "
+        + $"{entry.SizeBytes,6}B {(name.Length == 0 ? "/" : name)}"));
+
+    private static async Task RemoveAsync(Invocation run)
+    {
+        foreach (Target target in run.Arguments.Select(run.Bucket))
+        {
+            if (run.Has("recursive") ? !run.Has("force") : target.Key.Length == 0)
+            {
+                throw new CommandException($"Removing the content of `{target}` needs --recursive and --force.");
+            }
+
+            if (!run.Has("recursive"))
+            {
+                // S3 reports success for a missing key, and a misspelt name must not pass.
+                await (run.Has("force") ? Task.CompletedTask : RequireAsync(target));
+                await RemoveAsync(run, target);
+                continue;
+            }
+
+            await foreach (ListedEntry entry in ListBelowAsync(target))
+            {
+                await RemoveAsync(run, target with { Key = entry.Name });
+            }
+        }
+    }
+
+    private static async Task RequireAsync(Target target)
+    {
+        try
+        {
+            await target.S3.SendAsync(target.OfObject(HttpMethod.Head), default);
+        }
+        catch (S3ClientException refusal) when (refusal.Code == "NotFound")
+        {
+            throw new CommandException($"The object `{target}` does not exist.");
+        }
+    }
+
+    private static async Task RemoveAsync(Invocation run, Target target)
+    {
+        await target.S3.SendAsync(target.OfObject(HttpMethod.Delete), default);
+        run.Print($"Removed `{target}`.");
+    }
+}

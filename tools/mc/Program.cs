@@ -1,0 +1,7 @@
+namespace Ambry.Mc;
+
+internal static class Program
+{
+    private static Task<int> Main(string[] words) =>
+        CommandLine.RunAsync(words, new Terminal(Console.Out, Console.Error, Environment.GetEnvironmentVariable));
+}
