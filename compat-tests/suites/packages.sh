@@ -62,4 +62,5 @@ serves() {
 }
 
 . "$COMPAT_HERE/packages/programs.sh"
+. "$COMPAT_HERE/packages/minio.sh"
 . "$COMPAT_HERE/packages/containers.sh"

@@ -18,34 +18,48 @@ make_programs_layer() {
   ln -s ../lib/ambry/ambry ../lib/ambry/ambryctl "$tree/usr/bin"
   ln -s ambry "$tree/usr/bin/minio"
   ln -s entrypoint "$tree/usr/bin/docker-entrypoint.sh"
-  install -m 755 "$here"/image/{entrypoint,mc} "$tree/usr/bin"
+  install -m 755 "$here/image/entrypoint" "$tree/usr/bin"
+
+  # Only the image has mc: on a host it would hide MinIO's client or Midnight Commander.
+  build publish "$root/tools/mc" -r "linux-$arch" --self-contained -o "$work/mc-$arch"
+  install -m 644 "$work/mc-$arch"/{mc.*,Ambry.S3.Client.dll} "$tree/usr/lib/ambry"
+  install -m 755 "$work/mc-$arch/mc" "$tree/usr/lib/ambry"
+  ln -s ../lib/ambry/mc "$tree/usr/bin"
   pack -C "$tree" usr >"$1"
 }
 
 digest() { sha256sum "$1" | cut -d' ' -f1; }
 
-# add_blob FILE TYPE: moves a file into $layout and prints the fields of its descriptor.
+# add_blob FILE TYPE: links a file into $layout and prints the fields of its descriptor.
 add_blob() {
   local sum
   sum=$(digest "$1")
   echo "\"mediaType\": \"application/vnd.oci.image.$2\", \"digest\": \"sha256:$sum\", \"size\": $(stat -c %s "$1")"
-  mv "$1" "$layout/blobs/sha256/$sum"
+  cp -l "$1" "$layout/blobs/sha256/$sum"
 }
 
-# The archive is an OCI image layout. manifest.json lets Docker before version 25 load it too.
-# containerd looks an image up by its fully qualified name, and stores the annotation as it is.
+# The second image starts as root, to take volumes as Docker makes them; see the key runAs.
 make_image() {
-  local layout=$work/image-$arch base=$work/base.tar top=$work/top.tar
-  mkdir -p "$layout/blobs/sha256"
+  local base=$work/base-$arch.tar top=$work/top-$arch.tar
   make_base_layer "$base"
   make_programs_layer "$top"
-  sed -e "s/@ARCH@/$debian_arch/; s/@VERSION@/$version/; s/@USER@/$IMAGE_USER/g" \
+  gzip -n --keep "$base" "$top"
+  make_layout "" "$IMAGE_USER"
+  make_layout -minio 0
+}
+
+# make_layout SUFFIX USER: an OCI image layout. manifest.json lets Docker before version 25 load it too.
+# containerd looks an image up by its fully qualified name, and stores the annotation as it is.
+make_layout() {
+  local layout=$work/image-$arch$1 tag=ambry:$version$1
+  mkdir -p "$layout/blobs/sha256"
+  rm -f "$work"/{config,manifest}.json
+  sed -e "s/@ARCH@/$debian_arch/; s/@VERSION@/$version/; s/@USER@/$IMAGE_USER/g; s/@FIRST_USER@/$2/" \
     -e "s/@CREATED@/$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)/; s/@BASE@/$(digest "$base")/; s/@TOP@/$(digest "$top")/" \
     "$here/image/config.json" >"$work/config.json"
-  gzip -n "$base" "$top"
 
   cat >"$layout/manifest.json" <<JSON
-[{"Config": "blobs/sha256/$(digest "$work/config.json")", "RepoTags": ["ambry:$version"],
+[{"Config": "blobs/sha256/$(digest "$work/config.json")", "RepoTags": ["$tag"],
   "Layers": ["blobs/sha256/$(digest "$base.gz")", "blobs/sha256/$(digest "$top.gz")"]}]
 JSON
   cat >"$work/manifest.json" <<JSON
@@ -56,9 +70,9 @@ JSON
   cat >"$layout/index.json" <<JSON
 {"schemaVersion": 2, "manifests": [{$(add_blob "$work/manifest.json" manifest.v1+json),
  "platform": {"os": "linux", "architecture": "$debian_arch"},
- "annotations": {"org.opencontainers.image.ref.name": "ambry:$version",
-                 "io.containerd.image.name": "docker.io/library/ambry:$version"}}]}
+ "annotations": {"org.opencontainers.image.ref.name": "$tag",
+                 "io.containerd.image.name": "docker.io/library/$tag"}}]}
 JSON
   echo '{"imageLayoutVersion": "1.0.0"}' >"$layout/oci-layout"
-  pack -C "$layout" blobs index.json manifest.json oci-layout >"$out/$name.oci.tar"
+  pack -C "$layout" blobs index.json manifest.json oci-layout >"$out/$name$1.oci.tar"
 }

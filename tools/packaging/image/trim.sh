@@ -24,13 +24,14 @@ rm -rf usr/share/ca-certificates usr/share/info usr/share/lintian usr/share/loca
   usr/share/gdb usr/lib/*/gconv
 find usr/share/doc -type f ! -name copyright -delete
 
-for applet in sh cat chown cp df du env grep head id ls mkdir mv ps rm sed sleep tail test timeout wget; do
+for applet in sh awk base64 basename cat chmod chown cp cut date df dirname du echo env false find grep head hostname \
+  id kill ln ls mkdir mktemp mv nc ps rm sed seq sleep sort tail tee test timeout touch tr true wc wget xargs; do
   ln -s busybox "bin/$applet"
 done
 
 printf 'root:x:0:0::/root:/bin/sh\nambry:x:%s:%s::/root:/bin/sh\n' "$user" "$user" >etc/passwd
 printf 'root:x:0:\nambry:x:%s:\n' "$user" >etc/group
-install -d -o "$user" -g "$user" -m 700 data
+install -d -o "$user" -g "$user" -m 770 data
 
 # Compose files for MinIO mount their certificates at /root/.minio/certs.
 chmod 755 root

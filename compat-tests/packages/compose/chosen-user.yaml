@@ -1,0 +1,17 @@
+# The file names the user, who owns the folder.
+services:
+  store:
+    image: ambry:VERSION-minio
+    command: server /data --console-address ":9001"
+    volumes: ["./store:/data"]
+    user: "1000:1000"
+    environment:
+      MINIO_ROOT_USER: admin
+      MINIO_ROOT_PASSWORD: the-root-password
+      MINIO_DEFAULT_BUCKETS: first
+x-expect:
+  folder: volumes/store
+  user: 1000
+  prepared: {./store: "1000:1000"}
+  applications:
+    - {keys: [admin, the-root-password], bucket: first}
