@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text.Json;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;
@@ -13,7 +14,7 @@ internal static class AliasVerbs
             Flags = "api= path= lookup=",
         },
         new("alias remove,alias rm,config host remove,config host rm", "ALIAS", RemoveAsync),
-        new("ready", "ALIAS", WaitAsync) { Flags = "cluster-read" },
+        new("ready", "[ALIAS]", WaitAsync) { Flags = "cluster-read json" },
     ];
 
     private static readonly TimeSpan ReadyPause = TimeSpan.FromMilliseconds(250);
@@ -55,15 +56,15 @@ internal static class AliasVerbs
     }
 
     /// <summary>
-    /// Waits until the alias's server is ready. A name without keys is a health check of this container: it is asked
-    /// once, whatever name its certificate has.
+    /// Waits until the alias's server is ready. "local" or a name without keys is a health check, which asks once. The
+    /// request is unsigned, so any certificate will do.
     /// </summary>
     private static async Task WaitAsync(Invocation run)
     {
-        string name = run.Arguments[0].TrimEnd('/');
+        string name = run.Arguments.FirstOrDefault(Aliases.Local).TrimEnd('/');
         Alias alias = run.Aliases.FindConfigured(name) ?? run.Aliases.FindLocal();
-        bool waits = alias.Keys is not null;
-        (run.Patience, run.IsInsecure) = (TimeSpan.Zero, run.IsInsecure || !waits);
+        bool waits = alias.Keys is not null && name != Aliases.Local;
+        (run.Patience, run.IsInsecure) = (TimeSpan.Zero, true);
         S3Client s3 = run.Connect(alias with { Keys = null });
         string path = run.Has("cluster-read") ? "minio/health/cluster/read" : "minio/health/cluster";
         for (string? last = null; ;)
@@ -71,7 +72,9 @@ internal static class AliasVerbs
             try
             {
                 await s3.SendAsync(new ClientRequest(HttpMethod.Get, path), default);
-                run.Print($"The cluster '{name}' is ready");
+                run.Print(run.Has("json")
+                    ? JsonSerializer.Serialize(new { status = "success", alias = name, healthy = true })
+                    : $"The cluster '{name}' is ready");
                 return;
             }
             catch (Exception fault) when (

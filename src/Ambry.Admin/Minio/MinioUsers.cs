@@ -61,10 +61,9 @@ internal static class MinioUsers
         IamAccount account = await call.ReadAccountAsync();
         CredentialRecord? key = await FindOwnKeyAsync(call, account, name);
         bool? isDisabled = MinioEntities.ReadStatus(wanted.Status is null or "" ? "enabled" : wanted.Status);
-        IamUser user = await call.ChangeAsync(edit => edit.Put(
-            (edit.Account.FindExactly<IamUser>(name)
-                ?? new IamUser { Id = EntityKind.User.NewId(), Name = name, CreatedAt = call.Iam.Time.GetUtcNow() })
-            with { IsDisabled = isDisabled }));
+        var created = new IamUser { Id = EntityKind.User.NewId(), Name = name, CreatedAt = call.Iam.Time.GetUtcNow() };
+        IamUser user = await call.ChangeAsync(
+            edit => edit.Put((edit.Account.FindExactly<IamUser>(name) ?? created) with { IsDisabled = isDisabled }));
         if (key is null)
         {
             await new UserKeys(call.Iam).CreateAsync(account.Owner, user, new NewCredential(name, wanted.SecretKey));
