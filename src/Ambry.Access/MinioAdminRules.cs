@@ -5,7 +5,7 @@ namespace Ambry.Access;
 /// <summary>
 /// Decides the calls of MinIO's admin API, which works on the root account. An Allow counts only in a policy that is
 /// read as MinIO reads it, so no other policy gains rights; a Deny counts in every policy. Sessions get no access,
-/// because they could create keys that outlive them. Pure.
+/// and an expiring key of the root gets none without a policy, because they could create keys that outlive them. Pure.
 /// </summary>
 public static class MinioAdminRules
 {
@@ -15,6 +15,7 @@ public static class MinioAdminRules
     /// <param name="action">Such as "admin:CreateUser".</param>
     public static bool Allows(Principal who, string action, IRequestContext context, AccessState state) =>
         IsEligible(who, state)
+        && who is not { Kind: PrincipalKind.Account, ExpiresAt: not null, SessionPolicies: null }
         && Decide(who, action, context, state).Grant is not null
         && Decide(who with { Policies = [.. who.Policies.Where(IsMinio)] }, action, context, state).Grant is not null;
 

@@ -66,8 +66,13 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     /// </summary>
     public bool IsServiceAccount { get; init; }
 
-    /// <summary>Whether one of the caller's policies is read as MinIO reads it.</summary>
-    public bool HasMinioPolicy => Policies.Concat(SessionPolicies ?? []).Any(named => named.Policy.IsMinio);
+    /// <summary>
+    /// Whether MinIO's wider rules apply to the caller: every set of policies that limits it has one that is read as
+    /// MinIO reads it. So a caller cannot gain rights by choosing such a session policy.
+    /// </summary>
+    public bool HasMinioPolicy => Boundary is null && !IsUnlimitedAccount
+        && (Kind == PrincipalKind.Account || Policies.Any(named => named.Policy.IsMinio))
+        && SessionPolicies?.Any(named => named.Policy.IsMinio) != false;
 
     /// <summary>Whether the principal is an account or an identity in one.</summary>
     public bool IsOfAccount =>

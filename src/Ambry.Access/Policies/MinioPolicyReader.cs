@@ -69,16 +69,15 @@ internal static class MinioPolicyReader
         var action = PolicyReader.Choose(fields, "Action", isWanted: true);
         var names = Array.ConvertAll(PolicyJson.Strings(action.Value, "Action"), CheckAction);
         Condition[] conditions = fields.TryGetValue("Condition", out var block) ? ReadConditions(block, syntax) : [];
-
-        // Other services have no resources. An Allow counts only if it names the admin API.
-        var others = Array.FindAll(names, name => isDeny ? !Has(name, "s3:") : Has(name, AdminPrefix));
-        List<Statement> statements = others.Length > 0 && !action.IsNegated
-            ? [Create(new ActionSet(others, isNegated: false), ["*"], isNotResource: false)]
+        var isOfS3 = action.IsNegated || !Array.TrueForAll(names, IsOfOtherService);
+        var resource = isOfS3 ? PolicyReader.Choose(fields, "Resource", isWanted: true) : default;
+        string[] resources = isOfS3 ? [.. PolicyJson.Strings(resource.Value, "Resource").Select(CheckResource)] : [];
+        var deniesEverywhere = isDeny && !resource.IsNegated && resources.Any(one => one is "*" or Arns.S3Prefix + "*");
+        List<Statement> statements = FindOthers(names, action.IsNegated, isDeny, deniesEverywhere) is { } others
+            ? [Create(others, ["*"], isNotResource: false)]
             : [];
-        if (action.IsNegated || Array.Exists(names, name => name == "*" || Has(name, "s3:")))
+        if (isOfS3)
         {
-            var resource = PolicyReader.Choose(fields, "Resource", isWanted: true);
-            var resources = Array.ConvertAll(PolicyJson.Strings(resource.Value, "Resource"), CheckResource);
             var named = new ActionSet(names, isNegated: false);
             string[] buckets = [.. resources.Union(resources.Select(BucketOf).OfType<string>())];
             var isSplit = buckets.Length > resources.Length;
@@ -110,6 +109,19 @@ internal static class MinioPolicyReader
         };
     }
 
+    /// <summary>
+    /// The statement's actions outside S3, which have no resources. An Allow must name the admin API. A wildcard or
+    /// NotAction reaches them only in a Deny of all resources.
+    /// </summary>
+    private static ActionSet? FindOthers(string[] names, bool isNegated, bool isDeny, bool deniesEverywhere) =>
+        deniesEverywhere ? new ActionSet(isNegated ? [.. names, "s3:*"] : names, isNegated)
+        : !isNegated && Array.FindAll(names, name => isDeny ? IsOfOtherService(name) : Has(name, AdminPrefix))
+            is { Length: > 0 } named ? new ActionSet(named, isNegated: false)
+        : null;
+
+    private static bool IsOfOtherService(string name) =>
+        Has(name, AdminPrefix) || Has(name, "kms:") || Has(name, "sts:");
+
     private static bool Has(string name, string prefix) => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>MinIO asks for the same action with and without a version.</summary>
@@ -124,7 +136,7 @@ internal static class MinioPolicyReader
     private static string CheckAction(string name)
     {
         var pattern = new Wildcard(name.ToLowerInvariant());
-        var isKnown = Has(name, AdminPrefix) || Has(name, "kms:") || Has(name, "sts:")
+        var isKnown = IsOfOtherService(name)
             || S3Actions.All.Select(action => action.Name).Concat(OwnActions).Any(known => pattern.Matches(known));
         return isKnown ? name : throw new MalformedPolicyException("Policy has invalid action", name);
     }

@@ -61,7 +61,7 @@ public sealed class Policy
     public IReadOnlyList<string> NamedOwners =>
         [.. _statements.SelectMany(statement => statement.Principals?.CanonicalIds ?? []).Distinct()];
 
-    public bool IsEmpty => _statements.Length == 0;
+    internal bool IsEmpty => _statements.Length == 0;
 
     /// <param name="error">A sentence for the client that names the first fault.</param>
     public static bool TryParse(

@@ -218,12 +218,17 @@ internal static class MinioServiceAccounts
         : time > call.Iam.Time.GetUtcNow() ? time
         : throw MinioErrors.Invalid("The expiry must lie in the future.");
 
-    /// <summary>A policy without statements keeps the parent's rights, as at MinIO.</summary>
+    /// <summary>A document without statements keeps the parent's rights, as at MinIO.</summary>
     private static string? ReadPolicy(JsonElement? json) =>
-        json is { } element && PolicyDocument.ParseMinio(element.GetRawText()) is var document
-        && !document.Compile(default).IsEmpty
-            ? document.Text
+        json is { } document && PolicyDocument.ParseMinio(document.GetRawText()).Text is var text
+        && document.EnumerateObject().Any(HasStatements)
+            ? text
             : null;
+
+    private static bool HasStatements(JsonProperty field) =>
+        field.Name.Equals("Statement", StringComparison.OrdinalIgnoreCase)
+        && field.Value.ValueKind != JsonValueKind.Null
+        && (field.Value.ValueKind != JsonValueKind.Array || field.Value.GetArrayLength() > 0);
 
     private static string? CheckName(string? name) => name is null or "" ? null
         : name.Length <= NameLengthMax && !name.Any(char.IsControl) ? name

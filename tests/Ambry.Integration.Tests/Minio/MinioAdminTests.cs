@@ -51,6 +51,17 @@ public sealed class MinioAdminTests(MinioStore store) : IClassFixture<MinioStore
     }
 
     [Fact]
+    public async Task A_service_account_whose_policy_has_no_effect_here_may_do_nothing()
+    {
+        await WritePolicyAsync("kms.json", "kms:Status");
+        await store.SucceedAsync(
+            "admin accesskey create s3 --access-key kms --secret-key kmssecret --policy ~/kms.json");
+        store.AddAlias("kms", "kmssecret");
+
+        await store.FailAsync("mb kms/any", "AccessDenied");
+    }
+
+    [Fact]
     public async Task A_new_user_of_an_old_name_inherits_no_service_account()
     {
         await store.SucceedAsync(

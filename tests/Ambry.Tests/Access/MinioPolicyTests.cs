@@ -58,6 +58,30 @@ public sealed class MinioPolicyTests
         Administers(User(Minio(Administration)) with { IssuedAt = DateTimeOffset.UnixEpoch }).ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData("'Action':'*','Resource':'arn:aws:s3:::secret/*'", true, true)]
+    [InlineData("'Action':'*','Resource':'arn:aws:s3:::*'", false, false)]
+    [InlineData("'NotAction':'s3:GetObject','Resource':'*'", true, false)]
+    public void A_wide_deny_reaches_as_far_as_its_resources(string deny, bool reads, bool administers)
+    {
+        Principal who = User(Minio(Media), Minio(Administration), Minio($"'Effect':'Deny',{deny}"));
+
+        Allows(who, "s3:GetObject", new Resource("media", "key"u8.ToArray())).ShouldBe(reads);
+        Administers(who).ShouldBe(administers);
+    }
+
+    [Fact]
+    public void A_session_policy_or_an_expiry_never_adds_a_right()
+    {
+        NamedPolicy[] wide = [new("chosen", Minio(Everything))];
+        var root = new Principal(PrincipalKind.Account, "root", "root");
+
+        (User(Aws(Media)) with { SessionPolicies = wide }).HasMinioPolicy.ShouldBeFalse();
+        (User(Minio(Media)) with { Boundary = new("limit", Aws(Media)) }).HasMinioPolicy.ShouldBeFalse();
+        Administers(root).ShouldBeTrue();
+        Administers(root with { IsServiceAccount = true, ExpiresAt = DateTimeOffset.MaxValue }).ShouldBeFalse();
+    }
+
     [Fact]
     public void Only_an_unlimited_key_of_a_minio_user_manages_its_own_keys()
     {
