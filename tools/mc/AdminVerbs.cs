@@ -168,6 +168,7 @@ internal static class AdminVerbs
         var request = new ClientRequest(new HttpMethod(parts[0]), $"minio/admin/v3/{parts[1]}")
         {
             Query = query,
+            Headers = body.Length == 0 ? [] : [("content-type", "application/octet-stream")],
             Body = body,
             Region = "",
         };

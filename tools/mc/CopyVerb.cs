@@ -17,7 +17,8 @@ internal static class CopyVerb
     {
         (List<string> sources, string target) = (run.Arguments[..^1], run.Arguments[^1]);
         Target? remote = run.FindTarget(target);
-        if (remote is null && sources.Any(source => run.FindTarget(source) is null))
+        bool mayBeMisspelt = target.Split('/') is [not "" and var first, _, ..] && !Directory.Exists(first);
+        if (remote is null && (mayBeMisspelt || sources.Any(source => run.FindTarget(source) is null)))
         {
             throw new CommandException($"There is no alias '{target.Split('/')[0]}'. Add it with 'mc alias set'.");
         }
@@ -109,15 +110,27 @@ internal static class CopyVerb
     private static Task UploadAsync(Target target, Stream content, long length, (string, string)[] headers) =>
         target.S3.UploadAsync(target.OfObject(HttpMethod.Put) with { Headers = headers }, content, length, default);
 
-    /// <summary>A download that breaks off leaves the present file as it is.</summary>
+    /// <summary>A download that breaks off leaves the present file as it is. Devices and links stay too.</summary>
     private static async Task DownloadAsync(Stream content, string path)
     {
+        if (path.StartsWith("/dev/", StringComparison.Ordinal) || new FileInfo(path).LinkTarget is not null)
+        {
+            await using var target = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite);
+            await content.CopyToAsync(target);
+            return;
+        }
+
         string draft = Path.Combine(Path.GetDirectoryName(path)!, $".mc-{Guid.NewGuid():N}");
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         try
         {
             await using (FileStream file = File.Create(draft))
             {
+                if (!OperatingSystem.IsWindows() && File.Exists(path))
+                {
+                    File.SetUnixFileMode(draft, File.GetUnixFileMode(path));
+                }
+
                 await content.CopyToAsync(file);
             }
 

@@ -11,6 +11,7 @@ public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
     [InlineData("rm --older-than 1d -r --force s3/any", "The flag --older-than is missing")]
     [InlineData("mb", "Usage: mc mb TARGET")]
     [InlineData("mb typo/bucket", "There is no alias 'typo'")]
+    [InlineData("cp -r s3/any/ typo/any/", "There is no alias 'typo'")]
     [InlineData("rm -r s3/any", "needs --recursive and --force")]
     [InlineData("rm s3/any/key", "does not exist")]
     [InlineData("ls s3/none", "NoSuchBucket")]
@@ -42,6 +43,17 @@ public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
         await store.SucceedAsync("mb -p s3/files", "cp ~/file s3/files/ü+%/", "cp s3/files/ü+%/file ~/back");
 
         (await File.ReadAllBytesAsync(store.PathOf("back"))).AsSpan().SequenceEqual(content).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_download_writes_through_a_link()
+    {
+        FileSystemInfo link = File.CreateSymbolicLink(store.PathOf("link"), store.PathOf("linked"));
+
+        await store.SucceedAsync("mb s3/links", "cp ~/access.yaml s3/links/key", "cp s3/links/key ~/link");
+
+        new FileInfo(link.FullName).LinkTarget.ShouldNotBeNull();
+        (await File.ReadAllTextAsync(store.PathOf("linked"))).ShouldContain("users:");
     }
 
     [Fact]
