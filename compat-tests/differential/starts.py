@@ -137,7 +137,7 @@ start("a file of MinIO's settings", "server --config minio.yaml", row="Configura
 @case
 def the_next_port_is_taken(program):
     with socket.create_server(("127.0.0.1", 9001)), started(program, "server data", KEYS, "") as folder:
-        yield Step("a start beside a listener on 9001", use(program, folder, PLAIN, ROOT)).differs("Admin address", "exits")
+        yield Step("a start beside a listener on 9001", use(program, folder, PLAIN, ROOT)).gives("stores")
 
 
 @case

@@ -1,5 +1,7 @@
 using System.Collections;
 using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
 using Ambry.Configuration;
 using Ambry.Host.Minio;
 
@@ -37,6 +39,11 @@ internal static class ServerStart
         await PrintAsync(settings.Warnings.Select(warning => $"warning: {warning}"));
         if (!parsed.GetValue(SettingsFlags.Check))
         {
+            if (mode == ServerMode.Minio && !settings.IsGiven(ServerSettings.Admin.Name))
+            {
+                options = options with { Admin = await AvoidTakenPortAsync(options.Admin) };
+            }
+
             string?[] warnings = [ContainerStart.LeaveRoot(options), ContainerStart.WriteAddress(options)];
             await PrintAsync(warnings.OfType<string>().Select(warning => $"warning: {warning}"));
             return await create(options).RunAsync(token);
@@ -62,6 +69,24 @@ internal static class ServerStart
         }
 
         return settings;
+    }
+
+    /// <summary>MinIO's console takes any free port, so a set-up does not keep the one after S3's free.</summary>
+    private static async Task<ListenAddress> AvoidTakenPortAsync(ListenAddress admin)
+    {
+        try
+        {
+            HttpServers.CheckAddress(admin, ServerSettings.Admin.Name);
+            return admin;
+        }
+        catch (StartupException)
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+            ListenAddress free = admin with { Port = ((IPEndPoint)socket.LocalEndPoint!).Port };
+            await PrintAsync([$"warning: {admin.Url} is taken, so the admin API is at {free.Url}."]);
+            return free;
+        }
     }
 
     private static async Task PrintAsync(IEnumerable<string> lines)
