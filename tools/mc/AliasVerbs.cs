@@ -62,7 +62,7 @@ internal static class AliasVerbs
     private static async Task WaitAsync(Invocation run)
     {
         string name = run.Arguments.FirstOrDefault(Aliases.Local).TrimEnd('/');
-        Alias alias = run.Aliases.FindConfigured(name) ?? run.Aliases.FindLocal();
+        Alias alias = run.Aliases.FindConfigured(name) ?? run.Aliases.FindLocal() with { Keys = null };
         bool waits = alias.Keys is not null && name != Aliases.Local;
         (run.Patience, run.IsInsecure) = (TimeSpan.Zero, true);
         S3Client s3 = run.Connect(alias with { Keys = null });

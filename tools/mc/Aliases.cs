@@ -25,12 +25,14 @@ internal sealed class Aliases(string? folder, Func<string, string?> variable)
             ? url
             : throw new CommandException("The address of an alias must be like http://host:9000, without a path.");
 
-    /// <summary>The server of this container, as its address file names it.</summary>
+    /// <summary>The server of this container, with the root keys of its variables, as in Bitnami's image.</summary>
     public Alias FindLocal() => new(
         ParseUrl(variable("AMBRY_ADDRESS_FILE") is { } file && File.Exists(file)
             ? File.ReadAllText(file).Trim()
             : "http://localhost:9000"),
-        Keys: null);
+        (variable("MINIO_ROOT_USER"), variable("MINIO_ROOT_PASSWORD")) is ({ Length: > 0 } user, { } password)
+            ? new S3Keys(user, password)
+            : null);
 
     public Alias? Find(string name) => FindConfigured(name) ?? (name == Local ? FindLocal() : null);
 

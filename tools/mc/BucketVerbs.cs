@@ -18,10 +18,16 @@ internal static class BucketVerbs
         new("version info", "ALIAS/BUCKET", ShowVersioningAsync),
     ];
 
-    /// <summary>A target with a key also gets that folder.</summary>
+    /// <summary>A target with a key also gets that folder. Scripts make buckets as local folders too.</summary>
     private static async Task CreateAsync(Invocation run)
     {
-        foreach (Target target in run.Arguments.Select(run.Bucket))
+        string[] local = [.. run.Arguments.Where(run.IsLocal)];
+        foreach (string folder in local)
+        {
+            run.Print($"Created the local folder `{Directory.CreateDirectory(folder).FullName}`.");
+        }
+
+        foreach (Target target in run.Arguments.Except(local).Select(run.Bucket))
         {
             ClientRequest request = target.OfBucket(HttpMethod.Put) with
             {

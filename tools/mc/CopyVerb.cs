@@ -17,8 +17,7 @@ internal static class CopyVerb
     {
         (List<string> sources, string target) = (run.Arguments[..^1], run.Arguments[^1]);
         Target? remote = run.FindTarget(target);
-        bool mayBeMisspelt = target.Split('/') is [not "" and var first, _, ..] && !Directory.Exists(first);
-        if (remote is null && (mayBeMisspelt || sources.Any(source => run.FindTarget(source) is null)))
+        if (remote is null && (!run.IsLocal(target) || sources.Any(source => run.FindTarget(source) is null)))
         {
             throw new CommandException($"There is no alias '{target.Split('/')[0]}'. Add it with 'mc alias set'.");
         }

@@ -46,6 +46,13 @@ internal sealed class Invocation(List<string> arguments, Dictionary<string, stri
             : new Target(s3, parts[0], parts.ElementAtOrDefault(1) ?? "", parts.ElementAtOrDefault(2) ?? "");
     }
 
+    /// <summary>
+    /// Whether the text is a local path. One with a slash must begin with an existing folder, or a misspelt alias would
+    /// pass for it.
+    /// </summary>
+    public bool IsLocal(string text) =>
+        FindTarget(text) is null && (text.Split('/') is not [not "" and var first, _, ..] || Directory.Exists(first));
+
     public Target Server(string text) => FindTarget(text)
         ?? throw new CommandException($"There is no alias '{text.Split('/')[0]}'. Add it with 'mc alias set'.");
 

@@ -22,7 +22,8 @@ internal static class ObjectVerbs
 
     private static async Task ListAsync(Invocation run)
     {
-        foreach (Target target in run.Arguments.Select(run.Server))
+        run.Arguments.FindAll(run.IsLocal).ForEach(path => ListLocal(run, path));
+        foreach (Target target in run.Arguments.Where(text => !run.IsLocal(text)).Select(run.Server))
         {
             if (target.Bucket.Length > 0)
             {
@@ -37,6 +38,22 @@ internal static class ObjectVerbs
                 {
                     await ListBucketAsync(run, target with { Bucket = bucket.Name }, $"{bucket.Name}/");
                 }
+            }
+        }
+    }
+
+    /// <summary>A name that matches nothing is no error, and health checks for MinIO depend on that.</summary>
+    private static void ListLocal(Invocation run, string path)
+    {
+        (string folder, string start) = Directory.Exists(path) ? (path, "")
+            : (Path.GetDirectoryName(Path.GetFullPath(path))!, Path.GetFileName(path));
+        var depth = run.Has("recursive") ? SearchOption.AllDirectories : SearchOption.TopDirectoryOnly;
+        foreach (FileSystemInfo found in new DirectoryInfo(folder).EnumerateFileSystemInfos("*", depth))
+        {
+            string name = Path.GetRelativePath(folder, found.FullName) + (found is DirectoryInfo ? "/" : "");
+            if (name.StartsWith(start, StringComparison.Ordinal))
+            {
+                Print(run, new ListedEntry(name, (found as FileInfo)?.Length ?? 0, found.LastWriteTimeUtc), name);
             }
         }
     }

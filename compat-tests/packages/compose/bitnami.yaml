@@ -3,6 +3,8 @@ services:
   store:
     image: ambry:VERSION-minio
     volumes: ["store:/bitnami/minio/data"]
+    healthcheck:
+      test: [CMD, mc, ls, local, "|", grep, videos]
     environment:
       MINIO_ROOT_USER: admin
       MINIO_ROOT_PASSWORD: the-root-password

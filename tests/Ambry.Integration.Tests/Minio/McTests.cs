@@ -27,6 +27,13 @@ public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
     }
 
     [Fact]
+    public async Task A_target_without_an_alias_is_local()
+    {
+        (await store.SucceedAsync("mb ~/made/below", "ls ~/made")).Trim().ShouldEndWith(" below/");
+        (await store.SucceedAsync("ls no-such-name")).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task The_health_check_finds_the_port() =>
         (await store.SucceedAsync("ready local")).ShouldContain("is ready");
 

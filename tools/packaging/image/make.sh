@@ -13,10 +13,11 @@ make_base_layer() {
 
 make_programs_layer() {
   local tree=$work/layer-$arch
-  mkdir -p "$tree"/usr/{bin,lib}
+  mkdir -p "$tree"/{usr/bin,usr/lib,opt/bin}
   cp -r "$programs" "$tree/usr/lib/ambry"
   ln -s ../lib/ambry/ambry ../lib/ambry/ambryctl "$tree/usr/bin"
   ln -s ambry "$tree/usr/bin/minio"
+  ln -s /usr/bin/minio "$tree/opt/bin" # Older images of MinIO have it there.
   ln -s entrypoint "$tree/usr/bin/docker-entrypoint.sh"
   install -m 755 "$here/image/entrypoint" "$tree/usr/bin"
 
@@ -25,7 +26,7 @@ make_programs_layer() {
   install -m 644 "$work/mc-$arch"/{mc.*,Ambry.S3.Client.dll} "$tree/usr/lib/ambry"
   install -m 755 "$work/mc-$arch/mc" "$tree/usr/lib/ambry"
   ln -s ../lib/ambry/mc "$tree/usr/bin"
-  pack -C "$tree" usr >"$1"
+  pack -C "$tree" opt usr >"$1"
 }
 
 digest() { sha256sum "$1" | cut -d' ' -f1; }
