@@ -23,7 +23,7 @@ public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
     public async Task An_alias_with_wrong_keys_is_not_stored()
     {
         await store.FailAsync($"alias set bad {store.Ambry.Endpoint} {AmbryProcess.AccessKey} wrong", "Signature");
-        await store.FailAsync("ls bad", "There is no alias");
+        await store.FailAsync("ls bad/any", "There is no alias");
     }
 
     [Fact]
