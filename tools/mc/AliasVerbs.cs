@@ -14,7 +14,9 @@ internal static class AliasVerbs
             Flags = "api= path= lookup=",
         },
         new("alias remove,alias rm,config host remove,config host rm", "ALIAS", RemoveAsync),
-        new("ready", "[ALIAS]", WaitAsync) { Flags = "cluster-read json" },
+
+        // "maintenance" has no effect. Health checks that pass it to this image must stay healthy.
+        new("ready", "[ALIAS]", WaitAsync) { Flags = "cluster-read json maintenance" },
     ];
 
     private static readonly TimeSpan ReadyPause = TimeSpan.FromMilliseconds(250);
