@@ -159,8 +159,8 @@ internal static class AdminVerbs
     private static string? Named(Invocation run, string prefix) =>
         run.Arguments[^1].StartsWith(prefix, StringComparison.Ordinal) ? run.Arguments[^1][prefix.Length..] : null;
 
-    private static string Text(JsonElement holder, string name) =>
-        holder.TryGetProperty(name, out JsonElement value) ? value.ToString() : "";
+    private static string Text(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out JsonElement value) ? value.ToString() : "";
 
     private static Task<byte[]> SendAsync(Invocation run, string route, byte[] body, params (string, string?)[] query)
     {

@@ -115,12 +115,12 @@ internal sealed class AnonymousPolicy(JsonElement policy, string bucket, string 
     }
 
     /// <summary>Removes a value from a list in the statement, and the statement with the list's last value.</summary>
-    private void Remove(JsonObject statement, JsonObject holder, string field, string value)
+    private void Remove(JsonObject statement, JsonObject parent, string field, string value)
     {
-        if (Has(holder[field], value))
+        if (Has(parent[field], value))
         {
-            JsonArray rest = ToArray(Items(holder[field]).Select(item => $"{item}").Where(item => item != value));
-            holder[field] = rest;
+            JsonArray rest = ToArray(Items(parent[field]).Select(item => $"{item}").Where(item => item != value));
+            parent[field] = rest;
             _statements.RemoveAll(one => one == statement && rest.Count == 0);
         }
     }
