@@ -69,6 +69,7 @@ public sealed class S3Gateway : IDisposable
         var blocks = new AccountBlocks(store, time);
         var buckets = new BucketAccessCache(store, blocks, _owners.Acls, _logger, options.AccessCacheBytes);
         Explainer = new AccessExplainer(store, credentials, buckets, options, time);
+        Overview = new BucketOverview(store, buckets, Explainer, _owners, options);
         var rules = new ObjectRules(store, blocks, buckets, options, time);
         _cors = new Cors(store, rules.Cors, options.Cors);
         _lifecycle = rules.Lifecycle;
@@ -85,6 +86,8 @@ public sealed class S3Gateway : IDisposable
     }
 
     public AccessExplainer Explainer { get; }
+
+    public BucketOverview Overview { get; }
 
     public InProcessS3 InProcess { get; }
 

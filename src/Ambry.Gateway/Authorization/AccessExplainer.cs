@@ -60,14 +60,8 @@ public sealed class AccessExplainer
             };
         }
 
-        var account = _owners.Find(facts.Owner ?? who!.Account)?.AccountId ?? "";
-        var defaults = ConditionValues.OfConnection(_time.GetUtcNow(), address: null, isSecure: true)
-            .With("aws:RequestedRegion", _options.Region)
-            .With("aws:ResourceAccount", account)
-            .With("s3:ResourceAccount", account);
-        facts = facts with { Context = new Context(question.Context, defaults, target) };
         var trace = new List<StatementResult>();
-        var decision = AccessRules.Decide(who!, ask, facts, new AccessState(_options.OwnerId), trace);
+        var decision = Decide(who!, ask, target, facts, question.Context, trace);
         var explanation = new AccessExplanation(
             who!.Arn ?? who.Name,
             ask.Action,
@@ -77,6 +71,34 @@ public sealed class AccessExplainer
             trace,
             [.. Describe(target, facts)]);
         return (explanation, null);
+    }
+
+    /// <summary>Decides an imagined request of a known caller. An ARN counts as one of the caller's account.</summary>
+    /// <param name="resource">As in <see cref="AccessQuestion"/>.</param>
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public async Task<bool> IsAllowedAsync(
+        Principal who, string action, string resource, ConditionValues keys, CancellationToken token)
+    {
+        var ask = new Ask(action, ReadResource(resource));
+        return Check(ask) is null && IsAllowed(who, action, await FindTargetAsync(ask, keys, token), keys);
+    }
+
+    internal bool IsAllowed(Principal who, string action, AccessTarget target, ConditionValues keys)
+    {
+        var facts = target.ToFacts(context: null, isUpload: false);
+        return Decide(who, new Ask(action, target.Resource), target, facts, keys, trace: null).Grant is not null;
+    }
+
+    private Decision Decide(
+        Principal who, Ask ask, AccessTarget target, Facts facts, ConditionValues keys, List<StatementResult>? trace)
+    {
+        var account = _owners.Find(facts.Owner ?? who.Account)?.AccountId ?? "";
+        var defaults = ConditionValues.OfConnection(_time.GetUtcNow(), address: null, isSecure: true)
+            .With("aws:RequestedRegion", _options.Region)
+            .With("aws:ResourceAccount", account)
+            .With("s3:ResourceAccount", account);
+        facts = facts with { Context = new Context(keys, defaults, target) };
+        return AccessRules.Decide(who, ask, facts, new AccessState(_options.OwnerId), trace);
     }
 
     private static string? Check(Ask ask) => ask.Resource.Key.Length > S3Target.KeyLengthMaxBytes

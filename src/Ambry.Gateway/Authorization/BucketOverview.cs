@@ -1,0 +1,108 @@
+using System.Text;
+using Ambry.Access;
+using Ambry.Access.Acls;
+using Ambry.Access.Policies;
+using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
+using Ambry.Objects;
+
+namespace Ambry.Gateway.Authorization;
+
+/// <summary>A bucket as one caller may see it. A setting that the caller may not read is false. Immutable.</summary>
+/// <param name="Prefixes">Where the caller can work, if it may not list the whole bucket.</param>
+public sealed record VisibleBucket(
+    string Name, string Owner, DateTimeOffset CreatedAt, bool MayList, IReadOnlyList<string> Prefixes)
+{
+    /// <summary>"policy" or "ACL"; null for a private bucket.</summary>
+    public string? PublicBy { get; init; }
+
+    public bool IsVersioned { get; init; }
+
+    public bool IsLocked { get; init; }
+
+    public bool IsEncrypted { get; init; }
+}
+
+/// <summary>
+/// Lists the buckets that concern a caller: those that ListBuckets would show, and those where a policy lets it work.
+/// A bucket of another account appears only to the root, or if a policy ties it to the caller by name. Thread safe.
+/// </summary>
+public sealed class BucketOverview
+{
+    /// <summary>Bounds the decisions for one bucket.</summary>
+    private const int PrefixesMax = 100;
+
+    private readonly IObjectStore _store;
+    private readonly BucketAccessCache _access;
+    private readonly AccessExplainer _explainer;
+    private readonly Owners _owners;
+    private readonly AccessState _state;
+
+    internal BucketOverview(
+        IObjectStore store, BucketAccessCache access, AccessExplainer explainer, Owners owners, GatewayOptions options)
+    {
+        (_store, _access, _explainer, _owners) = (store, access, explainer, owners);
+        _state = new AccessState(options.OwnerId);
+    }
+
+    /// <param name="keys">The condition keys of the caller's connection.</param>
+    /// <param name="name">Null for all buckets.</param>
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public async Task<IReadOnlyList<VisibleBucket>> ListAsync(
+        Principal who, ConditionValues keys, string? name, CancellationToken token)
+    {
+        var named = who.Policies.Concat(who.SessionPolicies ?? [])
+            .SelectMany(one => NamedPrefixes.Find(one.Policy, who)).ToLookup(one => one.Bucket, one => one.Prefix);
+        var listsOwn = _explainer.IsAllowed(who, "s3:ListAllMyBuckets", AccessTarget.Unowned(Resource.Store), keys);
+        var visible = new List<VisibleBucket>();
+        foreach (var bucket in (await _store.ListBucketsAsync(token)).Where(one => name is null || one.Name == name))
+        {
+            var access = await _access.FindAsync(bucket, token);
+            var isOwn = bucket.Owner == who.Account;
+            if (isOwn || AccessRules.IsRoot(who, _state) || named.Contains(bucket.Name) || Names(access.Policy, who))
+            {
+                var seen = Describe(who, keys, bucket, access, named[bucket.Name].Concat(named[null]));
+                if (seen.MayList || seen.Prefixes.Count > 0 || (isOwn && listsOwn))
+                {
+                    visible.Add(seen);
+                }
+            }
+        }
+
+        return visible;
+    }
+
+    private static bool Names(Policy? policy, Principal who) =>
+        policy?.NamedPrincipals.Any(name => name == who.AccountNumber || name == (who.IssuerArn ?? who.Arn)) == true;
+
+    private static string? FindPublicCause(BucketAccess access) =>
+        access.Policy is { IsPublic: true } && !access.Block.HasFlag(PublicAccessBlock.RestrictPublicBuckets) ? "policy"
+        : access.Acl is Acl { IsPublic: true } && !access.Block.HasFlag(PublicAccessBlock.IgnorePublicAcls) ? "ACL"
+        : null;
+
+    private VisibleBucket Describe(
+        Principal who, ConditionValues keys, BucketRecord bucket, BucketAccess access, IEnumerable<string> named)
+    {
+        bool May(string action, string key = "", ConditionValues? own = null) => _explainer.IsAllowed(
+            who, action, new(bucket, access, new Resource(bucket.Name, Encoding.UTF8.GetBytes(key))), own ?? keys);
+        bool MayList(string prefix) =>
+            May("s3:ListBucket", own: keys.With("s3:prefix", prefix).With("s3:delimiter", "/"));
+
+        var listsAll = May("s3:ListBucket");
+        var ofBucket = !listsAll && access.Policy is { } policy ? NamedPrefixes.Find(policy, who) : [];
+        string[] prefixes = listsAll ? [] :
+        [
+            .. named.Concat(ofBucket.Select(one => one.Prefix)).Distinct().Take(PrefixesMax)
+                .Where(prefix => MayList(prefix) || May("s3:PutObject", prefix + "*") || May("s3:GetObject", prefix + "*"))
+                .Order(StringComparer.Ordinal),
+        ];
+        var owner = _owners.Show(bucket.Owner).DisplayName;
+        return new VisibleBucket(bucket.Name, owner, bucket.CreatedAt, listsAll, prefixes)
+        {
+            PublicBy = FindPublicCause(access) is { } cause && May("s3:GetBucketPolicyStatus") ? cause : null,
+            IsVersioned = bucket.Versioning == VersioningMode.Enabled && May("s3:GetBucketVersioning"),
+            IsLocked = bucket.HasSetting(BucketSettings.ObjectLock) && May("s3:GetBucketObjectLockConfiguration"),
+            IsEncrypted = bucket.HasSetting(BucketSettingNames.Encryption) && May("s3:GetEncryptionConfiguration"),
+        };
+    }
+}
