@@ -42,6 +42,7 @@ internal sealed class MinioSetup(
         IReadOnlyDictionary<string, string> withKeys = await ReadRootKeysAsync(token);
         settings.SetDefault(ModeSettings.Variables, withKeys.GetValueOrDefault);
         ReadOrigins(withKeys);
+        ReadBrowser();
         await ReadConsoleAsync(token);
         settings.Warnings.AddRange(variables.Warnings);
         settings.Warnings.AddRange([.. MinioFlags.FindUnsupported(parsed), .. UnsupportedVariables.Explain(variables)]);
@@ -104,7 +105,28 @@ internal sealed class MinioSetup(
             + $"Change {PasswordVariable}. Until then, only the origins in {OriginsVariable} are allowed.");
     }
 
-    /// <summary>The console's address serves the admin API, with the certificate of the S3 listener.</summary>
+    /// <summary>MinIO's URL leads to the root of the console's listener.</summary>
+    private void ReadBrowser()
+    {
+        const string onOrOff = "MINIO_BROWSER";
+        const string address = "MINIO_BROWSER_REDIRECT_URL";
+        if (variables.Find(onOrOff) is { } value)
+        {
+            bool isOn = !UnsupportedVariables.IsOff(value);
+            settings.Set(ConsoleSettings.EnabledKey, isOn, SettingsOrigin.Variable(onOrOff));
+        }
+
+        if (ConsoleSettings.ParseUrl(variables.Find(address)) is { } url)
+        {
+            settings.Set(ConsoleSettings.UrlKey, $"{url.AbsoluteUri}console/", SettingsOrigin.Variable(address));
+        }
+        else if (variables.Find(address) is not null)
+        {
+            Warn($"{address} has no effect: it must be like https://example.com/storage.");
+        }
+    }
+
+    /// <summary>The console's address also serves the admin API, with the certificate of the S3 listener.</summary>
     private async Task ReadConsoleAsync(CancellationToken token)
     {
         int port = settings.Get(S3Settings.Listen)!.Port;
@@ -114,7 +136,6 @@ internal sealed class MinioSetup(
             return;
         }
 
-        Warn("there is no web console: --console-address serves the admin API of ambryctl.");
         if (!settings.Has("adminTls") && settings.GetPath(S3Settings.Certificate) is { } certificate
             && settings.GetPath(S3Settings.PrivateKey) is { } key)
         {

@@ -42,6 +42,8 @@ internal sealed record ServerOptions
     /// <summary>Null when operators connect without TLS.</summary>
     public TlsFiles? AdminTls { get; init; }
 
+    public ConsoleSettings Console { get; init; } = new();
+
     /// <summary>Empty on a loopback listener that treats every local caller as an operator.</summary>
     public required IReadOnlyList<AdminTokenSetting> AdminTokens { get; init; }
 

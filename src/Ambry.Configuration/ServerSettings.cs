@@ -161,6 +161,7 @@ internal static class ServerSettings
         typeof(S3Settings),
         typeof(OwnershipSetting),
         typeof(IdentitySettings),
+        typeof(ConsoleSettings),
         typeof(EncryptionSettings),
         typeof(StorageSettings),
         typeof(MetadataSettings),
@@ -199,6 +200,7 @@ internal static class ServerSettings
             FirstClusterMap = settings.GetPath(ClusterMap),
             Admin = admin,
             AdminTls = adminTls,
+            Console = ConsoleSettings.Read(settings),
 
             // A single server generates the token that it lacks.
             AdminTokens = ReadAdminTokens(settings, isCluster ? admin : null),

@@ -9,9 +9,9 @@ internal static partial class UnsupportedVariables
     /// <summary>By the beginning of the name; the first match applies.</summary>
     private static readonly (string Prefix, string Reason)[] Reasons =
     [
-        ("MINIO_BROWSER", "there is no web console"),
-        ("MINIO_CONSOLE_", "there is no web console"),
-        ("MINIO_PROMETHEUS_", "there is no web console"),
+        ("MINIO_BROWSER_", "docs/console.md has the settings of the console"),
+        ("MINIO_CONSOLE_", "docs/console.md has the settings of the console"),
+        ("MINIO_PROMETHEUS_", "the console keeps its own history"),
         ("MINIO_NOTIFY_", "there are no event notifications"),
         ("MINIO_IDENTITY_", "identity providers are not read from variables"),
         ("MINIO_KMS_", "encryption uses the key ring of docs/encryption.md"),
@@ -50,7 +50,7 @@ internal static partial class UnsupportedVariables
         ];
     }
 
-    private static bool IsOff(string value) =>
+    public static bool IsOff(string value) =>
         value.ToLowerInvariant() is "off" or "false" or "no" or "0" or "disabled";
 
     private static string ReasonFor(string name, IReadOnlySet<string> known) =>
@@ -63,7 +63,7 @@ internal static partial class UnsupportedVariables
     private static string WithoutPrefix(string name) => name["MINIO_".Length..];
 
     /// <summary>Switches of features that do not exist here: "off" is already true.</summary>
-    [GeneratedRegex("^MINIO_(BROWSER|UPDATE|(NOTIFY|AUDIT|LOGGER|COMPRESSION|CALLHOME)_(.*_)?ENABLE(_.*)?)$")]
+    [GeneratedRegex("^MINIO_(UPDATE|(NOTIFY|AUDIT|LOGGER|COMPRESSION|CALLHOME)_(.*_)?ENABLE(_.*)?)$")]
     private static partial Regex AbsentFeature();
 
     /// <summary>Kubernetes sets these in every pod of a namespace that has a service named minio.</summary>

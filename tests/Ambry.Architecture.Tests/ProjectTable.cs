@@ -115,12 +115,24 @@ internal static class ProjectTable
         {
             UsesAspNet = true,
         },
+
+        // A client of the gateway and of the admin operations. Network, for the guard of calls to an OIDC provider.
+        new(
+            "WebConsole",
+            [
+                "Protocol", "Access", "Network", "Metadata", "S3", "Gateway", "Identity", "Configuration", "Admin.Api",
+                "Admin",
+            ],
+            [])
+        {
+            UsesAspNet = true,
+        },
         new(
             "Host",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
-                "Identity", "Configuration", "Node", "Admin.Api", "Admin",
+                "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {

@@ -25,6 +25,11 @@ internal static class Banner
         ShellArgument accessKey = credentials.AccessKey;
         text.AppendLine(CultureInfo.InvariantCulture, $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).");
         text.AppendLine(CultureInfo.InvariantCulture, $"  S3          {s3.Listen.Url}");
+        if (options.Console.LinkAt(options.Admin) is { } console)
+        {
+            text.AppendLine(CultureInfo.InvariantCulture, $"  Console     {console}  (sign in with the root keys)");
+        }
+
         text.AppendLine(CultureInfo.InvariantCulture, $"  Admin       {options.Admin.Url}/health/ready");
         text.AppendLine(CultureInfo.InvariantCulture, $"  Data        {folder}");
         if (isNewStore)

@@ -15,6 +15,7 @@ internal static class MinioBanner
         (string Name, PlainText Value)[] rows =
         [
             ("S3", options.Minio!.PublicUrl is { } url ? $"{s3.Listen.Url}, known as {url}" : s3.Listen.Url),
+            ("Console", options.Console.LinkAt(options.Admin) ?? "off"),
             ("Admin", options.Admin.Url),
             ("Data", options.DataFolder),
             ("Region", s3.Gateway.Signatures.AcceptsAnyRegion ? "any" : s3.Gateway.Region),

@@ -1,5 +1,6 @@
 using Ambry.Admin;
 using Ambry.Configuration;
+using Ambry.Host.Components;
 using Ambry.Host.Connections;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -39,6 +40,8 @@ internal static class AdminEndpoint
 
     private static void Limit(KestrelServerOptions kestrel)
     {
+        // The console's requests carry S3's keys and headers.
+        S3Component.ConfigureKestrel(kestrel);
         kestrel.Limits.MaxRequestBodySize = 0;
         kestrel.Limits.RequestHeadersTimeout = HeadLimit;
     }

@@ -3,6 +3,7 @@ using Ambry.Admin;
 using Ambry.Admin.Metrics;
 using Ambry.Configuration;
 using Ambry.Disks;
+using Ambry.Host.Components;
 using Ambry.Host.Dev;
 using Ambry.Host.Minio;
 using Ambry.Host.Telemetry;
@@ -77,6 +78,7 @@ internal sealed class ServerProcess(ServerOptions options)
         var view = new ProcessView(readiness, metrics, TimeProvider.System);
         metrics.WatchReadiness(() => view.UnreadyCause);
         var dispatcher = new AdminDispatcher(AdminHandler.FindAll(), view, logs);
+        using var console = ConsoleComponent.TryAdd(admin, options, dispatcher, logs);
         AdminEndpoint.Serve(admin, dispatcher, access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.IsDev)
@@ -107,12 +109,14 @@ internal sealed class ServerProcess(ServerOptions options)
                     MinioRoutes.Claims, new MinioRoutes(options, node, view, new(view, dispatcher, logs)).InvokeAsync),
             };
             await listeners.StartAsync(options, node, logs, () => readiness.Reason, stop);
+            console?.Use(() => ConsoleComponent.FindBackend(options, node));
             readiness.SetReady();
             await AnnounceAsync(node, TimeProvider.System.GetElapsedTime(started), logger);
             await ServiceManager.ReportUntilStopAsync(options.Variables, node.Gateway, logger, stop);
             readiness.SetUnready("draining");
             Log.Draining(logger);
-            drained = await listeners.DrainAsync(options.DrainLimit);
+            Task<bool> pages = console?.DrainAsync(options.DrainLimit) ?? Task.FromResult(true);
+            drained = await listeners.DrainAsync(options.DrainLimit) & await pages;
             await node.DrainPeersAsync();
         }
 
@@ -139,6 +143,7 @@ internal sealed class ServerProcess(ServerOptions options)
             options.S3 is { } s3 ? $"S3 {s3.Listen.Url}" : null,
             options.Identity.Listen is { } iam ? $"IAM and STS {iam.Url}" : null,
             options.Handle is { } handles ? $"handles {handles.Listen.Url}" : null,
+            options.Console.LinkAt(options.Admin) is { } link ? $"console {link}" : null,
         ];
         Log.Ready(logger, string.Join(", ", addresses.OfType<string>()));
         return Task.CompletedTask;

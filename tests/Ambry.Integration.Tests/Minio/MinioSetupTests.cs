@@ -143,7 +143,7 @@ public sealed class MinioSetupTests : IDisposable
     [InlineData("MINIO_KMS_SECRET_KEY", "key:c2VjcmV0", "MINIO_KMS_SECRET_KEY has no effect: encryption uses")]
     [InlineData("MINIO_DEFAULT_BUCKET", "media", "the nearest name is MINIO_DEFAULT_BUCKETS")]
     [InlineData("minio_domain", "example.com", "the nearest name is MINIO_DOMAIN")]
-    [InlineData("MINIO_BROWSER", "true", "there is no web console")]
+    [InlineData("MINIO_PROMETHEUS_URL", "http://prometheus:9090", "the console keeps its own history")]
     [InlineData("MINIO_API_ODIRECT", "off", "MINIO_API_ODIRECT has no effect")]
     public async Task A_variable_without_effect_is_named_without_its_value(string name, string value, string warning)
     {

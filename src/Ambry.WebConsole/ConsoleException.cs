@@ -1,0 +1,7 @@
+namespace Ambry.WebConsole;
+
+/// <summary>Ends a request with a status and a sentence for the user.</summary>
+internal sealed class ConsoleException(int status, string message) : Exception(message)
+{
+    public int Status { get; } = status;
+}

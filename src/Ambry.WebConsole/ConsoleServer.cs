@@ -1,0 +1,167 @@
+using System.Text.Json;
+using Ambry.Admin;
+using Ambry.Configuration;
+using Ambry.Gateway;
+using Ambry.Identity.Query;
+using Ambry.WebConsole.Endpoints;
+using Ambry.WebConsole.Sessions;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.WebConsole;
+
+/// <summary>
+/// The web console, a middleware of the admin listener. It serves the pages, finds the session of each API request and
+/// turns failures into one line of text. Thread safe.
+/// </summary>
+internal sealed class ConsoleServer : IDisposable
+{
+    private const string Api = "/api/";
+
+    private readonly ConsoleSettings _settings;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly RunningRequests _running;
+    private readonly ConsoleMetrics _metrics;
+    private readonly SessionCookies _cookies;
+    private readonly SignInEndpoints _signIn;
+    private readonly OidcClient? _oidc;
+    private readonly AdminRelay _admin;
+    private readonly ArchiveEndpoints _archives;
+    private volatile Func<ConsoleBackend?> _findBackend = () => null;
+
+    public ConsoleServer(ServerOptions options, AdminDispatcher dispatcher, TimeProvider time, ILoggerFactory logs)
+    {
+        (_settings, _time, _logger) = (options.Console, time, logs.CreateLogger("Ambry.Console"));
+        var sessions = new SessionTable();
+        _running = new RunningRequests(time);
+        _metrics = new ConsoleMetrics(() => sessions.CountAt(time.GetUtcNow()));
+        _cookies = new SessionCookies(sessions, _settings, time);
+        _oidc = _settings.Oidc is { } oidc ? new OidcClient(oidc, options.Identity.PrivateOrigins, time) : null;
+        _admin = new AdminRelay(dispatcher);
+        _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, _metrics, logs);
+        _archives = new ArchiveEndpoints(time);
+    }
+
+    /// <param name="findBackend">Returns null until the gateway is open.</param>
+    public void Use(Func<ConsoleBackend?> findBackend) => _findBackend = findBackend;
+
+    /// <inheritdoc cref="RunningRequests.DrainAsync"/>
+    public Task<bool> DrainAsync(TimeSpan limit) => _running.DrainAsync(limit);
+
+    public Task InvokeAsync(HttpContext http, RequestDelegate next)
+    {
+        HttpRequest request = http.Request;
+        bool isOwn = request.Path.StartsWithSegments("/console", StringComparison.Ordinal, out PathString rest);
+        if (isOwn && rest.Value is { Length: > 0 } path)
+        {
+            return path.StartsWith(Api, StringComparison.Ordinal)
+                ? AnswerAsync(http, path[Api.Length..])
+                : StaticFiles.SendAsync(http, path);
+        }
+
+        if (!isOwn && (request.Path != "/" || !request.Headers.Accept.ToString().Contains("text/html")))
+        {
+            return next(http);
+        }
+
+        // Relative, so that it holds below a proxy's base path.
+        http.Response.Redirect("console/");
+        return Task.CompletedTask;
+    }
+
+    public void Dispose()
+    {
+        _oidc?.Dispose();
+        _metrics.Dispose();
+    }
+
+    private static ConsoleException Unavailable() => new(
+        StatusCodes.Status503ServiceUnavailable, "The server is starting or stopping, or cannot reach its metadata.");
+
+    private async Task AnswerAsync(HttpContext http, string route)
+    {
+        // The admin listener runs requests on socket threads, and these may compute for a while.
+        await Task.Yield();
+        ResponsePolicy.Apply(http.Response, ResponsePolicy.Data);
+        try
+        {
+            ConsoleBackend backend = (_running.TryAdd(http) ? _findBackend() : null) ?? throw Unavailable();
+            await RouteAsync(new ConsoleCall(http, backend, _time.GetUtcNow()), route);
+        }
+        catch (Exception fault)
+        {
+            await FailAsync(http, fault);
+        }
+        finally
+        {
+            _running.Remove(http);
+        }
+    }
+
+    private Task RouteAsync(ConsoleCall call, string route) => (call.Http.Request.Method, route) switch
+    {
+        // The provider's site sends the browser here. The state ties the request to the browser that began.
+        ("GET", "callback") => _signIn.FinishOidcAsync(call),
+        _ when call.Http.Request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site" =>
+            throw new ConsoleException(StatusCodes.Status403Forbidden, "Other sites cannot use the console."),
+        ("GET", "session") when call.IsFromScript => _signIn.DescribeAsync(call),
+        ("POST", "session") when call.IsFromScript => _signIn.SignInAsync(call),
+        ("POST", "oidc") when call.IsFromScript => _signIn.BeginOidcAsync(call),
+        _ => RouteSignedInAsync(call, route),
+    };
+
+    private async Task RouteSignedInAsync(ConsoleCall call, string route)
+    {
+        HttpRequest request = call.Http.Request;
+        string? token = call.IsFromScript ? request.Headers[ConsoleCall.TokenHeader].ToString()
+            : (request.Method, route) is ("GET", "s3" or "archive") ? request.Query[ConsoleCall.TokenParameter].ToString()
+            : null;
+        call.Session = await _cookies.FindAsync(call) is { } session && Secrets.AreEqual(session.Token, token)
+            ? session
+            : throw new ConsoleException(StatusCodes.Status401Unauthorized, "Your session has ended. Sign in again.");
+        call.Http.Features.Get<IClientConnection>()?.Trust();
+        await ((request.Method, route) switch
+        {
+            ("DELETE", "session") => _signIn.SignOutAsync(call),
+            (_, "s3") => GatewayRelay.CallS3Async(call),
+            ("POST", "iam") => GatewayRelay.CallIamAsync(call),
+            ("GET", "buckets") => RightsEndpoints.ListBucketsAsync(call),
+            ("POST", "allowed") => RightsEndpoints.DecideAsync(call),
+            ("POST", "policy-check") => RightsEndpoints.CheckPolicyAsync(call),
+            ("POST", "share") => ShareEndpoint.CreateAsync(call, _settings),
+            ("POST", "archive") => _archives.PrepareAsync(call),
+            ("GET", "archive") => _archives.SendAsync(call),
+            _ when route.StartsWith("admin/", StringComparison.Ordinal) =>
+                _admin.CallAsync(call, route["admin".Length..]),
+            _ => throw new ConsoleException(StatusCodes.Status404NotFound, "The console has no such call."),
+        });
+    }
+
+    private async Task FailAsync(HttpContext http, Exception fault)
+    {
+        ConsoleException? refusal = fault switch
+        {
+            ConsoleException own => own,
+            QueryException query => new(query.Error.Status, query.Message),
+            JsonException => new(StatusCodes.Status400BadRequest, "The request is not the expected JSON."),
+            BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
+            IOException or OperationCanceledException => Unavailable(),
+            _ => null,
+        };
+        if (!http.RequestAborted.IsCancellationRequested && (refusal is null || http.Response.HasStarted))
+        {
+            Log.RequestFailed(_logger, fault);
+        }
+
+        if (http.Response.HasStarted)
+        {
+            http.Abort();
+            return;
+        }
+
+        http.Response.Headers.ContentDisposition = default;
+        await AdminServer.WriteAsync(
+            http, refusal?.Status ?? StatusCodes.Status500InternalServerError, refusal?.Message ?? "Failed; see the log.");
+    }
+}

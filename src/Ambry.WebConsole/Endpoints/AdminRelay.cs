@@ -1,0 +1,74 @@
+using Ambry.Access;
+using Ambry.Admin;
+using Ambry.Admin.Api;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Template;
+
+namespace Ambry.WebConsole.Endpoints;
+
+/// <summary>Runs an admin operation for an identity whose policies allow its action. Thread safe.</summary>
+internal sealed class AdminRelay(AdminDispatcher dispatcher)
+{
+    /// <summary>
+    /// The changes that pages make. The others, such as exporting keys or replacing the cluster map, need a token.
+    /// </summary>
+    private static readonly string[] Changes =
+    [
+        "POST /credentials", "POST /credentials/{key}/enable", "POST /credentials/{key}/disable",
+        "DELETE /credentials/{key}", "POST /users", "DELETE /users/{id}", "POST /sessions/revoke",
+        "POST /usage/count", "POST /buckets/{name}/quota", "DELETE /buckets/{name}/quota",
+        "POST /users/{name}/quota", "DELETE /users/{name}/quota", "POST /buckets/{bucket}/lifecycle/dry-run",
+        "POST /mapping/verify", "POST /mapping/backups/take", "POST /compact", "DELETE /jobs/{id}",
+    ];
+
+    private (AdminOperation Operation, TemplateMatcher Matcher)[] Routes => field ??=
+    [
+        .. from operation in dispatcher.Operations
+           where operation.Action.Right < OperatorRight.Operate || Changes.Contains(RouteOf(operation))
+           select (operation, new TemplateMatcher(TemplateParser.Parse(operation.Template), [])),
+    ];
+
+    /// <summary>Returns routes such as "GET /usage".</summary>
+    public IEnumerable<string> ListAllowed(ConsoleCall call) =>
+        Routes.Select(route => route.Operation).Where(operation => Allows(call, operation)).Select(RouteOf).Order();
+
+    public async Task CallAsync(ConsoleCall call, string path)
+    {
+        HttpRequest request = call.Http.Request;
+        request.Path = new PathString(path);
+        AdminOperation operation = Find(request);
+        string name = call.Caller.Arn ?? call.Caller.Name;
+        if (!Allows(call, operation))
+        {
+            throw new ConsoleException(StatusCodes.Status403Forbidden, $"{name} may not do {operation.Action.Name}.");
+        }
+
+        await dispatcher.RunAsync(
+            operation,
+            new HttpExchange(call.Http, operation),
+            AdminAccess.ToOperator(name, operation.Action.Right),
+            call.Origin.Address,
+            call.Aborted);
+    }
+
+    private static string RouteOf(AdminOperation operation) => $"{operation.Method} {operation.Template}";
+
+    private static bool Allows(ConsoleCall call, AdminOperation operation) => OperatorRules.Allows(
+        call.Caller, operation.Action, call.Keys, new AccessState(call.Backend.Options.Gateway.OwnerId));
+
+    private AdminOperation Find(HttpRequest request)
+    {
+        foreach ((AdminOperation operation, TemplateMatcher matcher) in Routes)
+        {
+            var values = new RouteValueDictionary();
+            if (operation.Method == request.Method && matcher.TryMatch(request.Path, values))
+            {
+                request.RouteValues = values;
+                return operation;
+            }
+        }
+
+        throw new ConsoleException(StatusCodes.Status404NotFound, "The console does not offer this operation.");
+    }
+}

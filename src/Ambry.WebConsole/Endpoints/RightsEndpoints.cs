@@ -1,0 +1,75 @@
+using Ambry.Access;
+using Ambry.Access.Policies;
+using Ambry.Gateway.Authorization;
+using Ambry.Metadata;
+using Microsoft.AspNetCore.Http;
+
+namespace Ambry.WebConsole.Endpoints;
+
+/// <summary>Asks the policy engine on a page's behalf, so that the page offers only permitted actions.</summary>
+internal static class RightsEndpoints
+{
+    public const int QuestionsMax = 50;
+
+    /// <summary>Usage goes only to a caller who could add it up from a listing.</summary>
+    public static async Task ListBucketsAsync(ConsoleCall call)
+    {
+        IReadOnlyList<VisibleBucket> buckets = await call.Backend.S3.Overview.ListAsync(
+            call.Caller, call.Keys, call.Http.Request.Query["name"], call.Aborted);
+        Dictionary<string, UsageLine>? usage = call.Http.Request.Query.ContainsKey("usage")
+            ? (await call.Backend.Metadata.Quotas.ReadAsync(call.Aborted))?.Buckets.ToDictionary(line => line.Bucket!)
+            : null;
+        await call.AnswerAsync(new
+        {
+            Buckets = buckets,
+            Usage = usage is null ? null : buckets.Where(bucket => bucket.MayList && usage.ContainsKey(bucket.Name))
+                .Select(bucket => usage[bucket.Name])
+                .Select(line => new { line.Bucket, line.Used.Bytes, line.Used.Objects, line.Quota }),
+        });
+    }
+
+    public static async Task DecideAsync(ConsoleCall call)
+    {
+        Question?[] questions = await call.ReadAsync<Question?[]>(QuestionsMax * 8 * 1024);
+        if (questions.Length > QuestionsMax)
+        {
+            throw new ConsoleException(StatusCodes.Status400BadRequest, $"Ask at most {QuestionsMax} questions.");
+        }
+
+        var answers = new List<bool>();
+        foreach (Question? question in questions)
+        {
+            answers.Add(question is not null && await IsAllowedAsync(call, question));
+        }
+
+        await call.AnswerAsync(answers);
+    }
+
+    public static async Task CheckPolicyAsync(ConsoleCall call)
+    {
+        (string text, string kind, string bucket) = await call.ReadAsync<Draft>(4 * Policy.TextLengthMax);
+        Policy? policy;
+        string? error;
+        _ = kind switch
+        {
+            "bucket" => Policy.TryParseForBucket(text, bucket, out policy, out error),
+            "trust" => Policy.TryParse(text, PolicyKind.Trust, out policy, out error),
+            _ => Policy.TryParse(text, PolicyKind.Identity, out policy, out error),
+        };
+        await call.AnswerAsync(new { Error = error, IsPublic = kind == "bucket" && policy is { IsPublic: true } });
+    }
+
+    private static async Task<bool> IsAllowedAsync(ConsoleCall call, Question question)
+    {
+        ConditionValues keys = question.Prefix is { } prefix
+            ? call.Keys.With("s3:prefix", prefix).With("s3:delimiter", "/")
+            : call.Keys;
+        return (!call.Caller.IsServiceAccount || question.Action.StartsWith("s3:", StringComparison.Ordinal))
+            && await call.Backend.S3.Explainer.IsAllowedAsync(
+                call.Caller, question.Action, question.Resource, keys, call.Aborted);
+    }
+
+    private sealed record Question(string Action, string Resource, string? Prefix = null);
+
+    private sealed record Draft(string Text, string Kind, string Bucket = "");
+}

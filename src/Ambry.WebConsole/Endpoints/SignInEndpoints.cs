@@ -1,0 +1,172 @@
+using System.Text;
+using Ambry.Access;
+using Ambry.Admin;
+using Ambry.Configuration;
+using Ambry.Identity.Query;
+using Ambry.S3.Auth;
+using Ambry.WebConsole.Sessions;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.WebConsole.Endpoints;
+
+/// <summary>Sign-in by access key and by OIDC, sign-out, and the description of a session. Thread safe.</summary>
+/// <param name="oidc">Null without a provider.</param>
+internal sealed class SignInEndpoints(
+    ConsoleSettings settings,
+    SessionCookies cookies,
+    OidcClient? oidc,
+    AdminRelay admin,
+    ConsoleMetrics metrics,
+    ILoggerFactory logs)
+{
+    private const string FlowCookie = "oidc";
+
+    private readonly SignInLimiter _limiter = new();
+    private readonly ILogger _audit = logs.CreateLogger(AuditLog.Category);
+
+    private OidcClient Oidc =>
+        oidc ?? throw new ConsoleException(StatusCodes.Status404NotFound, "No OIDC provider is configured.");
+
+    public async Task DescribeAsync(ConsoleCall call)
+    {
+        if (await cookies.FindAsync(call) is not { } session)
+        {
+            await call.AnswerAsync(new { Provider = oidc is null ? null : new Uri(oidc.Settings.Issuer).Host });
+            return;
+        }
+
+        call.Session = session;
+        await AnswerSessionAsync(call);
+    }
+
+    public async Task SignInAsync(ConsoleCall call)
+    {
+        (string accessKey, string secretKey) = await call.ReadAsync<Keys>();
+        Admit(call, accessKey);
+        var claimed = new S3Credential("claimed", Encoding.UTF8.GetBytes(secretKey), Principal.Anonymous);
+        S3Credential? found = await call.Backend.Credentials.FindAsync(accessKey, sessionToken: null, call.Aborted);
+        if (!ConsoleSession.HaveSameSecret(claimed, found ?? claimed) || found is null || found.ExpiresAt <= call.Now)
+        {
+            // An unknown key may be a secret in the wrong field.
+            NoteFailure(call, found is null ? "unknown or disabled key" : $"wrong secret or expiry of {accessKey}");
+            throw new ConsoleException(
+                StatusCodes.Status403Forbidden, "The access key or the secret key is wrong, disabled or expired.");
+        }
+
+        await AcceptAsync(call, found, accessKey);
+        await AnswerSessionAsync(call);
+    }
+
+    public Task SignOutAsync(ConsoleCall call)
+    {
+        cookies.End(call);
+        call.Http.Response.StatusCode = StatusCodes.Status204NoContent;
+        return Task.CompletedTask;
+    }
+
+    public async Task BeginOidcAsync(ConsoleCall call)
+    {
+        string verifier = Secrets.Create();
+        Admit(call, verifier);
+        try
+        {
+            string url = await Oidc.BeginAsync(verifier, CallbackOf(call), call.Aborted);
+            _limiter.Succeed(call.Origin.Address, verifier);
+            call.Http.Response.Cookies.Append(
+                SessionCookies.NameOf(call, FlowCookie), verifier, cookies.OptionsOf(call, SameSiteMode.Lax));
+            await call.AnswerAsync(new { Url = url });
+        }
+        catch (IOException fault)
+        {
+            NoteFailure(call, fault.Message);
+            throw new ConsoleException(
+                StatusCodes.Status502BadGateway, "The identity provider is unusable. The server's log has the cause.");
+        }
+    }
+
+    /// <summary>Redirects to the page, which words a failure from its code.</summary>
+    public async Task FinishOidcAsync(ConsoleCall call)
+    {
+        string name = SessionCookies.NameOf(call, FlowCookie);
+        string? failure = "state";
+        if (call.Http.Request.Cookies[name] is { } verifier
+            && Secrets.AreEqual(OidcClient.StateOf(verifier), call.Http.Request.Query["state"]))
+        {
+            call.Http.Response.Cookies.Delete(name, cookies.OptionsOf(call, SameSiteMode.Lax));
+            failure = await RedeemAsync(call, Oidc, verifier);
+        }
+
+        call.Http.Response.Redirect(failure is null ? "../" : $"../#/?failed={failure}");
+    }
+
+    private async Task<string?> RedeemAsync(ConsoleCall call, OidcClient client, string verifier)
+    {
+        IQueryCollection query = call.Http.Request.Query;
+        Admit(call, verifier);
+        try
+        {
+            string code = query["code"].FirstOrDefault()
+                ?? throw new IOException($"the provider answered '{string.Concat($"{query["error"]}".Take(50))}'");
+            string token = await client.RedeemAsync(code, verifier, CallbackOf(call), call.Aborted);
+            S3Credential role = await RoleSignIn.AssumeAsync(call, token, client.Settings.Roles, settings.SessionLife);
+            await AcceptAsync(call, role, verifier);
+            return null;
+        }
+        catch (Exception fault) when (fault is IOException or QueryException or ConsoleException)
+        {
+            NoteFailure(call, fault.Message);
+            return fault is ConsoleException ? "role" : "provider";
+        }
+    }
+
+    private string CallbackOf(ConsoleCall call) =>
+        (settings.Url?.AbsoluteUri ?? $"{(call.Origin.IsSecure ? "https" : "http")}://{call.Http.Request.Host}/console/")
+        + "api/callback";
+
+    private void Admit(ConsoleCall call, string attempt)
+    {
+        if (!_limiter.TryBegin(call.Origin.Address, attempt, call.Now))
+        {
+            metrics.CountSignIn("limited");
+            call.Http.Response.Headers.RetryAfter = $"{SignInLimiter.Window.TotalSeconds}";
+            throw new ConsoleException(
+                StatusCodes.Status429TooManyRequests, "Too many sign-ins have failed. Try again in a minute.");
+        }
+    }
+
+    private async Task AcceptAsync(ConsoleCall call, S3Credential credential, string attempt)
+    {
+        _limiter.Succeed(call.Origin.Address, attempt);
+        await cookies.BeginAsync(call, credential);
+        metrics.CountSignIn("accepted");
+        call.Backend.Credentials.NoteUse(credential, "console", call.Backend.Options.Gateway.Region, call.Now);
+        Log.SignedIn(_audit, call.Caller.Arn ?? call.Caller.Name, $"{call.Origin.Address}", credential.AccessKey);
+    }
+
+    private void NoteFailure(ConsoleCall call, string cause)
+    {
+        metrics.CountSignIn("refused");
+        Log.SignInFailed(_audit, $"{call.Origin.Address}", cause);
+    }
+
+    private Task AnswerSessionAsync(ConsoleCall call) => call.AnswerAsync(new
+    {
+        call.Session.Token,
+        call.Session.ExpiresAt,
+        call.Session.Credential.AccessKey,
+        call.Caller.Name,
+        call.Caller.Arn,
+        call.Caller.AccountNumber,
+        Kind = call.Caller.Kind.ToString(),
+        IsRootAccount = call.Caller.Account == call.Backend.Options.Gateway.OwnerId,
+        call.Backend.Options.Gateway.Region,
+        S3Url = ShareEndpoint.FindPublicOrigin(call, settings),
+        Operations = admin.ListAllowed(call),
+    });
+
+    private sealed record Keys(string AccessKey, string SecretKey)
+    {
+        public override string ToString() => nameof(Keys);
+    }
+}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.WebConsole;
+
+/// <summary>Log messages of the console; event ids from 8800.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(8800, LogLevel.Error, "A request of the console failed.")]
+    public static partial void RequestFailed(ILogger logger, Exception fault);
+
+    [LoggerMessage(8801, LogLevel.Information, "{Principal} at {Address} signed in to the console with {AccessKey}")]
+    public static partial void SignedIn(ILogger logger, string principal, string address, string accessKey);
+
+    [LoggerMessage(8802, LogLevel.Warning, "A sign-in to the console from {Address} failed: {Cause}")]
+    public static partial void SignInFailed(ILogger logger, string address, string cause);
+}

@@ -1,0 +1,39 @@
+using System.Security.Cryptography;
+using Ambry.Identity.Sts;
+using Ambry.S3.Auth;
+
+namespace Ambry.WebConsole.Sessions;
+
+/// <summary>A sign-in. It holds no right: each request looks its credential up again. Immutable.</summary>
+/// <param name="Generation">The generation of the key of STS tokens at the sign-in; 0 for none.</param>
+/// <param name="Serial">The number of the last revocation before the sign-in.</param>
+internal sealed record ConsoleSession(S3Credential Credential, DateTimeOffset ExpiresAt, int Generation, long Serial)
+{
+    /// <summary>
+    /// Must accompany the cookie. Browsers send cookies to every port of a host, so a page that the S3 listener
+    /// serves counts as the same site.
+    /// </summary>
+    public string Token { get; } = Secrets.Create();
+
+    public static bool HaveSameSecret(S3Credential one, S3Credential other) =>
+        CryptographicOperations.FixedTimeEquals(one.HashSecret([]), other.HashSecret([]));
+
+    /// <summary>Returns the session with the key's present rights; null if the key or the session has ended.</summary>
+    /// <exception cref="IOException">The gateway's copy of the keys has expired.</exception>
+    public async ValueTask<ConsoleSession?> RefreshAsync(
+        ConsoleBackend backend, DateTimeOffset now, CancellationToken token) =>
+        await backend.Credentials.FindAsync(Credential.AccessKey, Credential.SessionToken, token) is { } latest
+        && now < ExpiresAt && !(latest.ExpiresAt <= now) && !IsRevoked(backend.SessionKeys.State)
+        && HaveSameSecret(latest, Credential) && latest.Principal.UniqueId == Credential.Principal.UniqueId
+            ? this with { Credential = latest }
+            : null;
+
+    public override string ToString() => $"{nameof(ConsoleSession)} {Credential.AccessKey}";
+
+    private bool IsRevoked(SessionState? state)
+    {
+        string?[] sources = [Credential.AccessKey, Credential.Principal.AccountNumber, Credential.Principal.UniqueId];
+        return state is not null && (state.Generation != Generation
+            || sources.OfType<string>().Any(source => state.Revoked.GetValueOrDefault(source)?.Serial > Serial));
+    }
+}

@@ -1,0 +1,87 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Xml.Linq;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Oidc;
+using Ambry.S3.Auth;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Ambry.WebConsole.Sessions;
+
+/// <summary>Exchanges an ID token at this gateway's STS, as any other client would. Stateless.</summary>
+internal static class RoleSignIn
+{
+    /// <summary>Returns a session of the first role that admits the token.</summary>
+    /// <exception cref="ConsoleException">No role does; the message has the causes for the operator.</exception>
+    public static async Task<S3Credential> AssumeAsync(
+        ConsoleCall call, string idToken, IReadOnlyList<string> roles, TimeSpan lifeMax)
+    {
+        var causes = new List<string>();
+        foreach (string name in roles)
+        {
+            if (FindRole(call.Backend.Iam, name) is not var (account, role))
+            {
+                causes.Add($"{name}: there is no such role");
+                continue;
+            }
+
+            XElement answer = await CallStsAsync(call, new Dictionary<string, string?>
+            {
+                ["Action"] = "AssumeRoleWithWebIdentity",
+                ["RoleArn"] = account.ArnOf(role),
+                ["RoleSessionName"] = SessionNameOf(idToken),
+                ["DurationSeconds"] = $"{Math.Min(role.MaxSessionSeconds, (int)lifeMax.TotalSeconds)}",
+                ["WebIdentityToken"] = idToken,
+            });
+            string? Find(string element) => answer.Descendants(answer.Name.Namespace + element).FirstOrDefault()?.Value;
+            if (Find("AccessKeyId") is { } key
+                && await call.Backend.Credentials.FindAsync(key, Find("SessionToken"), call.Aborted) is { } credential)
+            {
+                return credential;
+            }
+
+            causes.Add(Find("Code") == "AccessDenied"
+                ? $"{name}: {Find("Message")}"
+                : throw new IOException($"{name}: {Find("Message")}"));
+        }
+
+        throw new ConsoleException(StatusCodes.Status403Forbidden, string.Join("; ", causes));
+    }
+
+    private static (IamAccount, IamRole)? FindRole(IamDirectory iam, string name) =>
+        name.StartsWith("arn:", StringComparison.Ordinal) ? iam.FindByArn<IamRole>(name)
+        : iam.FindAccount(iam.Root.Id) is { } root && root.Find<IamRole>(name) is { } role ? (root, role)
+        : null;
+
+    /// <summary>The name in logs, reduced to the characters that STS takes.</summary>
+    private static string SessionNameOf(string idToken)
+    {
+        JsonObject claims = JsonObject.Create(WebToken.Parse(idToken).Claims)!;
+        string name = $"{claims["preferred_username"] ?? claims["email"] ?? claims["sub"]}";
+        return string.Concat(name.Take(64).Select(c => char.IsAsciiLetterOrDigit(c) || "+=,.@-".Contains(c) ? c : '_'))
+            .PadRight(2, '_');
+    }
+
+    /// <summary>The request has the browser's address and transport, which trust policies may test.</summary>
+    private static async Task<XElement> CallStsAsync(ConsoleCall call, Dictionary<string, string?> parameters)
+    {
+        using var answer = new MemoryStream();
+        var http = new DefaultHttpContext { RequestAborted = call.Aborted };
+        http.Connection.RemoteIpAddress = call.Http.Connection.RemoteIpAddress;
+        http.Features.Set(call.Http.Features.Get<ITlsHandshakeFeature>());
+        http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = "/";
+        foreach (string header in (string[])["Host", "User-Agent", "X-Forwarded-For", "X-Forwarded-Proto"])
+        {
+            http.Request.Headers[header] = call.Http.Request.Headers[header];
+        }
+
+        (http.Request.Method, http.Request.Path, http.Response.Body) = ("POST", "/", answer);
+        http.Request.Body = new MemoryStream(Encoding.ASCII.GetBytes(QueryString.Create(parameters).Value![1..]));
+        await call.Backend.Query.InvokeAsync(http);
+        call.Aborted.ThrowIfCancellationRequested();
+        return XElement.Parse(Encoding.UTF8.GetString(answer.ToArray()));
+    }
+}
