@@ -1,0 +1,73 @@
+// A policy's text, which the server checks while it is typed.
+import { call } from "./api.js";
+import { field, select } from "./controls.js";
+import { fill, h, userText } from "./dom.js";
+import { failure, note } from "./feedback.js";
+
+export const policyText = (...Statement) => JSON.stringify({ Version: "2012-10-17", Statement }, null, 2);
+
+export function indented(text) {
+    try {
+        return JSON.stringify(JSON.parse(text), null, 2);
+    } catch {
+        return text;
+    }
+}
+
+/** Adds statements to a policy. Text that is no policy stays, so that nothing typed is lost. */
+function extended(text, statements) {
+    try {
+        const policy = JSON.parse(text.trim() || policyText());
+        return JSON.stringify({ ...policy, Statement: [policy.Statement ?? [], statements].flat() }, null, 2);
+    } catch {
+        return text;
+    }
+}
+
+function verdict({ error, isPublic }) {
+    if (error) return note("danger", userText(error));
+    return isPublic
+        ? note("warning", "The policy is valid, and makes this bucket public.")
+        : note("success", "The policy is valid.");
+}
+
+/** A form field named "policy". The kinds are bucket, identity and trust; `templates` maps names to lists of statements. */
+export function policyEditor({ kind, bucket, text = "", templates = {} }) {
+    const status = h("div", { role: "status" });
+    const editor = field("Policy", "policy", {
+        rows: 16,
+        value: indented(text),
+        required: true,
+        class: "font-monospace",
+        oninput: checkSoon,
+    });
+    const area = editor.querySelector("textarea");
+    let timer;
+
+    function checkSoon() {
+        clearTimeout(timer);
+        timer = setTimeout(async () => {
+            const asked = area.value;
+            const answer =
+                asked.trim() &&
+                (await call("POST", "policy-check", { body: { text: asked, kind, bucket } }).then(verdict, failure));
+            if (asked === area.value) fill(status, answer);
+        }, 250);
+    }
+
+    const onchange = ({ target }) => {
+        // Arrow keys pass through the choices, so each one replaces the last.
+        const base = area.value === last?.result ? last.base : area.value;
+        area.value = target.value ? extended(base, templates[target.value]) : base;
+        last = { base, result: area.value };
+        checkSoon();
+    };
+    let last;
+    const names = Object.keys(templates);
+    return h(
+        "div",
+        names.length > 0 && select("Add from a template", "template", [["", "None"], ...names], { onchange }),
+        editor,
+        status,
+    );
+}

@@ -1,0 +1,90 @@
+// Long work with progress and cancel. It goes on while the user visits other pages.
+import { button } from "./controls.js";
+import { fill, h, userText } from "./dom.js";
+import { closeButton } from "./feedback.js";
+import { count } from "./format.js";
+import { meter } from "./layout.js";
+
+const FAILURES_SHOWN = 20;
+const running = new Set();
+
+addEventListener("beforeunload", (event) => running.size > 0 && event.preventDefault());
+
+export function cancelTasks() {
+    running.forEach((stop) => stop.abort());
+    document.getElementById("tasks").replaceChildren();
+}
+
+/**
+ * Runs work({ signal, progress(text, fraction), fail(name, fault) }), which returns a sentence about its result. The
+ * promise never rejects: it resolves with whether everything succeeded.
+ */
+export async function runTask(title, work) {
+    const stop = new AbortController();
+    const [status, bar, faults] = [
+        h(".text-body-secondary", "Starting…"),
+        h(".mt-1"),
+        h("ul.text-danger-emphasis.ps-3.mb-0"),
+    ];
+    const [control, outcome] = [
+        h(
+            "div",
+            button("Cancel", () => stop.abort(), { small: true }),
+        ),
+        h("div", { role: "status" }),
+    ];
+    const element = h(
+        ".toast.show",
+        h(
+            ".toast-body",
+            h(".d-flex.gap-2.justify-content-between", h("strong", title), control),
+            status,
+            bar,
+            outcome,
+            faults,
+        ),
+    );
+    let failures = 0;
+    const progress = (text, fraction) => {
+        status.textContent = text;
+        fill(bar, fraction >= 0 && meter("Progress", fraction));
+    };
+    const fail = (name, fault) => {
+        if (!stop.signal.aborted && ++failures <= FAILURES_SHOWN)
+            faults.append(h("li", name && [userText(name), ": "], userText(fault.message)));
+    };
+
+    document.getElementById("tasks").append(element);
+    running.add(stop);
+    const result = await work({ signal: stop.signal, progress, fail }).catch((fault) => fail("", fault));
+    running.delete(stop);
+    outcome.textContent = [
+        stop.signal.aborted && "Cancelled.",
+        result,
+        failures > 0 && `${count(failures, "failure")}:`,
+    ]
+        .filter(Boolean)
+        .join(" ");
+    bar.remove();
+    if (result) status.remove();
+    fill(
+        control,
+        closeButton(() => element.remove(), "Dismiss"),
+    );
+    if (failures === 0) setTimeout(() => element.remove(), 6_000);
+    return failures === 0 && !stop.signal.aborted;
+}
+
+/** Calls work(item) for `width` items at a time. After a failure it starts no more, and waits for the rest. */
+export async function inParallel(items, width, work) {
+    const queue = (async function* () {
+        yield* items;
+    })();
+    const lanes = await Promise.allSettled(
+        Array.from({ length: width }, async () => {
+            for await (const item of queue) await work(item);
+        }),
+    );
+    const failed = lanes.find((lane) => lane.status === "rejected");
+    if (failed) throw failed.reason;
+}
