@@ -41,7 +41,16 @@ need_boto3() {
 need_node() {
   need node "apt-get install nodejs npm"
   [ "$(node -p 'parseInt(process.versions.node)')" -ge 20 ] || { echo "skip Node.js is too old: the AWS SDK needs version 20"; exit 0; }
-  [ -d "$COMPAT_HERE/node/node_modules" ] || { echo "skip the npm packages are not installed: npm ci --prefix compat-tests/node"; exit 0; }
+  [ -d "$COMPAT_HERE/${1:-node}/node_modules" ] || { echo "skip the npm packages are not installed: npm ci --prefix compat-tests/${1:-node}"; exit 0; }
+}
+
+need_chromium() {
+  local name
+  for name in "${COMPAT_CHROMIUM:-}" chromium-headless-shell chromium chromium-browser google-chrome; do
+    COMPAT_CHROMIUM=$(command -v "$name") && break
+  done
+  [ -n "$COMPAT_CHROMIUM" ] || { echo "skip Chromium is not installed: apt-get install chromium-headless-shell"; exit 0; }
+  export COMPAT_CHROMIUM
 }
 
 same() { [ "$1" = "$2" ] || { echo "expected: $2"; echo "but got:  $1"; return 1; }; }

@@ -43,7 +43,7 @@ server_start() {
 server_wait_ready() {
   local i
   for i in $(seq 300); do
-    [ "$(curl -s -o /dev/null -w '%{http_code}' "http://127.0.0.1:$COMPAT_ADMIN_PORT/health/ready")" = 200 ] && return 0
+    [ "$(curl -s -o /dev/null -w '%{http_code}' "${COMPAT_ADMIN_SCHEME:-http}://127.0.0.1:$COMPAT_ADMIN_PORT/health/ready")" = 200 ] && return 0
     server_alive || break
     sleep 0.1
   done
