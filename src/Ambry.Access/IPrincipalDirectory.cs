@@ -11,4 +11,7 @@ public interface IPrincipalDirectory
 
     /// <summary>Returns null for an unknown role.</summary>
     Policy? FindTrustPolicy(string roleArn) => null;
+
+    /// <summary>Enumerates the ARNs of all accounts, each followed by its users and roles, in a stable order.</summary>
+    IEnumerable<string> ListPrincipals() => [];
 }

@@ -19,6 +19,17 @@ public static class AccessApi
         Malformed = AdminError.Invalid("give user, action and resource once each, and every context as KEY=VALUE"),
     };
 
+    public static readonly AdminOperation<ListAllowedRequest, AllowedPrincipals> ListAllowed = new(
+        "GET /access/who",
+        "ambry:ExplainAccess",
+        OperatorRight.Read,
+        "Lists a page of the accounts, users and roles that may do an action; gateways only.")
+    {
+        Page = "../access.md#find-out-who",
+        Malformed = AdminError.Invalid(
+            "give action and resource once each, every context as KEY=VALUE, and only a marker from an earlier page"),
+    };
+
     /// <summary>A plan reveals whether a guessed secret is right, so it needs the same right as a change.</summary>
     public static readonly AdminOperation<AccessFileRequest, AccessChanges> Plan = OnFile(
         "POST /access/plan", "ambry:PlanAccessFile", "Lists the changes of an access file; gateways only.");
@@ -47,6 +58,10 @@ public sealed record ExplainAccessRequest(
     string Resource,
     IReadOnlyList<string>? Context);
 
+/// <param name="Context">Condition keys, each as KEY=VALUE.</param>
+/// <param name="Marker">The NextMarker of the previous page.</param>
+public sealed record ListAllowedRequest(string Action, string Resource, IReadOnlyList<string>? Context, string? Marker);
+
 /// <param name="Secrets">By "secretKeyFile:PATH" and "secretKeyEnv:NAME".</param>
 public sealed record AccessFileRequest(string Text, IReadOnlyDictionary<string, string> Secrets)
 {
@@ -60,6 +75,8 @@ public sealed record AccessChange(string Account, string Verb, string Kind, stri
 
 [JsonSerializable(typeof(ExplainAccessRequest))]
 [JsonSerializable(typeof(AccessExplanation))]
+[JsonSerializable(typeof(ListAllowedRequest))]
+[JsonSerializable(typeof(AllowedPrincipals))]
 [JsonSerializable(typeof(AccessFileRequest))]
 [JsonSerializable(typeof(AccessChanges))]
 internal sealed partial class AccessJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Ambry.Access;
 using Ambry.Admin.Api;
 using Ambry.Gateway.Authorization;
@@ -13,17 +14,28 @@ internal static class AccessHandlers
     public static readonly AdminHandler Explain = AdminHandler.Of(AccessApi.Explain, async (call, request) =>
     {
         AccessExplainer explainer = call.Process.OfGateway(node => node.S3, NoGateway).Explainer;
-        var pairs = (request.Context ?? []).Select(text => text.Split('=', 2)).ToList();
-        if (pairs.Exists(pair => pair is not [not "", _]))
+        if (ReadContext(request.Context) is not { } context)
         {
             return AccessApi.Explain.Malformed;
         }
 
-        var context = pairs.GroupBy(pair => pair[0], pair => pair[1], StringComparer.OrdinalIgnoreCase)
-            .Aggregate(ConditionValues.Empty, (all, values) => all.With(values.Key, [.. values]));
         var question = new AccessQuestion(request.Principal, request.Action, request.Resource, context);
         (AccessExplanation? explanation, string? fault) = await explainer.ExplainAsync(question, call.Token);
         return explanation is null ? AdminError.Invalid(fault!) : explanation;
+    });
+
+    public static readonly AdminHandler ListAllowed = AdminHandler.Of(AccessApi.ListAllowed, async (call, request) =>
+    {
+        AccessExplainer explainer = call.Process.OfGateway(node => node.S3, NoGateway).Explainer;
+        if (ReadContext(request.Context) is not { } context
+            || !int.TryParse(request.Marker ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out int position))
+        {
+            return AccessApi.ListAllowed.Malformed;
+        }
+
+        (AllowedPrincipals? page, string? fault) =
+            await explainer.ListAllowedAsync(request.Action, request.Resource, context, position, call.Token);
+        return page is null ? AdminError.Invalid(fault!) : page;
     });
 
     public static readonly AdminHandler Plan =
@@ -31,6 +43,15 @@ internal static class AccessHandlers
 
     public static readonly AdminHandler Apply =
         AdminHandler.Of(AccessApi.Apply, (call, file) => CompareAsync(call, file, applies: true));
+
+    private static ConditionValues? ReadContext(IReadOnlyList<string>? texts)
+    {
+        var pairs = (texts ?? []).Select(text => text.Split('=', 2)).ToList();
+        return pairs.Exists(pair => pair is not [not "", _])
+            ? null
+            : pairs.GroupBy(pair => pair[0], pair => pair[1], StringComparer.OrdinalIgnoreCase)
+                .Aggregate(ConditionValues.Empty, (all, values) => all.With(values.Key, [.. values]));
+    }
 
     private static async Task<AdminResult<AccessChanges>> CompareAsync(
         AdminContext call, AccessFileRequest file, bool applies)

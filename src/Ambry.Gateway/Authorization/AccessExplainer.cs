@@ -17,6 +17,11 @@ public sealed record AccessQuestion(string User, string Action, string Resource,
 /// <summary>Decides an imagined request with the gateway's own rules and caches, for operators. Thread safe.</summary>
 public sealed class AccessExplainer
 {
+    private const int PageLengthMax = 100;
+
+    /// <summary>One decision may take its whole budget of some 20 ms, so a count alone is no useful bound.</summary>
+    private static readonly TimeSpan PageTimeMax = TimeSpan.FromSeconds(1);
+
     private readonly IObjectStore _store;
     private readonly ICredentialStore _directory;
     private readonly BucketAccessCache _buckets;
@@ -40,7 +45,7 @@ public sealed class AccessExplainer
     public async Task<(AccessExplanation? Explanation, string? Fault)> ExplainAsync(
         AccessQuestion question, CancellationToken token)
     {
-        var who = question.User == "anonymous" ? Principal.Anonymous : _directory.FindPrincipal(question.User);
+        var who = FindPrincipal(question.User);
         var ask = new Ask(question.Action, ReadResource(question.Resource));
         if ((who is null ? $"there is no account, user, role or access key {question.User}" : Check(ask)) is { } fault)
         {
@@ -48,18 +53,7 @@ public sealed class AccessExplainer
         }
 
         var target = await FindTargetAsync(ask, question.Context, token);
-        var facts = target.ToFacts(context: null, isUpload: false);
-        if (ask.Resource.Bucket is null && question.Resource.Split(':') is [_, _, _, _, not "" and var number, _, ..])
-        {
-            facts = facts with
-            {
-                Owner = _directory.FindPrincipal(number)?.Account ?? number,
-                Policy = ask.Action.StartsWith("sts:", StringComparison.OrdinalIgnoreCase)
-                    ? _directory.FindTrustPolicy(question.Resource)
-                    : null,
-            };
-        }
-
+        var facts = FactsOf(target, question.Resource, ask);
         var trace = new List<StatementResult>();
         var decision = Decide(who!, ask, target, facts, question.Context, trace);
         var explanation = new AccessExplanation(
@@ -71,6 +65,43 @@ public sealed class AccessExplainer
             trace,
             [.. Describe(target, facts)]);
         return (explanation, null);
+    }
+
+    /// <summary>Decides one request for each principal. Returns a page, or the fault in the question.</summary>
+    /// <param name="resource">As in <see cref="AccessQuestion"/>.</param>
+    /// <param name="position">The number of principals that earlier pages have examined.</param>
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public async Task<(AllowedPrincipals? Page, string? Fault)> ListAllowedAsync(
+        string action, string resource, ConditionValues keys, int position, CancellationToken token)
+    {
+        var ask = new Ask(action, ReadResource(resource));
+        if (Check(ask) is { } fault)
+        {
+            return (null, fault);
+        }
+
+        var target = await FindTargetAsync(ask, keys, token);
+        var found = new List<AllowedPrincipal>();
+        var start = _time.GetTimestamp();
+        foreach (var name in _directory.ListPrincipals().Prepend(Principal.Anonymous.Name).Skip(position))
+        {
+            token.ThrowIfCancellationRequested();
+            var trace = new List<StatementResult>();
+            if (FindPrincipal(name) is { } who
+                && Decide(who, ask, target, FactsOf(target, resource, ask), keys, trace) is { Grant: not null } allowed)
+            {
+                var policies = trace.Where(one => one.Applies && one.PolicyName != "").Select(one => one.PolicyName);
+                found.Add(new AllowedPrincipal(name, who.Name, CauseOf(allowed, action), [.. policies.Distinct()]));
+            }
+
+            position++;
+            if (found.Count == PageLengthMax || _time.GetElapsedTime(start) > PageTimeMax)
+            {
+                return (new AllowedPrincipals(found, $"{position}"), null);
+            }
+        }
+
+        return (new AllowedPrincipals(found, NextMarker: null), null);
     }
 
     /// <summary>Decides an imagined request of a known caller. An ARN counts as one of the caller's account.</summary>
@@ -87,6 +118,26 @@ public sealed class AccessExplainer
     {
         var facts = target.ToFacts(context: null, isUpload: false);
         return Decide(who, new Ask(action, target.Resource), target, facts, keys, trace: null).Grant is not null;
+    }
+
+    private Principal? FindPrincipal(string name) =>
+        name == Principal.Anonymous.Name ? Principal.Anonymous : _directory.FindPrincipal(name);
+
+    private Facts FactsOf(AccessTarget target, string resource, Ask ask)
+    {
+        var facts = target.ToFacts(context: null, isUpload: false);
+        if (ask.Resource.Bucket is null && resource.Split(':') is [_, _, _, _, not "" and var number, _, ..])
+        {
+            facts = facts with
+            {
+                Owner = _directory.FindPrincipal(number)?.Account ?? number,
+                Policy = ask.Action.StartsWith("sts:", StringComparison.OrdinalIgnoreCase)
+                    ? _directory.FindTrustPolicy(resource)
+                    : null,
+            };
+        }
+
+        return facts;
     }
 
     private Decision Decide(

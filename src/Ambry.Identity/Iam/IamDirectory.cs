@@ -81,6 +81,12 @@ internal sealed class IamDirectory : IPrincipalDirectory
 
     public Policy? FindTrustPolicy(string roleArn) => FindByArn<IamRole>(roleArn)?.Entity.TrustPolicy;
 
+    public IEnumerable<string> ListPrincipals() => Accounts
+        .OrderBy(account => account.Owner.Number, StringComparer.Ordinal)
+        .SelectMany(account => account.List<IamUser>().Concat<IamEntity>(account.List<IamRole>())
+            .Select(entity => account.ArnOf(entity))
+            .Prepend(account.Owner.Principal.Arn!));
+
     /// <summary>Adds an account, or replaces an earlier one with its id. Its entities come with a refresh.</summary>
     public void SetAccount(Account account)
     {

@@ -69,6 +69,8 @@ internal sealed class SessionCredentials(
 
     public Policy? FindTrustPolicy(string roleArn) => keys.FindTrustPolicy(roleArn);
 
+    public IEnumerable<string> ListPrincipals() => keys.ListPrincipals();
+
     private async ValueTask<S3Credential?> FindKeyAsync(string accessKey, CancellationToken token)
     {
         await access.RequireKeyAsync(accessKey, token);

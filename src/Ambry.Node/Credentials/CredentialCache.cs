@@ -85,6 +85,9 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     public Policy? FindTrustPolicy(string roleArn) => Iam.FindTrustPolicy(roleArn);
 
     /// <inheritdoc/>
+    public IEnumerable<string> ListPrincipals() => Iam.ListPrincipals();
+
+    /// <inheritdoc/>
     public IReadOnlyList<CredentialRecord> ListOwnKeys(string accountId) =>
         [.. _ownKeys.GetValueOrDefault(accountId, [])
             .Select(accessKey => _keys.GetValueOrDefault(accessKey)?.Record).OfType<CredentialRecord>()];

@@ -79,6 +79,9 @@ internal static class EntityResults
         { "VersionId", VersionId(version.Number) },
         { "IsDefaultVersion", version.Number == policy.DefaultVersion },
         { "CreateDate", version.CreatedAt },
+
+        // Not in AWS's model. An editor needs it, because a new version with the same text has another meaning.
+        { "Dialect", version.Document.IsMinio ? "MinIO" : null },
     };
 
     public static QueryResult Attached(IamCall call, ManagedPolicy policy) =>
