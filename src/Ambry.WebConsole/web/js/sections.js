@@ -1,4 +1,6 @@
 // The entries of the main menu, in order. The first is the start page.
 import buckets from "./buckets/section.js";
+import keys from "./keys/section.js";
+import people from "./people/section.js";
 
-export default [buckets];
+export default [buckets, keys, people];

@@ -6,6 +6,7 @@ import { note } from "../kit/feedback.js";
 import { badge, card } from "../kit/layout.js";
 import { indented, policyEditor } from "../kit/policy-editor.js";
 import { getSetting, putSetting, s3Response } from "../kit/s3.js";
+import { whoCard } from "../people/who.js";
 import { corsCard } from "./cors.js";
 
 const BLOCKS = Object.entries({
@@ -102,4 +103,5 @@ export const accessPage = (bucket) =>
         bucket.may.GetBucketPolicy && policyCard(bucket),
         bucket.may.GetBucketPublicAccessBlock && blockCard(bucket),
         bucket.may.GetBucketCORS && corsCard(bucket),
+        whoCard(bucket.name),
     ]);

@@ -7,6 +7,7 @@ import { bytes, count, time } from "../kit/format.js";
 import { card, facts, heading, region } from "../kit/layout.js";
 import { go, href } from "../kit/routes.js";
 import { s3Response } from "../kit/s3.js";
+import { whoItem } from "../people/who.js";
 import { askToCopy } from "./copy.js";
 import { askToDelete } from "./delete.js";
 import { download } from "./download.js";
@@ -52,6 +53,7 @@ function controls(place, item, may) {
         menu("More", [
             ["Copy", () => askToCopy(place, [item]), "copy"],
             mayRemove && ["Move or rename", () => askToCopy(place, [item], true, leave), "arrow-right"],
+            whoItem(place.bucket, item),
             mayRemove && ["Delete", () => askToDelete(place, [item], leave), "trash"],
         ]),
         button("Share", () => share(place.bucket, item), { icon: "link" }),

@@ -1,0 +1,65 @@
+// Deletes an entity, after the parts that IAM wants removed first.
+import { iam } from "../kit/api.js";
+import { dialog, typedConfirmation } from "../kit/dialogs.js";
+import { h, userText } from "../kit/dom.js";
+import { go } from "../kit/routes.js";
+import { listAll, nameOf, pageOf } from "./iam.js";
+import { listHolders } from "./holders.js";
+
+const CONSEQUENCES = {
+    User: "Its access keys, sessions, inline policies and memberships end with it. Its objects stay.",
+    Group: "Its members stay, and lose the group's permissions and denials.",
+    Role: "Its sessions and inline policies end with it.",
+    Policy: "It is detached from every user, group and role, and all its versions are deleted.",
+};
+
+/** Keys and members go first, so that they never work with only some of their denials. */
+async function identitySteps(kind, target) {
+    const each = async (listing, element, action, parameter) =>
+        (await listAll(listing, element, target)).map((one) => [action, { [parameter]: one[parameter] ?? one }]);
+    const steps = await Promise.all([
+        kind === "User" && each("ListAccessKeys", "AccessKeyMetadata", "DeleteAccessKey", "AccessKeyId"),
+        kind === "User" && each("ListGroupsForUser", "Groups", "RemoveUserFromGroup", "GroupName"),
+        kind === "Group" && each("GetGroup", "Users", "RemoveUserFromGroup", "UserName"),
+        each(`ListAttached${kind}Policies`, "AttachedPolicies", `Detach${kind}Policy`, "PolicyArn"),
+        each(`List${kind}Policies`, "PolicyNames", `Delete${kind}Policy`, "PolicyName"),
+    ]);
+    return steps.filter(Boolean).flat();
+}
+
+async function policySteps(target, conflict) {
+    const holders = await listHolders(target.PolicyArn);
+    // Removing a boundary would widen its holder's rights.
+    if (holders.some((holder) => holder.isBoundary)) throw conflict;
+    const versions = await listAll("ListPolicyVersions", "Versions", target);
+    return [
+        ...holders.map(({ kind, name }) => [`Detach${kind}Policy`, { [`${kind}Name`]: name }]),
+        ...versions
+            .filter((one) => one.IsDefaultVersion !== "true")
+            .map(({ VersionId }) => ["DeletePolicyVersion", { VersionId }]),
+    ];
+}
+
+/** The first attempt finds other refusals, such as an entity of an access file, before any part is removed. */
+async function remove(kind, id) {
+    const target = kind === "Policy" ? { PolicyArn: id } : { [`${kind}Name`]: id };
+    try {
+        await iam(`Delete${kind}`, target);
+    } catch (fault) {
+        if (fault.code !== "DeleteConflict") throw fault;
+        const steps = await (kind === "Policy" ? policySteps(target, fault) : identitySteps(kind, target));
+        for (const [action, more] of [...steps, [`Delete${kind}`]]) await iam(action, { ...target, ...more });
+    }
+}
+
+export function askToDelete(kind, id) {
+    dialog(
+        [`Delete the ${kind.toLowerCase()} `, userText(nameOf(id))],
+        [h("p", CONSEQUENCES[kind]), typedConfirmation(nameOf(id))],
+        {
+            label: "Delete",
+            danger: true,
+            submit: () => remove(kind, id),
+        },
+    ).then((isDone) => isDone && go(pageOf(kind)));
+}

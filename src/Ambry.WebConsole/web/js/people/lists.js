@@ -1,0 +1,44 @@
+// The lists of users, groups, roles and managed policies.
+import { button } from "../kit/controls.js";
+import { h, userText } from "../kit/dom.js";
+import { number, time } from "../kit/format.js";
+import { badge, card, empty, muted, table } from "../kit/layout.js";
+import { askToCreate } from "./create.js";
+import { arnOf, isBuiltIn, linkTo, listEntities, mayIam, nameOf, pluralOf } from "./iam.js";
+import { paged } from "./paged.js";
+
+const ABOUT = {
+    User: ["user", "A user is a person or a program with access keys of its own."],
+    Group: ["users", "A group gives its policies to all its members."],
+    Role: ["id-badge", "A role lends its rights for a limited time, such as after an OIDC sign-in."],
+    Policy: ["file-shield", "A policy allows or denies actions to those who have it attached."],
+};
+
+export async function entitiesTab(kind) {
+    const [entities, may] = await Promise.all([listEntities(kind), mayIam(arnOf(kind, "new"), `Create${kind}`)]);
+    const [[symbol, about], word] = [ABOUT[kind], kind.toLowerCase()];
+    const nameCell = ({ Arn, Description }) => [
+        linkTo(kind, kind === "Policy" ? Arn : nameOf(Arn)),
+        isBuiltIn(Arn) && [" ", badge("Built in")],
+        Description && h(".small", muted(userText(Description))),
+    ];
+    const definitions = [
+        ["Name", nameCell],
+        entities.some((one) => one.Path !== "/") && ["Path", (one) => userText(one.Path), "wide-only"],
+        kind === "Policy" && ["Attached", (one) => number(one.AttachmentCount), "number pe-3"],
+        ["Created", (one) => !isBuiltIn(one.Arn) && muted(time(one.CreateDate)), "number wide-only"],
+    ];
+    const show = (rows) => table(pluralOf(kind), definitions, rows, empty(symbol, `There are no ${word}s yet.`));
+    entities.sort((a, b) => isBuiltIn(a.Arn) - isBuiltIn(b.Arn));
+    return {
+        about,
+        controls:
+            may[`Create${kind}`] &&
+            button(`Create ${word}`, () => askToCreate(kind), { kind: "primary", icon: "plus" }),
+        content: card(
+            null,
+            paged(`Find a ${word}`, entities, (one) => one.Path + nameOf(one.Arn), show),
+            { flush: true },
+        ),
+    };
+}
