@@ -8,6 +8,7 @@ internal static class AccessCommand
     [TopLevelVerb]
     public static Command Create(ControlStreams io) => new("access", "Permissions, and IAM entities as code.")
     {
-        ExplainCommand.Create(io), AccessFileCommand.CreatePlan(io), AccessFileCommand.CreateApply(io),
+        ExplainCommand.Create(io), WhoCommand.Create(io),
+        AccessFileCommand.CreatePlan(io), AccessFileCommand.CreateApply(io),
     };
 }

@@ -18,21 +18,21 @@ internal static class ExplainCommand
         Required = true,
     };
 
-    private static readonly Option<string> Action = new("--action")
+    public static readonly Option<string> Action = new("--action")
     {
         Description = "The action as policies name it, such as s3:GetObject.",
         HelpName = "ACTION",
         Required = true,
     };
 
-    private static readonly Option<string> Resource = new("--resource")
+    public static readonly Option<string> Resource = new("--resource")
     {
         Description = "An ARN, BUCKET, BUCKET/KEY, or '*'.",
         HelpName = "RESOURCE",
         Required = true,
     };
 
-    private static readonly Option<string[]> Context = new("--context")
+    public static readonly Option<string[]> Context = new("--context")
     {
         Description = "A condition key of the request, such as aws:SourceIp=10.0.0.1; may be repeated. "
             + "By default the request arrives now, over TLS, from no address.",
