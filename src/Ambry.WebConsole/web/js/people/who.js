@@ -79,7 +79,8 @@ export function whoCard(bucket) {
             h(".col-auto.mb-3", submitButton("Check", { kind: "plain" })),
         ),
     );
-    return card(TITLE, [h(".px-3.pt-3.border-bottom", question), result], { flush: true });
+    const caveat = h("p.small", muted("A right on only one folder or object appears when you enter its name."));
+    return card(TITLE, [h(".px-3.pt-3.border-bottom", question, caveat), result], { flush: true });
 }
 
 /** An item for an object's menu; false without the right. */
