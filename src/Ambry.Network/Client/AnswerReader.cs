@@ -31,6 +31,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
                 new(new PeerAnswer(PeerError.None, Parse(frame, ChangedPartitionsCodec.TryReadAnswer))),
             MessageType.ClusterMapAnswer =>
                 new(new PeerAnswer(PeerError.None, Parse(frame, ReplicationCodec.TryReadMapAnswer))),
+            MessageType.ReportAnswer => new(new PeerAnswer(PeerError.None, Parse(frame, ReportCodec.ReadAnswer))),
             MessageType.MetadataAnswer => ReadMetadataAsync(Parse(frame, MetadataCodec.TryReadHead), call, token),
             _ => throw new ProtocolException($"{frame.Header.Type} is no answer."),
         };
@@ -49,7 +50,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
             ?? throw new ProtocolException("The body of an outcome is not one.");
         if (error == PeerError.None && call is not null
             && call.Type is MessageType.Get or MessageType.ReplicaMetadata or MessageType.ChangedPartitions
-                or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.MetadataStore)
+                or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.MetadataStore or MessageType.Report)
         {
             throw new ProtocolException($"A bare success answers no {call.Type.NameOf()}.");
         }

@@ -135,6 +135,14 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
             : new MetadataAnswer(answer.Error, default, wasSent);
     }
 
+    /// <summary>Avoids the connections of blobs, where a slow report would count against the node's breaker.</summary>
+    public async ValueTask<PeerReport> GetReportAsync(DataNodeId node, bool hasDetails, CancellationToken token)
+    {
+        EncodedFrame head = ReportCodec.Encode(new ReportRequest(hasDetails));
+        PeerAnswer answer = await MetadataChannelOf(node).CallAsync(head, default, 0, token).ConfigureAwait(false);
+        return answer.Value as PeerReport ?? new PeerReport(answer.Error);
+    }
+
     public async ValueTask<Stream> OpenStreamAsync(DataNodeId node, int channel, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(channel);

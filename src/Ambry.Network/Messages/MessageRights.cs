@@ -30,6 +30,9 @@ internal static class MessageRights
         [MessageType.ClusterMap] = PeerRoles.All,
         [MessageType.ChangedPartitions] = Data,
 
+        // Any process shows the status of the cluster. A report holds no objects and no secrets.
+        [MessageType.Report] = PeerRoles.All,
+
         // The metadata store authorizes these requests with its own table.
         [MessageType.MetadataStore] = PeerRoles.All,
         [MessageType.OpenStream] = Metadata,

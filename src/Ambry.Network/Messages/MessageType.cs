@@ -25,6 +25,7 @@ internal enum MessageType : byte
     /// <summary>The dialler's proof, over the answer to its hello.</summary>
     Proof = 12,
     ChangedPartitions = 13,
+    Report = 14,
 
     /// <summary>An error, or a success without further data. A valid response to any request.</summary>
     Outcome = 0x80,
@@ -36,6 +37,7 @@ internal enum MessageType : byte
     HelloAnswer = 0x8B,
     ProofAnswer = 0x8C,
     ChangedPartitionsAnswer = 0x8D,
+    ReportAnswer = 0x8E,
 
     /// <summary>Sent by a closing listener: the peer must send no new requests on this connection.</summary>
     GoAway = 0xC0,
@@ -62,6 +64,7 @@ internal static class MessageTypes
         MessageType.Hello => "Hello",
         MessageType.Proof => "Proof",
         MessageType.ChangedPartitions => "ChangedPartitions",
+        MessageType.Report => "Report",
         _ => "Unknown",
     };
 

@@ -12,6 +12,8 @@ internal sealed class ListenerServices(
 
     public IMetadataService? MetadataStore => metadataStore;
 
+    public Func<bool, PeerReport>? Reporter { get; init; }
+
     public int StreamsNeeded => metadataStore?.StreamsNeeded ?? 0;
 
     public int MaxStreams => maxStreams + StreamsNeeded;

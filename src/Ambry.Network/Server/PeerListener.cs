@@ -60,7 +60,10 @@ public sealed class PeerListener : IAsyncDisposable
         _services = services;
         _admission = new PeerAdmission(options, services);
         _gate = new ByteGate(options.MaxBytesInFlight);
-        _listener = new ListenerServices(blobs, metadataStore, options.MaxStreams, _admission.Refusals);
+        _listener = new ListenerServices(blobs, metadataStore, options.MaxStreams, _admission.Refusals)
+        {
+            Reporter = options.Reporter,
+        };
         _dispatcher = new RequestDispatcher(_listener, _gate, services, _stopping.Token);
         _socket = new Socket(options.Listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         _sweeps = services.Time.CreateTimer(

@@ -67,4 +67,7 @@ public sealed record PeerListenerOptions
 
     /// <summary>How long running requests may take to finish during a drain.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Returns the process's status report, with or without details. Null refuses such requests.</summary>
+    public Func<bool, PeerReport>? Reporter { get; init; }
 }

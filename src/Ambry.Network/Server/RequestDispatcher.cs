@@ -44,12 +44,23 @@ internal sealed class RequestDispatcher(
 
                 permit.Refuse();
                 return ValueTask.CompletedTask;
+            case ReportRequest report when listener.Reporter is { } reporter:
+                return ReportAsync(permit, reporter, report, gone);
             case not MetadataBody when listener.Blobs is { } blobs:
                 return AnswerAsync(permit, blobs, request, canSendFiles, gone);
             default:
                 permit.Answer(PeerError.BadRequest);
                 return ValueTask.CompletedTask;
         }
+    }
+
+    private async ValueTask ReportAsync(
+        RequestPermit permit, Func<bool, PeerReport> reporter, ReportRequest request, CancellationToken gone)
+    {
+        // A report visits every replica, and must not delay the connection's other requests.
+        PeerReport report = await Task.Run(() => reporter(request.HasDetails), gone).ConfigureAwait(false);
+        await HoldAsync(permit, report.Json.Length, gone).ConfigureAwait(false);
+        permit.Answer(report);
     }
 
     private async ValueTask AskMetadataAsync(

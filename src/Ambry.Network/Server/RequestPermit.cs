@@ -102,6 +102,10 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
             ? ReplicationCodec.Encode(response)
             : BlobCodec.EncodeOutcome(response.Error));
 
+    public void Answer(PeerReport report) => Send(
+        report.Error,
+        report.Error == PeerError.None ? ReportCodec.Encode(report) : BlobCodec.EncodeOutcome(report.Error));
+
     /// <summary>Sends a metadata store response.</summary>
     public void Answer(ReadOnlyMemory<byte> body)
     {

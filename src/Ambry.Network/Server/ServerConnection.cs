@@ -347,6 +347,7 @@ internal sealed partial class ServerConnection : IDisposable
         MessageType.ChangedPartitions => ChangedPartitionsCodec.TryReadRequest(body),
         MessageType.FetchBlobs => ReplicationCodec.TryReadFetch(body),
         MessageType.ClusterMap => ReplicationCodec.TryReadMapRequest(body),
+        MessageType.Report => ReportCodec.TryReadRequest(body),
         MessageType.MetadataStore => MetadataCodec.TryReadHead(body),
         MessageType.OpenStream => MetadataCodec.TryReadOpenStream(body),
         _ => null,

@@ -30,6 +30,9 @@ internal sealed class NodeNetwork
 
     public IReadOnlyList<string> Warnings => PeerWarnings.Of(_node.Options, _listener?.UnprovenPeers ?? []);
 
+    /// <summary>Answers peers that ask for this process's status report. Null while the process starts.</summary>
+    public Func<bool, PeerReport>? Reporter { get; set; }
+
     private PeerTimeouts Timeouts => _node.Options.MetadataStore.PeerTimeouts;
 
     /// <exception cref="StartupException">A certificate or secret cannot be used.</exception>
@@ -55,6 +58,7 @@ internal sealed class NodeNetwork
             Node = _node.Options.Node,
             MaxBytesInFlight = NodeContext.PeerContentBytes,
             NodeCount = nodeCount,
+            Reporter = hasDetails => Reporter?.Invoke(hasDetails) ?? new PeerReport(PeerError.Busy),
         });
         _listener = _node.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
         try
@@ -73,6 +77,9 @@ internal sealed class NodeNetwork
             Log.PeersUnproven(_node.Logs.CreateLogger("Ambry.Host.Peers"), $"{listen.Host}:{listen.Port}");
         }
     }
+
+    public ValueTask<PeerReport> GetReportAsync(DataNodeId node, bool hasDetails, CancellationToken token) =>
+        Client.GetReportAsync(node, hasDetails, token);
 
     /// <summary>Directs peers to other nodes, and waits until their requests finish or are aborted.</summary>
     public Task DrainAsync() => _listener?.DrainAsync(CancellationToken.None) ?? Task.CompletedTask;

@@ -32,7 +32,11 @@ public sealed class RoleTests : IDisposable
         foreach (PeerRoles role in Roles)
         {
             await using var kit = new MetadataKit(
-                options => options with { Tls = _certificates.Make("node", "127.0.0.1", PeerRoles.Data) },
+                options => options with
+                {
+                    Tls = _certificates.Make("node", "127.0.0.1", PeerRoles.Data),
+                    Reporter = _ => new PeerReport(PeerError.None, "{}"u8.ToArray()),
+                },
                 new Ambry.Testing.Peers.InMemoryPeerService());
             TcpPeerClient client = kit.Client(
                 options => options with { Tls = _certificates.Make($"{role}", "peer", role) });
@@ -111,6 +115,7 @@ public sealed class RoleTests : IDisposable
                 node, new FetchBlobsRequest(node, id.Partition, [id]), default)).Error,
             MessageType.ClusterMap => (await client.GetClusterMapAsync(node, 0, default)).Error,
             MessageType.MetadataStore => (await client.CallMetadataAsync(node, new byte[] { 1 }, default)).Error,
+            MessageType.Report => (await client.GetReportAsync(node, hasDetails: true, default)).Error,
             MessageType.OpenStream => await OpenAsync(client, node),
             _ => throw new ArgumentOutOfRangeException(nameof(type), type, "How is it sent?"),
         };
