@@ -29,6 +29,9 @@ internal static partial class Log
     [LoggerMessage(8072, LogLevel.Warning, "Job {Id} will not continue after a restart: {Fault}")]
     public static partial void JobWillNotResume(ILogger logger, string id, string fault);
 
+    [LoggerMessage(8367, LogLevel.Warning, "The history of the plots cannot be {Verb}: {Fault}")]
+    public static partial void HistoryUnavailable(ILogger logger, string verb, string fault);
+
     /// <summary>The audit line for an operator's change or read of secrets, in its own category.</summary>
     /// <param name="who">The name of the token.</param>
     /// <param name="request">Method and target.</param>

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Metrics;
+using Ambry.Admin.Status;
 using Ambry.Configuration;
 using Ambry.Metadata;
 
@@ -51,6 +52,12 @@ internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics,
     };
 
     public INodeComponents Node => _node ?? throw new AdminException(Starting);
+
+    public StatusMonitor Monitor
+    {
+        get => field ?? throw new AdminException(Starting);
+        set;
+    }
 
     public ShardedMetadataStore Store => OfStore(node => node.MetadataStore.Store, NoStore);
 

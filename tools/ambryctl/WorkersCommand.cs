@@ -31,7 +31,7 @@ internal static class WorkersCommand
         return command;
     }
 
-    private static TextTable ToTable(WorkerList list)
+    public static TextTable ToTable(WorkerList list)
     {
         var table = new TextTable("WORKER", "STATE", "LAST RUN", "BACKLOG", "FAILURES", "LAST ERROR");
         foreach (WorkerReport worker in list.Workers)

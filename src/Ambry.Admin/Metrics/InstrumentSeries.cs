@@ -35,6 +35,8 @@ internal sealed class InstrumentSeries
 
     public string Kind { get; }
 
+    public IReadOnlyList<MetricSeries> All => _all;
+
     public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         if (Find(_all, tags) is { } series || (series = TryAdd(tags)) is not null)

@@ -48,10 +48,17 @@ internal sealed class MetricSeries(KeyValuePair<string, object?>[] tags, bool ha
         OwnStripe().Add(bucket, value);
     }
 
+    public object? TagOf(string key) => Array.Find(tags, tag => tag.Key == key).Value;
+
+    /// <summary>Adds the counts to the given ones, and returns the sum of the values.</summary>
+    public double AddTo(long[] buckets) => _stripes.Sum(stripe => stripe?.AddTo(buckets) ?? 0);
+
+    public double Sum() => AddTo(new long[Bounds.Length + 1]);
+
     public void Write(StringBuilder text, string name)
     {
         var buckets = new long[Bounds.Length + 1];
-        double sum = _stripes.Sum(stripe => stripe?.AddTo(buckets) ?? 0);
+        double sum = AddTo(buckets);
         if (!hasBuckets)
         {
             Line(text, name, null, MetricsText.Number(sum));

@@ -45,6 +45,15 @@ internal sealed class MetricsText : IDisposable
     /// <param name="cause">Returns null while the process is ready.</param>
     public void WatchReadiness(Func<string?> cause) => ReadinessMetrics.Watch(_process, cause);
 
+    /// <summary>Returns the series of an instrument that is not observable, by its Prometheus name.</summary>
+    public IReadOnlyList<MetricSeries> SeriesOf(string name)
+    {
+        lock (_gate)
+        {
+            return _instruments.GetValueOrDefault(name)?.All ?? [];
+        }
+    }
+
     public string Render()
     {
         lock (_gate)

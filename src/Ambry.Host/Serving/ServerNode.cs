@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Ambry.Admin;
 using Ambry.Admin.Jobs;
+using Ambry.Admin.Status;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Gateway;
@@ -51,6 +52,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>Null for `ambry dev`, which has no peers.</summary>
     private NodeNetwork? _network;
     private ImmutableArray<FileDisk> _disks = [];
+    private FileDisk? _folder;
 
     private ServerNode(NodeContext node)
     {
@@ -160,13 +162,16 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         await (_network?.DrainAsync() ?? Task.CompletedTask);
     }
 
+    /// <summary>Starts to record the history and to answer peers' status requests, until the node closes.</summary>
+    public StatusMonitor StartMonitor(ProcessView view) => StatusMonitor.Start(view, _node, _folder!, _network);
+
     public ValueTask DisposeAsync() => _node.Lifetime.DisposeAsync();
 
     private async Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
     {
         MemoryBudget.OfProcess.Report(_options, _node.Logs.CreateLogger("Ambry.Host"));
         WorkerMetrics.Watch(_node.Meters, Workers, _node.Time);
-        FileDisk disk = LockFolder();
+        FileDisk disk = _folder = LockFolder();
         Secrets = await NodeSecrets.OpenAsync(_node, disk, token);
         Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
         Fence = _node.Lifetime.Own(await NodeFence.OpenAsync(_node, disk, Maps, token));

@@ -91,6 +91,7 @@ internal sealed class ServerProcess(ServerOptions options)
         await using (ServerNode node = await ServerNode.OpenAsync(options, Layer, logs, meters, stop))
         {
             view.Opened = node;
+            view.Monitor = node.StartMonitor(view);
             if (options is { IsDev: true, AdminTokens: [] })
             {
                 AdminTokenSetting generated = await AdminTokenFile.FindAsync(options.DataFolder, stop);

@@ -1,0 +1,151 @@
+using Ambry.Admin.Api;
+using Ambry.ClusterMap;
+using static Ambry.Admin.Status.Findings;
+
+namespace Ambry.Admin.Status;
+
+/// <summary>Merges the findings of the nodes with those that need the view of all nodes. Pure.</summary>
+internal static class ClusterRules
+{
+    /// <summary>As in tools/monitoring/alerts.yml, like the next.</summary>
+    private const double WritableShareMin = 0.15;
+    private const int EntriesBehindMax = 10_000;
+
+    /// <summary>Returns the findings, the worst first.</summary>
+    /// <param name="nodes">This process comes first.</param>
+    /// <param name="layout">Null for a process without peers, whose readiness covers its partitions.</param>
+    public static List<StatusFinding> Check(
+        IReadOnlyList<NodeSummary> nodes, ClusterLayout? layout, MetadataReport? metadata)
+    {
+        // A missing node has one finding, not one from each of its peers.
+        HashSet<string?> missing =
+            [.. nodes.Where(n => n.State is NodeSummary.Unreachable or NodeSummary.Starting).Select(n => n.Name)];
+        StatusFinding[] all =
+        [
+            .. nodes.SelectMany((node, index) => (node.Report?.Findings ?? [])
+                .Prepend(CheckNode(node, isSelf: index == 0))
+                .OfType<StatusFinding>()
+                .Where(finding => !missing.Contains(finding.Peer))
+                .Select(finding => finding with { Node = node.Name })),
+            .. layout is null ? [] : CheckPartitions(nodes, layout).Concat(CheckMaintenance(layout)),
+            .. metadata is null ? [] : CheckMetadata(metadata).Where(finding => !missing.Contains(finding.Node)),
+            .. CheckTotals([.. nodes.Select(node => node.Report).OfType<ProcessReport>()]),
+        ];
+        return [.. all.OrderBy(finding => finding.Severity != StatusSummary.Failing).Take(CountMax)];
+    }
+
+    private static StatusFinding? CheckNode(NodeSummary node, bool isSelf)
+    {
+        const string Remedy = "Remove the cause, and check with `ambryctl health`. The log has the details.";
+        const string Page = "troubleshooting.md#the-server-is-not-ready";
+        return node switch
+        {
+            { State: NodeSummary.Unreachable } => Attention(
+                "nodeUnreachable",
+                "The node does not answer",
+                "Start its process, or repair the network. If it is lost for good, run "
+                    + $"`ambryctl {(node.DataCenter is null ? "mapping remove-member" : "cluster decommission --gone")}"
+                    + $" {node.Name}`.",
+                "resize.md#a-node-is-lost"),
+            { State: NodeSummary.Starting } =>
+                Attention("notReady", "The node is starting", "Wait, and read its log if this lasts.", Page),
+            { Report: null } => Attention(
+                "nodeUnknown",
+                "The node answers without a report, as earlier releases do, so its disks and replicas are not checked",
+                "Finish the upgrade. Until then, use `ambryctl cluster show`.",
+                "upgrade.md"),
+            { Report.Fault: { } fault } => isSelf
+                ? Failing("notReady", $"This process is not ready: {fault}", Remedy, Page)
+                : Attention("notReady", $"The node is not ready: {fault}", Remedy, Page),
+            _ => null,
+        };
+    }
+
+    /// <summary>A node without a report may serve, so it counts as serving.</summary>
+    private static IEnumerable<StatusFinding> CheckPartitions(IReadOnlyList<NodeSummary> nodes, ClusterLayout layout)
+    {
+        const string Remedy = "Bring back the nodes and disks that the other findings name.";
+        const string Page = "troubleshooting.md#clients-get-errors";
+        Dictionary<string, HashSet<uint>> notServing = nodes
+            .Where(node => node.State is NodeSummary.Up or NodeSummary.Unknown)
+            .ToDictionary(node => node.Name, node => (node.Report?.Replicas.NotServing ?? []).ToHashSet());
+        IReadOnlyList<PartitionEntry> partitions = layout.PartitionLayout.Partitions;
+        if (partitions.Where(partition => CountServing(partition) == 0).Select(p => p.Id).ToList() is [_, ..] lost)
+        {
+            yield return Failing("partitionDown", $"No replica serves {Name("partition", lost)}", Remedy, Page);
+        }
+
+        if (partitions.Where(p => p.Replicas.Count > 2 && CountServing(p) == 1).ToList() is [_, ..] alone)
+        {
+            string names = Name("partition", alone.Select(partition => partition.Id));
+            yield return Failing("lastReplica", $"Only one replica still serves {names}", Remedy, Page);
+        }
+
+        int CountServing(PartitionEntry partition) => partition.Replicas.Count(replica =>
+            notServing.GetValueOrDefault($"{replica.Hostname}:{replica.Port}")?.Contains(partition.Id) == false);
+    }
+
+    private static IEnumerable<StatusFinding> CheckMaintenance(ClusterLayout layout) =>
+        from node in layout.HardwareLayout.Datacenters.SelectMany(datacenter => datacenter.DataNodes)
+        let name = $"{node.Hostname}:{node.Port}"
+        let isWhole = node.HardwareState == HardwareState.Unavailable
+        let disk = node.Disks.FirstOrDefault(each => each.HardwareState == HardwareState.Unavailable)?.MountPath
+        where isWhole || disk is not null
+        let finding = Attention(
+            "maintenance",
+            $"The {(isWhole ? "node" : $"disk {disk}")} is in maintenance and gets no requests",
+            $"Afterwards, run `ambryctl cluster maintenance off {name}{(isWhole ? "" : $" --disk {disk}")}`.",
+            "resize.md#maintenance")
+        select finding with { Node = name };
+
+    private static IEnumerable<StatusFinding> CheckMetadata(MetadataReport metadata)
+    {
+        if (metadata.Place != MetadataReport.Local
+            && metadata.Shards.Where(shard => shard.Leader is null).Select(s => s.Shard).ToList() is [_, ..] shards)
+        {
+            yield return Failing(
+                "noLeader",
+                $"The metadata store has no leader for {Name("shard", shards)}",
+                "An election takes seconds. If this lasts, start a majority of the metadata replicas.",
+                "metadata.md#status");
+        }
+
+        foreach (MemberReport member in metadata.Members)
+        {
+            bool isBehind = metadata.Shards.Any(shard => shard.Members.Any(
+                copy => copy.Node == member.Node && shard.Committed - copy.Applied > EntriesBehindMax));
+            if (member.Fault is not null || isBehind)
+            {
+                StatusFinding finding = Attention(
+                    "metadataReplica",
+                    $"The metadata replica {member.Fault ?? "is more than 10,000 log entries behind"}",
+                    "Check its disk, network and log. `ambryctl mapping status` has its progress.",
+                    "metadata.md#status");
+                yield return finding with { Node = member.Node };
+            }
+        }
+    }
+
+    private static IEnumerable<StatusFinding> CheckTotals(ProcessReport[] reports)
+    {
+        double capacity = reports.Sum(report => (double)report.Replicas.CapacityBytes);
+        if (reports.Sum(report => (double)report.Replicas.WritableBytes) < capacity * WritableShareMin)
+        {
+            yield return Attention(
+                "partitionSpace",
+                "Less than 15% of the capacity of the partitions is free and unsealed",
+                "Run `ambryctl cluster add-partitions`, or delete objects and run `ambryctl compact`.",
+                "resize.md#grow");
+        }
+
+        if (reports.Select(report => report.Backup).OfType<BackupAge>().MinBy(age => age.AgeSeconds) is { } newest
+            && newest.AgeSeconds > 2 * newest.IntervalSeconds)
+        {
+            yield return Attention(
+                "backup",
+                "The newest metadata backup is more than two intervals old",
+                "Run `ambryctl mapping backups take`. `ambryctl mapping backups list` prints the last failure.",
+                "backup.md#automatic-backups");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Diagnostics.Metrics;
+using Ambry.Admin.Metrics;
+
+namespace Ambry.Admin.Status;
+
+/// <summary>Reads the instruments that `/metrics` collects anyway, so requests pay nothing. Thread safe.</summary>
+internal static class MetricReadings
+{
+    /// <summary>Returns the counts since the process started.</summary>
+    /// <param name="hasDisks">Without disks, the bytes are those exchanged with the other nodes.</param>
+    public static HistorySample ReadTotals(this MetricsText metrics, bool hasDisks)
+    {
+        var durations = new long[HistorySample.BucketCount];
+        long clientErrors = 0;
+        long serverErrors = 0;
+        foreach (MetricSeries series in metrics.SeriesOf("ambry_gateway_request_duration_seconds"))
+        {
+            long before = durations.Sum();
+            series.AddTo(durations);
+            long count = durations.Sum() - before;
+
+            // 501 answers a request for a missing feature, which is no fault of the server.
+            object? status = series.TagOf("status");
+            clientErrors += status is (>= 400 and < 500) or 501 ? count : 0;
+            serverErrors += status is >= 500 and not 501 ? count : 0;
+        }
+
+        return new HistorySample
+        {
+            Durations = durations,
+            ClientErrors = clientErrors,
+            ServerErrors = serverErrors,
+            WrittenBytes = hasDisks ? metrics.SumOf("ambry_store_append_bytes_total") : NetworkBytes(metrics, "sent"),
+            ReadBytes = hasDisks ? metrics.SumOf("ambry_store_read_bytes_total") : NetworkBytes(metrics, "received"),
+        };
+    }
+
+    public static long SumOf(this MetricsText metrics, params string[] names) =>
+        (long)names.SelectMany(metrics.SeriesOf).Sum(series => series.Sum());
+
+    /// <summary>Observes one gauge without the cost of a scrape. Returns each value with its first tag.</summary>
+    public static List<(string Tag, long Value)> Observe(string name)
+    {
+        var values = new List<(string, long)>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Name == name && MetricsText.IsExported(instrument.Meter.Name))
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => Add(value, tags));
+        listener.SetMeasurementEventCallback<double>((_, value, tags, _) => Add((long)value, tags));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return values;
+
+        void Add(long value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
+            values.Add((tags is [{ Value: string tag }, ..] ? tag : "", value));
+    }
+
+    private static long NetworkBytes(MetricsText metrics, string direction) => (long)metrics
+        .SeriesOf("ambry_network_bytes_total")
+        .Where(series => series.TagOf("side") is "client" && Equals(series.TagOf("direction"), direction))
+        .Sum(series => series.Sum());
+}

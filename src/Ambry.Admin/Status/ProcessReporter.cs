@@ -1,0 +1,120 @@
+using System.Reflection;
+using System.Text.Json;
+using Ambry.Admin.Api;
+using Ambry.Admin.Handlers;
+using Ambry.ClusterMap.Status;
+using Ambry.Configuration;
+using Ambry.Disks;
+
+namespace Ambry.Admin.Status;
+
+/// <summary>Describes this process without asking a peer. Thread safe; only the worker calls Observe.</summary>
+internal sealed class ProcessReporter(ProcessView view, ServerOptions options, IDisk folder)
+{
+    /// <summary>Keeps a report far below the size of a frame.</summary>
+    private const int ReplicasMax = 1000;
+
+    private volatile HistoryRings? _rings;
+    private volatile Rise _corruption = new(0, null);
+    private volatile Rise _failedFlushes = new(0, null);
+
+    /// <summary>A disk of unknown size does not count.</summary>
+    public static StoreCapacity CapacityOf(IEnumerable<(long Total, long Free)> disks, long storedBytes) => disks
+        .Where(disk => disk.Total is > 0 and < long.MaxValue && disk.Free <= disk.Total)
+        .Aggregate(
+            new StoreCapacity(0, 0, storedBytes),
+            (sum, disk) => new(sum.TotalBytes + disk.Total, sum.UsedBytes + disk.Total - disk.Free, storedBytes));
+
+    public StoreCapacity ReadCapacity() => CapacityOf(
+        view.Node.Storage?.Disks.Select(disk => (disk.TotalBytes, disk.FreeBytes)) ?? [],
+        view.Node.Storage?.Replicas.Sum(replica => replica.UsedBytes) ?? 0);
+
+    /// <summary>Notes when the counters of faults last rose.</summary>
+    public void Observe(HistoryRings rings)
+    {
+        DateTimeOffset now = view.Time.GetUtcNow();
+        long corrupt = view.Metrics.SumOf(
+            "ambry_store_corrupt_blobs_total", "ambry_store_scrub_errors_total", "ambry_store_quarantines_total");
+        _corruption = _corruption.To(corrupt, now);
+        _failedFlushes = _failedFlushes.To(view.Metrics.SumOf("ambry_metadata_fold_put_off_total"), now);
+        _rings = rings;
+    }
+
+    public ProcessReport Describe(bool hasDetails)
+    {
+        ProcessFacts facts = ReadFacts();
+        ReplicaSummary[] replicas = [.. facts.Status.Replicas.Select(ToSummary)];
+        var totals = new ReplicaTotals(
+            replicas.Length,
+            replicas.Sum(replica => replica.UsedBytes),
+            replicas.Sum(replica => replica.CapacityBytes),
+            replicas.Where(replica => !replica.Sealed).Sum(r => Math.Max(0, r.CapacityBytes - r.UsedBytes)),
+            [.. replicas.Where(r => r.State is ProcessRules.Down or ProcessRules.CatchingUp).Select(r => r.Partition)]);
+        IEnumerable<ReplicaSummary> listed = replicas
+            .OrderBy(replica => replica is { State: ProcessRules.Serving, Gaps: 0 })
+            .Take(ReplicasMax);
+        return new ProcessReport(
+            [.. Enum.GetValues<NodeRole>().Where(options.Has).Select(NameOf)],
+            ReadVersion(),
+            (long)view.Uptime.TotalSeconds,
+            (view.Readiness.Reason ?? facts.Status.Fault ?? view.Node.WriteFault) is { } fault
+                ? Findings.Clip(fault)
+                : null,
+            facts.Status.Disks,
+            totals,
+            [.. ProcessRules.Check(facts).Take(Findings.CountMax)],
+            ReadBackupAge(),
+            hasDetails ? new ProcessDetails([.. listed], facts.Workers, [.. facts.Jobs.Select(j => j.Job)]) : null);
+    }
+
+    private static string NameOf(NodeRole role) => JsonNamingPolicy.CamelCase.ConvertName(role.ToString());
+
+    private static string ReadVersion() => typeof(ProcessReporter).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
+
+    private static BackupAge? ReadBackupAge() =>
+        MetricReadings.Observe("ambry.backup.age") is [var age, ..]
+        && MetricReadings.Observe("ambry.backup.interval") is [{ Value: > 0 } interval, ..]
+            ? new BackupAge(age.Value, interval.Value)
+            : null;
+
+    private static ReplicaSummary ToSummary(ReplicaStatus replica) => new(
+        replica.Partition,
+        replica.MountPath,
+        ProcessRules.StateOf(replica),
+        replica.Sealed,
+        replica.UsedBytes,
+        replica.CapacityBytes,
+        replica.Peers.Select(peer => peer.LagBytes).DefaultIfEmpty().Max(),
+        replica.Gaps.Count,
+        replica.Fault is null ? null : Findings.Clip(replica.Fault));
+
+    private ProcessFacts ReadFacts()
+    {
+        INodeComponents node = view.Node;
+        DateTimeOffset now = view.Time.GetUtcNow();
+
+        // `ambry dev` keeps its metadata on its one disk, which has its own finding.
+        bool hasOwnFolder = !options.IsDev && node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member;
+        return new ProcessFacts(now, NodeReports.Of(node))
+        {
+            Workers = node.Workers.ToReports(),
+            Jobs = [.. node.Jobs.All.Select(j => (j.Record.Claim, JobHandlers.ToReport(j) with { Findings = [] }))],
+            CertificateEnds =
+            [
+                .. MetricReadings.Observe("ambry.listeners.certificate.end"),
+                .. view.Metrics.SeriesOf("ambry_network_certificate_end_seconds").Select(s => ("peer", (long)s.Sum())),
+            ],
+            UnreadableSecrets = MetricReadings.Observe("ambry.secrets.unreadable").Find(g => g.Tag == "false").Value,
+            CorruptionAt = _corruption.At,
+            FlushFailedAt = _failedFlushes.At,
+            MetadataFreeShare = hasOwnFolder ? (double)folder.FreeBytes / folder.TotalBytes : 1,
+            Recent = _rings?.ToReport(now, TimeSpan.FromMinutes(5)).Points ?? [],
+        };
+    }
+
+    private sealed record Rise(long Count, DateTimeOffset? At)
+    {
+        public Rise To(long count, DateTimeOffset now) => count > Count ? new Rise(count, now) : this;
+    }
+}

@@ -1,0 +1,186 @@
+using Ambry.Admin.Api;
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Status;
+using static Ambry.Admin.Status.Findings;
+
+namespace Ambry.Admin.Status;
+
+/// <summary>The findings of one process, with the thresholds of tools/monitoring/alerts.yml. Pure.</summary>
+internal static class ProcessRules
+{
+    public const string Serving = "serving";
+    public const string CatchingUp = "catching up";
+    public const string Down = "down";
+
+    private const double FreeShareMin = 0.1;
+    private const int LagSecondsMax = 900;
+    private const int CertificateDaysMin = 14;
+    private const double ErrorShareMax = 0.05;
+
+    /// <summary>A few retried requests on an idle server are no outage.</summary>
+    private const int ErrorsMin = 10;
+
+    public static string StateOf(ReplicaStatus replica) => replica switch
+    {
+        { Fault: not null } => Down,
+        { State: ReplicaState.Standby or ReplicaState.Leader } => Serving,
+        { State: ReplicaState.Bootstrap } => CatchingUp,
+        { State: ReplicaState.Inactive } => "leaving",
+        _ => Down,
+    };
+
+    public static IEnumerable<StatusFinding> Check(ProcessFacts facts) =>
+    [
+        .. CheckCounters(facts),
+        .. CheckCertificates(facts),
+        .. facts.Status.Disks.Select(CheckDisk).OfType<StatusFinding>(),
+        .. CheckReplicas(facts.Status.Replicas),
+        .. CheckPeers(facts.Status.Replicas),
+        .. CheckJobs(facts),
+        .. facts.Workers.Where(worker => worker.IsFailing).Select(worker => Attention(
+            "worker",
+            $"The last run of the worker '{worker.Name}' failed: {worker.LastError}",
+            "Remove the cause; the worker tries again by itself. `ambryctl workers` shows its runs.",
+            "jobs.md#workers")),
+        .. facts.Status.Warnings.Select(warning => Attention(
+            "warning",
+            $"The node warns that {warning}",
+            "Give every process the cluster secret, and require it.",
+            "peer-authentication.md")),
+    ];
+
+    private static StatusFinding? CheckDisk(DiskStatus disk) => disk.State switch
+    {
+        "failed" or "readOnly" => Attention(
+            "disk",
+            $"The disk {disk.MountPath} {(disk.State == "failed" ? "has failed" : "refuses writes")}",
+            "Check `dmesg` and the mount; a repaired disk is back within seconds. For a new disk, run "
+                + "`ambryctl disk replace`.",
+            "disks.md#replace-a-disk"),
+        _ when disk.State == "full" || disk.FreeBytes < disk.CapacityBytes * FreeShareMin => Attention(
+            "diskSpace",
+            $"The disk {disk.MountPath} {(disk.State == "full" ? "is full" : "has less than 10% free")}",
+            "Delete objects and run `ambryctl compact`, or add space.",
+            "space.md#the-disk-is-full"),
+        _ => null,
+    };
+
+    private static IEnumerable<StatusFinding> CheckReplicas(IReadOnlyList<ReplicaStatus> replicas)
+    {
+        ILookup<string, ReplicaStatus> byState = replicas.ToLookup(StateOf);
+        if (byState[Down].FirstOrDefault() is { } down)
+        {
+            yield return Attention(
+                "replicaDown",
+                $"The node does not serve {PartitionsOf(byState[Down])}: {down.Fault ?? "out of service"}",
+                "Check the disk and the node's log. `ambryctl cluster enable` starts a replica that was disabled.",
+                "troubleshooting.md#the-server-is-not-ready");
+        }
+
+        if (byState.Contains(CatchingUp))
+        {
+            yield return Attention(
+                "replicaCatchingUp",
+                $"The node is still copying {PartitionsOf(byState[CatchingUp])} from its peers",
+                "Keep the peers running until it has finished. `ambryctl cluster show` has the progress.",
+                "troubleshooting.md#a-cluster-change-is-stuck");
+        }
+
+        if (replicas.Where(replica => replica.Gaps.Count > 0).ToList() is [_, ..] incomplete)
+        {
+            yield return Failing(
+                "gaps",
+                $"The node lacks blobs of {PartitionsOf(incomplete)} that no peer has supplied",
+                "`ambryctl cluster show` lists them. Bring back a disk that has them.",
+                "troubleshooting.md#a-cluster-change-is-stuck");
+        }
+    }
+
+    private static IEnumerable<StatusFinding> CheckPeers(IReadOnlyList<ReplicaStatus> replicas) => replicas
+        .SelectMany(replica => replica.Peers, (replica, lag) => (Replica: replica, Lag: lag))
+        .Where(pair => pair.Lag.Problem is not null || pair.Lag.LagSeconds > LagSecondsMax)
+        .GroupBy(pair => pair.Lag.Peer)
+        .Select(peer => BehindPeer(peer.First().Lag, peer.Select(pair => pair.Replica)) with { Peer = peer.Key });
+
+    private static StatusFinding BehindPeer(PeerLagStatus lag, IEnumerable<ReplicaStatus> replicas) => Attention(
+        "replication",
+        $"Replication of {PartitionsOf(replicas)} from {lag.Peer} "
+            + (lag.Problem is null ? "has been behind for more than 15 minutes" : $"is blocked: {lag.Problem}"),
+        "Check the disks of both nodes and the network between them. `ambryctl cluster show` has the lag.",
+        "troubleshooting.md#a-cluster-change-is-stuck");
+
+    /// <summary>A later run replaces a result. Lost objects matter for longer than a failed attempt.</summary>
+    private static IEnumerable<StatusFinding> CheckJobs(ProcessFacts facts) => facts.Jobs
+        .Where(entry => entry.Job.State is not (JobReport.Running or "cancelled"))
+        .DistinctBy(entry => (entry.Job.Kind, entry.Claim))
+        .Select(entry => entry.Job)
+        .Where(job => !job.IsClean
+            && facts.Now - job.EndedAt < TimeSpan.FromDays(job is { Kind: "verify", State: "found" } ? 7 : 1))
+        .Select(job => Attention(
+            "job",
+            $"The job '{job.Kind}' {(job.State == "found" ? "found problems" : "did not finish")}: {job.Line}",
+            $"Read its result with `ambryctl mapping job {job.Id}`, remove the cause and run it again.",
+            "jobs.md#jobs"));
+
+    private static IEnumerable<StatusFinding> CheckCertificates(ProcessFacts facts)
+    {
+        const string Remedy = "Replace its files; no restart is needed.";
+        foreach ((string listener, long seconds) in facts.CertificateEnds.Distinct())
+        {
+            var end = DateTimeOffset.FromUnixTimeSeconds(seconds);
+            string page = listener == "peer" ? "peer-authentication.md" : "clients.md#tls";
+            if (end <= facts.Now)
+            {
+                yield return Failing("certificate", $"The {listener} certificate expired at {end:u}", Remedy, page);
+            }
+            else if (end < facts.Now.AddDays(CertificateDaysMin))
+            {
+                yield return Attention("certificate", $"The {listener} certificate expires at {end:u}", Remedy, page);
+            }
+        }
+    }
+
+    private static IEnumerable<StatusFinding> CheckCounters(ProcessFacts facts)
+    {
+        (long errors, long requests) = (facts.Recent.Sum(p => p.ServerErrors), facts.Recent.Sum(p => p.Requests));
+        if (errors >= ErrorsMin && errors > requests * ErrorShareMax)
+        {
+            yield return Failing(
+                "serverErrors",
+                $"{errors} of {requests} S3 requests failed with a server error in the last five minutes",
+                "Read the gateway's log; 503 can also mean overload.",
+                "troubleshooting.md#clients-get-errors");
+        }
+
+        if (facts.UnreadableSecrets > 0)
+        {
+            yield return Failing(
+                "secrets",
+                $"The key ring does not open {facts.UnreadableSecrets} of the stored access keys and master keys",
+                "Append the missing key to the ring.",
+                "missing-parts.md#recover");
+        }
+
+        if (facts.Now - facts.CorruptionAt < TimeSpan.FromDays(1))
+        {
+            yield return Attention(
+                "corruption",
+                $"Stored data failed its checksum at {facts.CorruptionAt:u}",
+                "The log names the disk. Check the device, then run `ambryctl mapping verify --content`.",
+                "troubleshooting.md#disk-space-and-damage");
+        }
+
+        bool cannotFlush = facts.Now - facts.FlushFailedAt < TimeSpan.FromMinutes(5);
+        if (cannotFlush || facts.MetadataFreeShare < FreeShareMin)
+        {
+            yield return Attention(
+                "metadataDisk",
+                cannotFlush ? "Metadata could not be flushed to its disk" : "The metadata disk has less than 10% free",
+                "Free space in `dataDir`, and look for a damaged file in the log.",
+                "troubleshooting.md#disk-space-and-damage");
+        }
+    }
+
+    private static string PartitionsOf(IEnumerable<ReplicaStatus> replicas) =>
+        Name("partition", replicas.Select(replica => replica.Partition));
+}

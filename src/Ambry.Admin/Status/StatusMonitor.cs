@@ -1,0 +1,70 @@
+using Ambry.Admin.Api;
+using Ambry.Disks;
+using Ambry.Node;
+using Ambry.Node.Peers;
+using Ambry.Node.Workers;
+using Ambry.Protocol;
+
+namespace Ambry.Admin.Status;
+
+/// <summary>
+/// The worker `history`, and the owner of the parts behind the status operations. Only the worker uses the fields that
+/// change.
+/// </summary>
+internal sealed class StatusMonitor
+{
+    /// <summary>Once a minute: capacity changes slowly, and a kill loses little of the history.</summary>
+    private const int RunsBetweenWrites = 60 / HistoryRings.StepSeconds;
+
+    private readonly ProcessView _view;
+    private readonly ProcessReporter _reporter;
+    private HistorySample? _totals;
+    private long _runs;
+
+    private StatusMonitor(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
+    {
+        _view = view;
+        _reporter = new ProcessReporter(view, node.Options, folder);
+        History = node.Lifetime.Own(new HistoryFile(folder, node.WorkerLog));
+        Survey = new ClusterSurvey(view, _reporter, node.Options.Node, network);
+    }
+
+    public HistoryFile History { get; }
+
+    public ClusterSurvey Survey { get; }
+
+    /// <param name="network">Null for a process without peers.</param>
+    public static StatusMonitor Start(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
+    {
+        var monitor = new StatusMonitor(view, node, folder, network);
+        network?.Reporter = monitor.AnswerPeer;
+        var interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(HistoryRings.StepSeconds));
+
+        // The first run falls into the start of the process, and has nothing to record.
+        node.Drive("history", token => monitor._runs++ == 0 ? default : monitor.SampleAsync(token), interval);
+        return monitor;
+    }
+
+    private PeerReport AnswerPeer(bool hasDetails) =>
+        new(PeerError.None, AdminJson.Write(_reporter.Describe(hasDetails)));
+
+    private async ValueTask<int> SampleAsync(CancellationToken token)
+    {
+        HistoryRings rings = await History.OpenAsync(token);
+        HistorySample totals = _view.Metrics.ReadTotals(hasDisks: _view.Node.Storage is not null) with
+        {
+            Milliseconds = (long)_view.Uptime.TotalMilliseconds,
+            Capacity = _view.Node.ServesS3 ? Survey.ReadCapacity() : _reporter.ReadCapacity(),
+        };
+        rings.Add(_view.Time.GetUtcNow(), totals.Minus(_totals ?? HistorySample.Empty));
+        _totals = totals;
+        _reporter.Observe(rings);
+        if (_runs % RunsBetweenWrites == 0)
+        {
+            await History.WriteAsync();
+            await (_view.Node.ServesS3 ? Survey.AskDataNodesAsync(token) : Task.CompletedTask);
+        }
+
+        return 1;
+    }
+}

@@ -1,0 +1,111 @@
+using Ambry.Admin.Api;
+using Ambry.Admin.Status;
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Status;
+using Ambry.Protocol;
+
+namespace Ambry.Integration.Tests.Admin;
+
+public sealed class StatusRulesTests
+{
+    private static readonly DateTimeOffset Now = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
+    private static readonly DiskStatus Disk = new("/d", "healthy", 100, 10);
+    private static readonly ReplicaStatus Replica = new(0, "/d", ReplicaState.Standby, false, true, false, 1, 100, 1);
+    private static readonly ProcessFacts Well = new(Now, new NodeStatus("n:1", 1, [Disk], [Replica]));
+    private static readonly ProcessReport Report = new(["data"], "1", 1, null, [Disk], new(1, 1, 100, 99, []), []);
+
+    private static readonly ClusterLayout Layout = new(
+        new HardwareLayout("c", 1, []),
+        new PartitionLayout(
+            "c", 1, [new(0, "", default, 100, [new("n", 1, "/d"), new("n", 2, "/d"), new("n", 3, "/d")])]));
+
+    [Fact]
+    public void Disks_and_replicas_have_findings_beyond_their_thresholds()
+    {
+        Check(Disk, Replica with { Peers = [new("n:2", 1, 900, Now)] }).ShouldBe("");
+        Check(Disk with { FreeBytes = 9 }, Replica).ShouldBe("attention diskSpace");
+        Check(Disk with { State = "failed" }, Replica with { Fault = "no disk" })
+            .ShouldBe("attention disk, attention replicaDown");
+        Check(Disk, Replica with { State = ReplicaState.Bootstrap }).ShouldBe("attention replicaCatchingUp");
+        Check(Disk, Replica with { Peers = [new("n:2", 1, 901, Now)] }).ShouldBe("attention replication");
+        Check(Disk, Replica with { Gaps = [new("id", 1, "n:2", "damaged", Now)] }).ShouldBe("failing gaps");
+    }
+
+    [Fact]
+    public void Certificates_workers_and_counters_have_findings()
+    {
+        Check(Well with { CertificateEnds = [End(15), End(13), End(-1)] })
+            .ShouldBe("attention certificate, failing certificate");
+        Check(Well with { Workers = [new("w", Now, null, true, 1, "no", Now, null)] }).ShouldBe("attention worker");
+        Check(Well with { Status = Well.Status with { Warnings = ["open"] } }).ShouldBe("attention warning");
+        Check(Well with { UnreadableSecrets = 1, CorruptionAt = Now, FlushFailedAt = Now })
+            .ShouldBe("failing secrets, attention corruption, attention metadataDisk");
+        Check(Well with { CorruptionAt = Now.AddDays(-2), Recent = [Errors(9, 9)] }).ShouldBe("");
+        Check(Well with { Recent = [Errors(10, 1000)] }).ShouldBe("");
+        Check(Well with { Recent = [Errors(10, 100)] }).ShouldBe("failing serverErrors");
+
+        static (string, long) End(int days) => ("s3", Now.AddDays(days).ToUnixTimeSeconds());
+        static HistoryPoint Errors(int errors, int requests) => new(Now, 5, requests, 0, errors, 0, 0, 1, 1, null);
+    }
+
+    [Fact]
+    public void Only_a_finished_run_of_the_same_scope_clears_a_job()
+    {
+        Check(Well with { Jobs = [Job("a", "done"), Job("a", "found")] }).ShouldBe("");
+        Check(Well with { Jobs = [Job("b", "done"), Job("a", "cancelled"), Job("a", "found")] })
+            .ShouldBe("attention job");
+        Check(Well with { Jobs = [Job("a", "failed")], Now = Now.AddDays(2) }).ShouldBe("");
+
+        static (string, JobReport) Job(string claim, string state) =>
+            (claim, new("id", "verify", state, Now, Now, "line", new Dictionary<string, long>(), 0, []));
+    }
+
+    [Fact]
+    public void A_missing_node_is_named_once_and_a_second_one_is_a_failure()
+    {
+        ProcessReport blocked = Report with { Findings = [new("attention", "replication", "", "", "", Peer: "n:3")] };
+        var gone = new PeerReport(PeerError.Unreachable);
+
+        Survey(Up(Report), Up(Report), Up(Report)).ShouldBe("");
+        Survey(Up(blocked), Up(Report), Up(Report)).ShouldBe("attention replication");
+        Survey(Up(blocked), Up(blocked), gone).ShouldBe("attention nodeUnreachable");
+        Survey(Up(Report), gone, gone).ShouldStartWith("failing lastReplica");
+        Survey(Up(Report with { Replicas = Report.Replicas with { NotServing = [0] } }), gone, gone)
+            .ShouldStartWith("failing partitionDown");
+    }
+
+    [Fact]
+    public void A_node_of_another_release_is_neither_well_nor_down() =>
+        Survey(Up(Report), new PeerReport(PeerError.BadRequest), new PeerReport(PeerError.None, "{}"u8.ToArray()))
+            .ShouldBe("attention nodeUnknown, attention nodeUnknown");
+
+    [Fact]
+    public void The_newest_backup_of_all_nodes_counts()
+    {
+        PeerReport old = Up(Report with { Backup = new(21, 10) });
+
+        Survey(old, old, Up(Report)).ShouldBe("attention backup");
+        Survey(old, old, Up(Report with { Backup = new(1, 10) })).ShouldBe("");
+    }
+
+    [Fact]
+    public void A_shard_needs_a_leader_and_members_that_follow()
+    {
+        MetadataReport metadata = new("replicated", [new("n:1", null)], [new(0, null, 1, 20_000, [new("n:1", 1)])]);
+
+        KindsOf(ClusterRules.Check([], null, metadata)).ShouldBe("failing noLeader, attention metadataReplica");
+    }
+
+    private static PeerReport Up(ProcessReport report) => new(PeerError.None, AdminJson.Write(report));
+
+    private static string Survey(params PeerReport[] answers) => KindsOf(ClusterRules.Check(
+        [.. answers.Select((answer, i) => ClusterSurvey.ToSummary($"n:{i + 1}", answer))], Layout, null));
+
+    private static string Check(DiskStatus disk, ReplicaStatus replica) =>
+        Check(Well with { Status = Well.Status with { Disks = [disk], Replicas = [replica] } });
+
+    private static string Check(ProcessFacts facts) => KindsOf(ProcessRules.Check(facts));
+
+    private static string KindsOf(IEnumerable<StatusFinding> findings) =>
+        string.Join(", ", findings.Select(finding => $"{finding.Severity} {finding.Kind}"));
+}
