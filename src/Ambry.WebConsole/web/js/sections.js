@@ -1,6 +1,7 @@
 // The entries of the main menu, in order. The first is the start page.
 import buckets from "./buckets/section.js";
+import health from "./health/section.js";
 import keys from "./keys/section.js";
 import people from "./people/section.js";
 
-export default [buckets, keys, people];
+export default [buckets, keys, people, health];

@@ -1,0 +1,158 @@
+import { admin } from "../kit/api.js";
+import { userText } from "../kit/dom.js";
+import { note } from "../kit/feedback.js";
+import { bytes, number } from "../kit/format.js";
+import { badge, card, facts, heading, region, table } from "../kit/layout.js";
+import { jobsTable } from "./jobs.js";
+import { detail, findingsCard, nodeLink, REFRESH, usage, when } from "./parts.js";
+import { workersTable } from "./workers.js";
+
+const NODE_STATES = {
+    up: ["ready", "success"],
+    starting: ["starting", "info"],
+    unreachable: ["no answer", "danger"],
+    unknown: ["no report", "warning"],
+};
+const DISK_STATES = {
+    healthy: ["healthy", "success"],
+    full: ["full", "warning"],
+    readOnly: ["read-only", "danger"],
+    failed: ["failed", "danger"],
+};
+const REPLICA_KINDS = { serving: "success", "catching up": "info", down: "danger" };
+
+const stateOf = ({ state, report }) => (report?.fault ? badge("not ready", "danger") : badge(...NODE_STATES[state]));
+const startOf = (report) => when(new Date(Date.now() - 1000 * report.uptimeSeconds).toISOString());
+const servingOf = ({ replicas }) =>
+    replicas.count > 0 && `${number(replicas.count - replicas.notServing.length)} of ${number(replicas.count)}`;
+const listCard = (title, definitions, rows) =>
+    rows.length > 0 && card(title, table(title, definitions, rows), { flush: true });
+
+const disksCard = (disks) =>
+    listCard(
+        "Disks",
+        [
+            ["Disk", (disk) => [userText(disk.mountPath), detail(disk.node)]],
+            ["State", (disk) => badge(...(DISK_STATES[disk.state] ?? [disk.state]))],
+            [
+                "Used",
+                (disk) =>
+                    usage(`Used space of ${disk.mountPath}`, disk.capacityBytes - disk.freeBytes, disk.capacityBytes),
+                "wide-only w-50",
+            ],
+            ["Free", (disk) => (disk.capacityBytes > 0 ? bytes(disk.freeBytes) : "–"), "number"],
+        ],
+        disks,
+    );
+
+const shardsCard = (shards) =>
+    listCard(
+        "Metadata shards",
+        [
+            ["Shard", (shard) => shard.shard],
+            ["Leader", (shard) => (shard.leader ? nodeLink(shard.leader) : badge("no leader", "danger"))],
+            [
+                "Replicas",
+                ({ members }) => `${members.filter((member) => member.applied != null).length} of ${members.length}`,
+                "number",
+            ],
+            ["Term", (shard) => number(shard.term), "number wide-only"],
+            ["Log entries", (shard) => number(shard.committed), "number wide-only"],
+        ],
+        shards,
+    );
+
+export const nodesPage = (signal) =>
+    region(
+        async () => {
+            const { nodes, metadata } = await admin("GET /status", {}, { signal });
+            const reported =
+                (describe) =>
+                ({ report }) =>
+                    (report && describe(report)) || "–";
+            return [
+                listCard(
+                    "Nodes",
+                    [
+                        [
+                            "Node",
+                            (node) => [
+                                nodeLink(node.name),
+                                detail([node.dataCenter, node.rack].filter(Boolean).join(" / ")),
+                            ],
+                        ],
+                        ["State", stateOf],
+                        ["Roles", reported((report) => report.roles.join(", ")), "wide-only"],
+                        ["Version", reported((report) => report.version), "wide-only"],
+                        ["Started", reported(startOf), "wide-only"],
+                        ["Replicas", reported(servingOf), "number"],
+                        [
+                            "Stored",
+                            reported(({ replicas }) => replicas.count > 0 && bytes(replicas.usedBytes)),
+                            "number wide-only",
+                        ],
+                    ],
+                    nodes,
+                ),
+                disksCard(
+                    nodes.flatMap(({ name, report }) =>
+                        (report?.disks ?? []).map((disk) => ({ ...disk, node: nodes.length > 1 && name })),
+                    ),
+                ),
+                metadata?.place === "replicated" && shardsCard(metadata.shards),
+            ];
+        },
+        { every: REFRESH, signal },
+    );
+
+const replicasCard = (replicas) =>
+    listCard(
+        "Replicas",
+        [
+            ["Partition", (replica) => replica.partition],
+            ["Disk", (replica) => userText(replica.mountPath), "wide-only"],
+            [
+                "State",
+                (replica) => [
+                    badge(replica.state, REPLICA_KINDS[replica.state]),
+                    " ",
+                    replica.sealed && badge("sealed"),
+                    detail(replica.fault),
+                ],
+            ],
+            ["Used", (replica) => `${bytes(replica.usedBytes)} of ${bytes(replica.capacityBytes)}`, "number wide-only"],
+            ["Behind", (replica) => bytes(replica.lagBytes), "number"],
+            ["Gaps", (replica) => (replica.gaps > 0 ? badge(number(replica.gaps), "danger") : 0), "number"],
+        ],
+        replicas,
+    );
+
+export const nodePage = (name, above, signal) => [
+    heading(userText(name), { above }),
+    region(
+        async () => {
+            const report = await admin("GET /status/node", { name }, { signal });
+            const { replicas, workers, jobs } = report.details;
+            return [
+                findingsCard(report.findings),
+                card(
+                    "Process",
+                    facts([
+                        ["State", [stateOf({ state: "up", report }), detail(report.fault)]],
+                        ["Roles", report.roles.join(", ")],
+                        ["Version", report.version],
+                        ["Started", startOf(report)],
+                        ["Replicas in service", servingOf(report)],
+                    ]),
+                ),
+                disksCard(report.disks),
+                replicas.length < report.replicas.count &&
+                    note("info", `Only ${number(replicas.length)} replicas are listed, those with problems first.`),
+                replicasCard(replicas),
+                jobs.length > 0 && card("Jobs", jobsTable(jobs), { flush: true }),
+                card("Workers", workersTable(workers), { flush: true }),
+            ];
+        },
+        { every: REFRESH, signal },
+    ),
+];
